@@ -143,6 +143,23 @@ class PromptnessTest {
         assertThat(pauses.get(pauses.size() * 99 / 100)).isLessThanOrEqualTo(Duration.ofMillis(100));
     }
 
+    /** A member that still takes over refuses, so a write needs the disk of its gateway, however slow that is. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void aRoundWaitsForASlowDiskWhileANewcomerRefuses(long seed) {
+        Story story = new Story(SimulationOptions.calm(seed, 3).withSpares(1, 3), List.of(3, 0, 1, 2));
+        story.put(0, "old");
+        story.boot(3);
+        story.within(Duration.ofSeconds(40), Facts.hasBegun(2));
+        story.machine(3).disk().hang(true);
+        story.within(Duration.ofSeconds(10), Facts.isActive(0, 2).and(Facts.isActive(1, 2)));
+        story.slowDisk(0, Duration.ofMillis(100));
+
+        for (int write = 0; write < 5; write++) {
+            story.within(Scenario.TIMEOUT, story.beginPut(0, "new " + write).isAcknowledged());
+        }
+    }
+
     private static void writeUntil(Scenario scenario, BooleanSupplier holds) {
         for (int write = 0; !holds.getAsBoolean(); write++) {
             assertThat(scenario.put(1, "key-" + write % 200, "value")).isInstanceOf(Written.class);

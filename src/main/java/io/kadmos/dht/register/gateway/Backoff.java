@@ -50,7 +50,7 @@ final class Backoff {
     }
 
     /**
-     * How long a round with a large value waits for the other members after a member refused: the usual time of an
+     * How long a round waits for the other members after a member refused: the usual time of an
      * answer at first, and twice as long after each retry. It is never longer than half of the time that is left, so
      * that the next round can ask the member again.
      */

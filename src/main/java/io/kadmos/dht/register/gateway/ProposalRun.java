@@ -206,15 +206,13 @@ final class ProposalRun {
         }
 
         /**
-         * After a refusal, gives the other members a limited time, since one of them may not answer at all. That time
-         * is the usual time of an answer. A phase with a large value gets more, because the usual time is that of all
-         * answers, which are mostly small.
+         * After a refusal, gives the other members a limited time, since one of them may not answer at all. Each round
+         * gives them more: a large value or a slow disk takes longer than the usual answer.
          */
         private void waitIfRefused(CallResult result) {
             if (current == this && patience == null && PreferredMembers.isRefusal(result)) {
                 Duration usual = gateway.members().hedgeDelay(members, deadline);
-                Duration wait = isLarge ? backoff.patience(usual, deadline.remaining()) : usual;
-                patience = gateway.loop().schedule(wait, () -> {
+                patience = gateway.loop().schedule(backoff.patience(usual, deadline.remaining()), () -> {
                     patience = null;
                     follow(proposal.overdue());
                 });

@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.gateway;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -163,7 +164,8 @@ final class ReadRun {
             if (!(step instanceof Step.Wait)) {
                 end(step);
             } else if (patience == null && (read.hasQuorum() || PreferredMembers.isRefusal(result))) {
-                patience = gateway.loop().schedule(gateway.members().hedgeDelay(members, deadline),
+                Duration usual = gateway.members().hedgeDelay(members, deadline);
+                patience = gateway.loop().schedule(backoff.patience(usual, deadline.remaining()),
                         () -> end(new Step.Disagreement()));
             }
         }
