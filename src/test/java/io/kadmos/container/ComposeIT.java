@@ -11,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -35,6 +36,7 @@ final class ComposeIT {
     private static final String SHORT_LIVED = "src/test/resources/compose-short-lived.yml";
     private static final int FIRST_PORT = 8080;
     private static final int NODES = 5;
+    private static final int ATTEMPTS = 5;
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -88,12 +90,25 @@ final class ComposeIT {
     }
 
     private static int put(int node, String key, String value) throws IOException, InterruptedException {
-        return CLIENT.send(request(node, key).PUT(BodyPublishers.ofString(value)).build(), BodyHandlers.discarding())
-                .statusCode();
+        return send(request(node, key).PUT(BodyPublishers.ofString(value)).build()).statusCode();
     }
 
     private static HttpResponse<String> get(int node, String key) throws IOException, InterruptedException {
-        return CLIENT.send(request(node, key).build(), BodyHandlers.ofString());
+        return send(request(node, key).build());
+    }
+
+    /**
+     * Asks again behind a 503, as the answer tells clients to. Five nodes that have just started, and hand slots over,
+     * may miss a deadline on a machine that they share with other tests.
+     */
+    private static HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+        HttpResponse<String> answer = CLIENT.send(request, BodyHandlers.ofString());
+        for (int attempt = 1; answer.statusCode() == 503; attempt++) {
+            assertThat(attempt).as("%s: %s", request, answer.body()).isLessThan(ATTEMPTS);
+            Thread.sleep(Duration.ofSeconds(answer.headers().firstValueAsLong("Retry-After").orElse(1)));
+            answer = CLIENT.send(request, BodyHandlers.ofString());
+        }
+        return answer;
     }
 
     private static HttpRequest.Builder request(int node, String key) {
