@@ -214,12 +214,26 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** Reads some values, which the caller may replace in the list. */
+    /**
+     * Reads some values, which the caller may replace in the list. RocksDB's multiGet for Java takes a damaged block
+     * for absence, so what it does not find is read again by itself.
+     */
     List<Reading> readAll(List<byte[]> keys) {
+        List<byte[]> values = multiGet(keys);
+        List<Reading> readings = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            byte[] value = values.isEmpty() ? null : values.get(i);
+            readings.add(value == null ? read(keys.get(i)) : new Reading.Found(value));
+        }
+        return readings;
+    }
+
+    /** Null for each value that is absent or unreadable; no values at all if that is not known. */
+    private List<byte[]> multiGet(List<byte[]> keys) {
         try {
-            return new ArrayList<>(database.multiGetAsList(fromDisk, keys).stream().map(RocksStore::reading).toList());
+            return keys.isEmpty() ? List.of() : database.multiGetAsList(fromDisk, keys);
         } catch (RocksDBException _) { // it does not say which of them
-            return new ArrayList<>(keys.stream().map(this::read).toList());
+            return List.of();
         }
     }
 

@@ -132,6 +132,16 @@ final class RocksDiskIT {
     }
 
     @Test
+    void tellsADamagedValueFromAnAbsentOneAmongSeveral() throws IOException {
+        flipBit(tableOf("a", "1"), 10);
+
+        try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
+            assertThat(store.readAll(List.of(bytes("a"), bytes("b")))).map(DiskProbe::text)
+                    .containsExactly("unreadable", "absent");
+        }
+    }
+
+    @Test
     void neverTakesAFlippedBitForAbsence() throws IOException {
         Path table = tableOf("a", "1");
         byte[] intact = Files.readAllBytes(table);
