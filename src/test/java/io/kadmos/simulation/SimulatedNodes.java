@@ -27,7 +27,7 @@ final class SimulatedNodes {
 
     private static final long LONGEST_RESOLUTION_NANOS = 50_000_000L;
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(3);
+    static final Duration SWEEP_INTERVAL = Duration.ofSeconds(3);
     /** Few, so that reads also wait for a permit. */
     private static final int VALUES_UNDER_WAY = 4;
     private static final MembershipSettings MEMBERSHIP = new MembershipSettings(Duration.ofSeconds(1),

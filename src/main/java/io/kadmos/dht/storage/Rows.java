@@ -54,9 +54,6 @@ public final class Rows {
     private final DepartedRows departed = new DepartedRows();
     private final long promisedBeforeStart;
 
-    /** A value that has expired, and the time at which it did, in milliseconds since 1970. */
-    public record Expired(Slot slot, Key key, long endedAtMillis) {}
-
     /**
      * The rows on a disk. The ceiling must be loaded, because promises of earlier starts count up to it
      * (protocol.md R3).
@@ -273,28 +270,9 @@ public final class Rows {
                         : Listing.NOTHING));
     }
 
-    /**
-     * Hands over, one by one, up to {@code limit} keys whose values expired by a moment (milliseconds since 1970), the
-     * oldest first. Deletes an entry that does not match its row.
-     */
-    public void expired(long beforeMillis, int limit, Consumer<Expired> found) {
-        disk.scan(Layout.firstExpiry(), Layout.expiriesAfter(beforeMillis), Bounds.of(limit), scanned -> {
-            if (scanned instanceof Scanned.Entries(var entries, _)) {
-                entries.forEach(entry -> expired(entry.key(), found));
-            }
-        });
-    }
-
-    private void expired(byte[] entry, Consumer<Expired> found) {
-        long endedAtMillis = Layout.timeOfExpiry(entry);
-        load(Layout.slotOfExpiry(entry), Layout.keyOfExpiry(entry), row -> {
-            StoredRecord record = row.recordOrNull();
-            if (record != null && record.outline().expiresAtMillis() == endedAtMillis) {
-                found.accept(new Expired(row.slot(), row.key(), endedAtMillis));
-            } else if (!row.isDamaged()) {
-                disk.write(List.of(new Edit(entry, null)), () -> {});
-            }
-        });
+    /** The values in the order in which they expire. */
+    public Expiries expiries() {
+        return new Expiries(disk, this);
     }
 
     /** The approximate size of the rows in memory, in bytes. */

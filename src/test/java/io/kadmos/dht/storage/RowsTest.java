@@ -306,8 +306,8 @@ class RowsTest {
         store(record(1, "short-lived", 1_000));
         store(record(2, "for ever"));
         assertThat(disk.count('e')).isZero();
-        List<Rows.Expired> expired = new ArrayList<>();
-        rows.expired(2_000, 10, expired::add);
+        List<Expiries.Expiry> expired = new ArrayList<>();
+        rows.expiries().list(null, 2_000, 10, expired::addAll);
         assertThat(expired).isEmpty();
     }
 
@@ -317,8 +317,8 @@ class RowsTest {
         store(Key.of("early"), record(1, "early", 1_000));
         store(Key.of("future"), record(1, "future", 9_000));
         rows = restart(1 << 20);
-        List<Rows.Expired> expired = new ArrayList<>();
-        rows.expired(2_000, 10, expired::add);
+        List<Expiries.Expiry> expired = new ArrayList<>();
+        rows.expiries().list(null, 2_000, 10, expired::addAll);
         assertThat(expired).extracting(found -> found.key().text()).containsExactly("early", "late");
     }
 

@@ -60,7 +60,7 @@ public final class PreferredMembers {
     }
 
     /** Whether the node of a member is likely to answer. */
-    boolean isTrusted(Member member) {
+    public boolean isTrusted(Member member) {
         return rank(member.node()) < SUSPECTED;
     }
 

@@ -2,7 +2,10 @@ package io.kadmos.dht.register.upkeep;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.record.Configuration;
@@ -11,17 +14,19 @@ import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Expiries.Expiry;
 import io.kadmos.dht.storage.Rows;
 
 /**
  * Has tombstones accepted in place of expired values that no client has asked for since (protocol.md G5, G6). The
- * nearest member of a slot sweeps an expired value; each further member begins 30 s later than the one before it. One
- * sweep handles 64 values at most. A failed sweep of a value is repeated by the next sweep. Event loop only.
+ * nearest member of a slot that is not suspected sweeps an expired value; each further member begins 30 s later than
+ * the one before it. A sweep goes through all that has expired, page by page, and one runs at a time. A failed sweep of
+ * a value is repeated by the next sweep. Event loop only.
  */
 public final class ExpirySweeper {
 
-    /** How many values one sweep handles at most. */
-    private static final int BATCH = 64;
+    /** How many values a sweep works on at once: as many as one batch of a client. */
+    private static final int PAGE = 64;
     /** How much later a member begins than the member before it. */
     private static final Duration TURN = Duration.ofSeconds(30);
     /** While clients follow keys, each look is a sweep: they want to hear soon that a value, like a lock, has ended. */
@@ -35,6 +40,7 @@ public final class ExpirySweeper {
     private final EventLoop loop;
     private final Duration interval;
     private Duration sweptAt = Duration.ZERO;
+    private boolean isSweeping;
 
     /** A sweeper that sweeps every {@code interval}, while this node can tell the time. */
     public ExpirySweeper(ReplicaContext replica, RegisterClient registers, EventLoop loop, Duration interval) {
@@ -54,24 +60,56 @@ public final class ExpirySweeper {
 
     private void look() {
         Duration now = loop.uptime();
-        if (rows.changes().isOpen() || now.minus(sweptAt).compareTo(interval) >= 0) {
+        if (!isSweeping && (rows.changes().isOpen() || now.minus(sweptAt).compareTo(interval) >= 0)) {
             sweptAt = now;
-            registers.gateway().trustedTime().instant().ifPresent(this::sweep);
+            registers.gateway().trustedTime().instant().ifPresent(time -> sweep(null, time));
         }
         loop.schedule(LOOK, this::look);
     }
 
-    private void sweep(Instant now) {
-        rows.expired(now.toEpochMilli(), BATCH, expired -> {
-            if (isMyTurn(expired, now)) {
-                registers.repair(expired.key(), CALL, outcome -> {});
+    private void sweep(@Nullable Expiry after, Instant until) {
+        isSweeping = true;
+        rows.expiries().list(after, until.toEpochMilli(), PAGE,
+                page -> buryAll(page.stream().filter(expiry -> isDue(expiry, until)).toList(), () -> {
+                    if (page.size() == PAGE) {
+                        loop.execute(() -> sweep(page.getLast(), until));
+                    } else {
+                        isSweeping = false;
+                    }
+                }));
+    }
+
+    private void buryAll(List<Expiry> due, Runnable ended) {
+        if (due.isEmpty()) {
+            ended.run();
+            return;
+        }
+        Set<Expiry> open = new HashSet<>(due);
+        due.forEach(expiry -> bury(expiry, () -> {
+            if (open.remove(expiry) && open.isEmpty()) {
+                ended.run();
+            }
+        }));
+    }
+
+    private void bury(Expiry expiry, Runnable ended) {
+        rows.expiries().confirm(expiry, isConfirmed -> {
+            if (isConfirmed && members(expiry).contains(self)) {
+                registers.repair(expiry.key(), CALL, _ -> ended.run());
+            } else {
+                ended.run();
             }
         });
     }
 
-    private boolean isMyTurn(Rows.Expired expired, Instant now) {
-        Optional<Configuration> configuration = table.configuration(expired.slot());
-        int rank = configuration.map(known -> known.members().indexOf(self)).orElse(-1);
-        return rank >= 0 && now.toEpochMilli() - expired.endedAtMillis() >= rank * TURN.toMillis();
+    /** Whether the members that come before this node have had their turns. */
+    private boolean isDue(Expiry expiry, Instant now) {
+        long before = members(expiry).stream().takeWhile(member -> !member.equals(self))
+                .filter(registers.gateway().members()::isTrusted).count();
+        return now.toEpochMilli() - expiry.atMillis() >= before * TURN.toMillis();
+    }
+
+    private List<Member> members(Expiry expiry) {
+        return table.configuration(expiry.slot()).map(Configuration::members).orElse(List.of());
     }
 }

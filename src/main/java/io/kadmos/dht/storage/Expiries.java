@@ -1,0 +1,65 @@
+package io.kadmos.dht.storage;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.dht.runtime.Disk.Bounds;
+import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.runtime.Disk.Scanned;
+
+/**
+ * The values of this node in the order in which they expire. It is an index that changes in the batch of the row, and
+ * the row has the last word. Times are milliseconds since 1970. Event loop only.
+ */
+public final class Expiries {
+
+    private final Disk disk;
+    private final Rows rows;
+
+    Expiries(Disk disk, Rows rows) {
+        this.disk = disk;
+        this.rows = rows;
+    }
+
+    /** An entry of the index: when the value of a key ends. */
+    public record Expiry(Slot slot, Key key, long atMillis) {
+
+        private static Expiry of(byte[] entry) {
+            return new Expiry(Layout.slotOfExpiry(entry), Layout.keyOfExpiry(entry), Layout.timeOfExpiry(entry));
+        }
+
+        private byte[] entry() {
+            return Layout.expiry(atMillis, slot, key);
+        }
+    }
+
+    /**
+     * Lists up to {@code limit} entries until a moment, the oldest first; none where the disk cannot be read.
+     *
+     * @param after the entry behind which the list begins; null for the beginning
+     */
+    public void list(@Nullable Expiry after, long untilMillis, int limit, Consumer<List<Expiry>> listed) {
+        byte[] from = after == null ? Layout.firstExpiry() : Layout.next(after.entry());
+        disk.scan(from, Layout.expiriesAfter(untilMillis), Bounds.of(limit),
+                scanned -> listed.accept(scanned instanceof Scanned.Entries(var entries, _)
+                        ? entries.stream().map(entry -> Expiry.of(entry.key())).toList()
+                        : List.of()));
+    }
+
+    /** Tells whether the row bears an entry out. Deletes an entry that a sound row contradicts. */
+    public void confirm(Expiry expiry, Consumer<Boolean> confirmed) {
+        rows.load(expiry.slot(), expiry.key(), row -> {
+            StoredRecord record = row.recordOrNull();
+            boolean isConfirmed = record != null && record.outline().expiresAtMillis() == expiry.atMillis();
+            if (!isConfirmed && !row.isDamaged()) {
+                disk.write(List.of(new Edit(expiry.entry(), null)), () -> {});
+            }
+            confirmed.accept(isConfirmed);
+        });
+    }
+}
