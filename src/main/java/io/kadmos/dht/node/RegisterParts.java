@@ -46,7 +46,7 @@ final class RegisterParts {
         server = new ReplicaServer(replica, context.loop(),
                 slot -> context.table().configuration(slot).map(members::hedgeDelay).orElse(Duration.ZERO));
         rangeServer = new RangeServer(replica);
-        changeServer = new KeyChangeServer(replica, rangeServer, context.loop(), context.clock(),
+        changeServer = new KeyChangeServer(replica, context.loop(), context.clock(),
                 context.random().nextLong());
         followers = new Followers(client, ranges, context.settings().forgetAfter());
         repairServer = new RepairServer(replica);

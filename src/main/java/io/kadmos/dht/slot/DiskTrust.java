@@ -34,6 +34,7 @@ public final class DiskTrust {
     private boolean isRolledBack;
     private @Nullable String rival;
     private boolean isBelievedAlone;
+    private long revision;
 
     /**
      * Trust in the disk of this member, which no other member has confirmed yet.
@@ -50,6 +51,11 @@ public final class DiskTrust {
         boolean isAlone = configuration.members().size() == 1;
         return !isContradicted() && (isBelievedAlone || !isAlone)
                 && Votes.cast(configuration, member -> isConfirmedBy(member) || excused.contains(member)).isWon();
+    }
+
+    /** A number that grows whenever {@link #covers} may have changed. */
+    long revision() {
+        return revision;
     }
 
     /** Whether a member has seen more edits than the disk started with. */
@@ -69,6 +75,7 @@ public final class DiskTrust {
 
     /** Another living process has the same disk, or a copy of it. */
     public void contested(String by) {
+        revision++;
         rival = by;
     }
 
@@ -87,6 +94,7 @@ public final class DiskTrust {
      * seen a later state (protocol.md C11). It is asked all the same.
      */
     public void excuse(Member newcomer) {
+        revision++;
         excused.add(newcomer);
     }
 
@@ -95,11 +103,13 @@ public final class DiskTrust {
      * answered in time.
      */
     public void believeAlone() {
+        revision++;
         isBelievedAlone = true;
     }
 
     /** A member has seen this many edits of the disk, those of the present start not counted. */
     public void seen(Member by, long edits) {
+        revision++;
         if (edits > startedWith) {
             isRolledBack = true;
         } else {

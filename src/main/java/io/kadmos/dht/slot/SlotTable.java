@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Id;
@@ -53,6 +54,9 @@ public final class SlotTable {
     /** Counted anew when a configuration may have changed. */
     private OptionalInt others = OptionalInt.empty();
     private @Nullable Roster roster;
+    /** Null when a state has changed since. It holds for one revision of the trust only. */
+    private @Nullable OpenSlots open;
+    private long openAtRevision;
     private Map<Slot, SlotState> durable = Map.of();
 
     /** A table without any state, of a node that is this member in the slots that name it. */
@@ -92,6 +96,7 @@ public final class SlotTable {
         durable = Map.of();
         others = OptionalInt.empty();
         roster = null;
+        open = null;
         IntStream.range(0, space.count()).mapToObj(Slot::new).forEach(listener);
     }
 
@@ -161,6 +166,24 @@ public final class SlotTable {
         return which(SlotState::isActive);
     }
 
+    /** All slots whose gate is open. The table looks at them anew only when something has changed. */
+    public OpenSlots open() {
+        if (open == null || openAtRevision != trust.revision()) {
+            open = passing(served().stream().map(slot -> new SlotEpoch(slot, states[slot.index()].current().epoch())));
+            openAtRevision = trust.revision();
+        }
+        return open;
+    }
+
+    /** Those of some slots whose gate is still open, in the same epoch. */
+    public OpenSlots stillOpen(OpenSlots before) {
+        return before.equals(open()) ? before : passing(before.epochs().stream());
+    }
+
+    private OpenSlots passing(Stream<SlotEpoch> slots) {
+        return new OpenSlots(slots.filter(where -> refusal(where).isEmpty()).toList());
+    }
+
     /** All slots whose state matches, ascending. */
     public List<Slot> which(Predicate<SlotState> holds) {
         return IntStream.range(0, states.length).filter(index -> holds.test(states[index])).mapToObj(Slot::new)
@@ -216,6 +239,7 @@ public final class SlotTable {
     public void replace(Map<Slot, SlotState> news, Runnable whenDurable) {
         others = OptionalInt.empty();
         roster = null;
+        open = null;
         news.forEach((slot, state) -> states[slot.index()] = state);
         storage.save(news, whenDurable);
         news.keySet().forEach(listener);
@@ -236,6 +260,7 @@ public final class SlotTable {
             activating.remove(slot);
             if (states[slot.index()].succession().equals(complete)) {
                 states[slot.index()] = activated;
+                open = null;
                 active.run();
             }
             listener.accept(slot);

@@ -60,6 +60,40 @@ class SlotTableTest {
     }
 
     @Test
+    void theOpenSlotsFollowEveryChangeOfAState() {
+        assertThat(table.open().epochs()).isEmpty();
+        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        OpenSlots first = table.open();
+        assertThat(first.contains(SLOT)).isTrue();
+        assertThat(table.stillOpen(first)).isSameAs(first);
+
+        Succession second = succession(2, SELF);
+        table.learn(SLOT, second);
+        table.activate(SLOT, second, Set.of(), () -> {});
+        assertThat(table.open().contains(SLOT)).isFalse();
+
+        disk.sync();
+        assertThat(table.open().epochs()).contains(new SlotEpoch(SLOT, 2));
+        assertThat(table.stillOpen(first).contains(SLOT)).as("open in another epoch").isFalse();
+    }
+
+    @Test
+    void noSlotStaysOpenWhenTheDiskProvesToBePutBack() {
+        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        OpenSlots before = table.open();
+        table.trust().seen(OTHER, 1);
+        assertThat(table.stillOpen(before).epochs()).isEmpty();
+    }
+
+    @Test
+    void noSlotStaysOpenWhenAnotherProcessHasTheDisk() {
+        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        OpenSlots before = table.open();
+        table.trust().contested("10.0.0.9:7400");
+        assertThat(table.stillOpen(before).epochs()).isEmpty();
+    }
+
+    @Test
     void theSameNodeWithAnotherDiskServesNothing() {
         Member initiatorSelf = new Member(SELF.node(), new DiskId(9, 9));
         table.adopt(new Formation(List.of(initiatorSelf, OTHER), 2, SlotSpace.DEFAULT));

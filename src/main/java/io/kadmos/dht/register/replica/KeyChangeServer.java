@@ -14,13 +14,13 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyChanges;
 import io.kadmos.dht.message.Request.FollowKeys;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.message.SlotDigest;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.EventLoop.Timer;
+import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.KeyChangeLog;
 import io.kadmos.dht.storage.KeyChangeLog.Told;
@@ -34,7 +34,7 @@ public final class KeyChangeServer {
 
     /** Changes within this time go out together. */
     private static final Duration GATHERING = Duration.ofMillis(3);
-    /** How often an answer says up to when all is told, which costs a look at all slots. */
+    /** How often an answer says up to when all is told. */
     private static final Duration STATEMENT = Duration.ofMillis(500);
     /** A gateway that asks no more has no followers. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
@@ -42,7 +42,6 @@ public final class KeyChangeServer {
     private static final int MOST_GATEWAYS = 1_024;
 
     private final SlotTable table;
-    private final RangeServer ranges;
     private final KeyChangeLog log;
     private final PromiseCeiling ceiling;
     private final EventLoop loop;
@@ -53,12 +52,10 @@ public final class KeyChangeServer {
     /**
      * A server that answers nothing before {@link #register}.
      *
-     * @param ranges knows which slots this node speaks for
      * @param random names the log of this process
      */
-    public KeyChangeServer(ReplicaContext replica, RangeServer ranges, EventLoop loop, HybridClock clock, long random) {
+    public KeyChangeServer(ReplicaContext replica, EventLoop loop, HybridClock clock, long random) {
         this.table = replica.table();
-        this.ranges = ranges;
         this.log = replica.rows().changes();
         this.ceiling = replica.ceiling();
         this.loop = loop;
@@ -159,7 +156,7 @@ public final class KeyChangeServer {
                     || (isAll && loop.uptime().minus(gateway.statedAt).compareTo(STATEMENT) >= 0);
             Told rows = told.orElseGet(() -> new Told(List.of(), log.end(), true));
             if (!isStatement) {
-                List<SlotEpoch> served = areAccepted(rows) ? null : ranges.served();
+                List<SlotEpoch> served = areAccepted(rows) ? null : table.open().epochs();
                 answer.accept(new Response.KeysChanged(new KeyChanges(rows.upTo(), true, 0, served, rows.rows())));
                 return;
             }
@@ -177,11 +174,11 @@ public final class KeyChangeServer {
         private void state(Told told, boolean continues) {
             clock.tick(loop.wallTime());
             long until = log.complete();
-            List<SlotEpoch> served = ranges.served();
-            boolean isBelieved = SlotDigest.of(served) == request.believed() && areAccepted(told);
+            OpenSlots served = table.open();
+            boolean isBelieved = served.digest() == request.believed() && areAccepted(told);
             log.toldUntil(until);
             ceiling.cover(until, () -> answer.accept(new Response.KeysChanged(
-                    new KeyChanges(told.upTo(), continues, until, isBelieved ? null : served, told.rows()))));
+                    new KeyChanges(told.upTo(), continues, until, isBelieved ? null : served.epochs(), told.rows()))));
         }
     }
 }

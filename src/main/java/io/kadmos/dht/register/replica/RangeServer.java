@@ -1,21 +1,17 @@
 package io.kadmos.dht.register.replica;
 
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.KeysListed;
-import io.kadmos.dht.message.SlotDigest;
 import io.kadmos.dht.record.KeyEntry;
-import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.KeyListing;
 import io.kadmos.dht.storage.Rows;
@@ -59,11 +55,9 @@ public final class RangeServer {
     }
 
     private void run(ListKeys request, Consumer<Response> answer) {
-        List<SlotEpoch> served = served();
-        Set<Slot> slots = new HashSet<>();
-        served.forEach(where -> slots.add(where.slot()));
+        OpenSlots served = table.open();
         rows.keyOrder().list(request.range(), request.limit(),
-                key -> Optional.of(table.slotOf(key)).filter(slots::contains), listed -> {
+                key -> Optional.of(table.slotOf(key)).filter(served::contains), listed -> {
                     next();
                     answer.accept(listed.map(listing -> answer(request, served, listing))
                             .orElseGet(() -> rows.keyOrder().built() < 1
@@ -81,23 +75,16 @@ public final class RangeServer {
         }
     }
 
-    private Response answer(ListKeys request, List<SlotEpoch> servedBefore, KeyListing listing) {
-        List<SlotEpoch> served = servedBefore.stream().filter(where -> table.refusal(where).isEmpty()).toList();
-        boolean isBelieved = SlotDigest.of(served) == request.believed();
+    private Response answer(ListKeys request, OpenSlots servedBefore, KeyListing listing) {
+        OpenSlots served = table.stillOpen(servedBefore);
+        boolean isBelieved = served.digest() == request.believed();
         List<KeyEntry> rows = request.since() == 0
                 ? listing.rows()
                 : listing.rows().stream().filter(row -> isSince(request.since(), row)).toList();
-        return new KeysListed(isBelieved ? null : served, rows, listing.until());
+        return new KeysListed(isBelieved ? null : served.epochs(), rows, listing.until());
     }
 
     private static boolean isSince(long reading, KeyEntry row) {
         return row.summary() == null || row.summary().outline().accepted().hlc() >= reading;
-    }
-
-    /** The slots that this node speaks for now, ascending. */
-    List<SlotEpoch> served() {
-        return table.served().stream().flatMap(slot -> table.configuration(slot).stream()
-                .map(configuration -> new SlotEpoch(slot, configuration.epoch())))
-                .filter(where -> table.refusal(where).isEmpty()).toList();
     }
 }

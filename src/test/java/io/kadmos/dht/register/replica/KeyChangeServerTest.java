@@ -11,7 +11,6 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyChanges;
 import io.kadmos.dht.message.Request.FollowKeys;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.message.SlotDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
@@ -36,8 +35,7 @@ class KeyChangeServerTest {
 
     private final LoneReplica lone = new LoneReplica(request -> new Response.NotActive());
     private final SlotTable table = lone.context.table();
-    private final RangeServer ranges = new RangeServer(lone.replica);
-    private final KeyChangeServer server = new KeyChangeServer(lone.replica, ranges, lone.context.loop(),
+    private final KeyChangeServer server = new KeyChangeServer(lone.replica, lone.context.loop(),
             lone.context.clock(), 1);
     private final List<KeyChanges> told = new ArrayList<>();
 
@@ -78,7 +76,7 @@ class KeyChangeServerTest {
 
     private void ask(ChangePoint behind) {
         FollowKeys question = new FollowKeys(behind, KeyPrefixes.covering(List.of(Bytes.EMPTY)),
-                SlotDigest.of(ranges.served()));
+                table.open().digest());
         lone.ask(server::register, question, answer -> told.add(((Response.KeysChanged) answer).changes()));
         lone.pass();
     }
