@@ -2,7 +2,6 @@ package io.kadmos.http.batch;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 import io.kadmos.http.Operations.Underway;
@@ -69,6 +68,6 @@ final class Reply {
     /** The client has gone. If the answer is not taken yet, what waits for that does not begin any more. */
     void abandon() {
         release.run();
-        taken.completeExceptionally(new CancellationException("the client has gone"));
+        taken.cancel(false);
     }
 }
