@@ -135,6 +135,22 @@ final class ConnectionIT {
         }
     }
 
+    /** Long answers go through other buffers than short ones, while the next requests wait in theirs. */
+    @Test
+    void longAndShortAnswersToRequestsThatCameTogetherAreWhole() throws IOException {
+        StringBuilder requests = new StringBuilder();
+        List<String> values = Stream.of(1, 1_023, 5_000, 3, 20_000).map(length -> "<" + "v".repeat(length) + ">")
+                .toList();
+        for (String value : values) {
+            requests.append("PUT /kv/long HTTP/1.1\r\nHost: x\r\nContent-Length: ").append(value.length())
+                    .append("\r\n\r\n").append(value).append("GET /kv/long HTTP/1.1\r\nHost: x\r\n\r\n");
+        }
+        requests.append("GET /kv/absent HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+
+        assertThat(gateway.raw(CLIENTS, requests.toString().getBytes(US_ASCII), SLACK))
+                .containsSubsequence(values.stream().map(value -> "\r\n\r\n" + value + "HTTP/1.1 ").toList());
+    }
+
     /** Begins a request, sends a byte a second from then on, and tells after how long the node has ended it. */
     private static Callable<Duration> dribble(String port, String beginning) {
         return () -> {

@@ -1,17 +1,22 @@
 package io.kadmos.http.connection;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.tomcat.util.net.SocketBufferHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The buffers of a connection, which can be exchanged for others while they are empty: a connection on which hardly
- * anything happens needs none that are worth mentioning. As little thread-safe as those of the web server.
+ * anything happens needs none that are worth mentioning, and a long answer a wide one. As little thread-safe as those
+ * of the web server.
  */
 final class ClientBuffers extends SocketBufferHandler {
 
     private final int readBytes;
     private final int writeBytes;
     private volatile SocketBufferHandler buffers;
+    /** Takes what is written instead of the usual buffer, if there is one. */
+    private final AtomicReference<@Nullable SocketBufferHandler> wide = new AtomicReference<>();
 
     /** Begins, and begins anew for each further connection, with buffers as large as these. */
     ClientBuffers(SocketBufferHandler usual) {
@@ -26,8 +31,24 @@ final class ClientBuffers extends SocketBufferHandler {
         buffers = new SocketBufferHandler(toRead, toWrite, false);
     }
 
+    /**
+     * Writes through a buffer of so many bytes from now on; what has been read stays. Returns what takes that back,
+     * which does nothing where these buffers serve another connection by then.
+     */
+    Runnable widen(int toWrite) {
+        SocketBufferHandler own = new SocketBufferHandler(1, toWrite, false);
+        wide.set(own);
+        return () -> wide.compareAndSet(own, null);
+    }
+
+    private SocketBufferHandler writing() {
+        SocketBufferHandler instead = wide.get();
+        return instead == null ? buffers : instead;
+    }
+
     @Override
     public void reset() {
+        wide.set(null);
         if (buffers.getReadBuffer().capacity() != readBytes || buffers.getWriteBuffer().capacity() != writeBytes) {
             exchange(readBytes, writeBytes);
         }
@@ -61,27 +82,27 @@ final class ClientBuffers extends SocketBufferHandler {
 
     @Override
     public void configureWriteBufferForWrite() {
-        buffers.configureWriteBufferForWrite();
+        writing().configureWriteBufferForWrite();
     }
 
     @Override
     public void configureWriteBufferForRead() {
-        buffers.configureWriteBufferForRead();
+        writing().configureWriteBufferForRead();
     }
 
     @Override
     public boolean isWriteBufferWritable() {
-        return buffers.isWriteBufferWritable();
+        return writing().isWriteBufferWritable();
     }
 
     @Override
     public ByteBuffer getWriteBuffer() {
-        return buffers.getWriteBuffer();
+        return writing().getWriteBuffer();
     }
 
     @Override
     public boolean isWriteBufferEmpty() {
-        return buffers.isWriteBufferEmpty();
+        return writing().isWriteBufferEmpty();
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Request;
 import org.apache.coyote.UpgradeToken;
@@ -30,12 +31,20 @@ public class ServedConnection extends Http11Processor {
     private static final long NEVER = -1;
     private static final int NO_TIMEOUT = -1;
     private static final long TO_TAKE_ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
+    /** Room for the head of an answer, as long as it usually is. */
+    private static final int HEAD_BYTES = 1 << 10;
+    /** Longer writes to a socket save next to nothing. */
+    private static final int WIDEST_BYTES = 64 << 10;
+    /** Half a mebibyte in the whole process. An answer that its client takes at once has one for microseconds. */
+    private static final Semaphore WIDE_BUFFERS = new Semaphore(8);
 
     private final AbstractHttp11Protocol<?> protocol;
     private final ConnectionWatch watch;
     private volatile long servingSinceNanos;
     private volatile @Nullable Thread thread;
     private volatile boolean streams;
+    /** Takes back the wide buffer of this connection; null while it has none. */
+    private @Nullable Runnable narrowing;
 
     /** A connection that the watch may cut. */
     protected ServedConnection(AbstractHttp11Protocol<?> protocol, Adapter adapter, ConnectionWatch watch) {
@@ -77,6 +86,33 @@ public class ServedConnection extends Http11Processor {
     }
 
     /**
+     * A body of so many bytes is about to be written at once. The buffer of a connection is small, and each filling is
+     * a call of the system; so a long answer gets a wider one, unless slow clients have all of those. Only the thread
+     * of the request may tell.
+     */
+    public static void expectAnswer(HttpServletRequest request, int bytes) {
+        if (bytes > HEAD_BYTES && request.getAttribute(ATTRIBUTE) instanceof ServedConnection served) {
+            served.widen(HEAD_BYTES + Math.min(bytes, WIDEST_BYTES));
+        }
+    }
+
+    private void widen(int bytes) {
+        if (narrowing == null && socketWrapper.getSocketBufferHandler() instanceof ClientBuffers buffers
+                && buffers.isWriteBufferEmpty() && WIDE_BUFFERS.tryAcquire()) {
+            narrowing = buffers.widen(bytes);
+        }
+    }
+
+    /** The answer has been written, or never will be. */
+    private void narrow() {
+        if (narrowing != null) {
+            narrowing.run();
+            narrowing = null;
+            WIDE_BUFFERS.release();
+        }
+    }
+
+    /**
      * Whether the client of a request without a body has closed its connection. Only the thread of the request may ask.
      */
     public static boolean hasLeft(HttpServletRequest request) {
@@ -97,6 +133,7 @@ public class ServedConnection extends Http11Processor {
 
     /** The head of the next request has been read. */
     protected final void began(Request head) {
+        narrow();
         setStreams(false);
         head.setAttribute(ATTRIBUTE, this);
     }
@@ -117,6 +154,7 @@ public class ServedConnection extends Http11Processor {
             state = super.service(connection);
             return state;
         } finally {
+            narrow();
             watch.ended(connection);
             thread = null;
             handOver(connection, state);

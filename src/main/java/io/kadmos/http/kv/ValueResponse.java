@@ -13,6 +13,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.EntityTags;
+import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -80,6 +81,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         int length = range == null ? bytes.length : range.end() - range.start();
         response.setContentLength(length);
         if (!request.getMethod().equals("HEAD")) {
+            ServedConnection.expectAnswer(request, length);
             response.getOutputStream().write(bytes, start, length);
         }
     }

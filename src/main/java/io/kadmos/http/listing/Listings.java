@@ -69,6 +69,7 @@ public final class Listings implements KeyHandlers.Handler {
                 byte[] body = json.writeValueAsBytes(PageView.of(page));
                 response.setContentType("application/json");
                 response.setContentLength(body.length);
+                ServedConnection.expectAnswer(request, body.length);
                 response.getOutputStream().write(body);
             });
         } else if (streams.tryAcquire()) {
