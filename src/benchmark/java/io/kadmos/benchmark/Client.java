@@ -1,5 +1,6 @@
 package io.kadmos.benchmark;
 
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /**
@@ -20,6 +22,7 @@ final class Client implements AutoCloseable {
     private static final String LENGTH = "content-length: ";
     /** Ends an answer that is sent in parts. */
     private static final String LAST_CHUNK = "\r\n0\r\n\r\n";
+    private static final int LINE_END_BYTES = 2;
     private static final int BUFFER_BYTES = 2 << 20;
     /** No answer of these requests has a longer head. */
     private static final int HEAD_BYTES = 1 << 10;
@@ -49,7 +52,7 @@ final class Client implements AutoCloseable {
     Answer ask(String method, String path, byte[] body) throws IOException {
         String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n"
                 + (method.equals("GET") ? "" : "Content-Length: " + body.length + "\r\n")
-                + (method.equals("POST") ? "Content-Type: application/x-ndjson\r\n" : "") + "\r\n";
+                + (method.equals("POST") && body.length > 0 ? "Content-Type: application/x-ndjson\r\n" : "") + "\r\n";
         byte[] request = Arrays.copyOf(head.getBytes(StandardCharsets.US_ASCII), head.length() + body.length);
         System.arraycopy(body, 0, request, head.length(), body.length);
         out.write(request);
@@ -70,8 +73,22 @@ final class Client implements AutoCloseable {
         while (isInParts ? !endsWithLastChunk(end) : end < head + length) {
             end += readMore(end);
         }
-        length = isInParts ? end - head : length;
-        return new Answer(status, Arrays.copyOfRange(buffer, head, head + length));
+        return new Answer(status, isInParts ? chunks(head, end) : Arrays.copyOfRange(buffer, head, head + length));
+    }
+
+    /** What the chunks of an answer hold, without the lines that tell their sizes. */
+    private byte[] chunks(int from, int end) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream(end - from);
+        int at = from;
+        while (at < end) {
+            int size = 0;
+            while (buffer[at] != '\r') {
+                size = size << 4 | HexFormat.fromHexDigit(buffer[at++]);
+            }
+            body.write(buffer, at + LINE_END_BYTES, size);
+            at += size + 2 * LINE_END_BYTES;
+        }
+        return body.toByteArray();
     }
 
     private boolean endsWithLastChunk(int end) {

@@ -6,17 +6,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /** Clients that ask all nodes for a while, each over a connection of its own, and check what they read. */
 final class Load {
 
-    private static final int FIRST_FAILURE = 400;
+    private static final int FILLING_CLIENTS = 6;
+    private static final int FILLING_ATTEMPTS = 10;
     private static final int DIGITS = 3;
 
     private final Store store;
@@ -35,17 +41,47 @@ final class Load {
      * @param latencies in microseconds. With a rate they count from when the request was due: a client that waits for a
      *     slow answer does not leave out the requests that it would have sent meanwhile
      * @param wrong answers that were refusals, or other values than were written
+     * @param longestGap the longest time between two right answers, whichever clients had them
      */
-    record Outcome(Histogram latencies, long wrong, Duration elapsed) {}
+    record Outcome(Histogram latencies, long wrong, Duration longestGap, Duration elapsed) {}
+
+    /** What happened to one client. */
+    private record Tally(Histogram latencies, long wrong) {}
+
+    /** The times between the answers to all clients. Callable from any thread. */
+    private static final class Gaps {
+
+        private final AtomicLong latestNanos = new AtomicLong(System.nanoTime());
+        private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
+
+        void answered() {
+            long nowNanos = System.nanoTime();
+            longestNanos.accumulate(nowNanos - latestNanos.getAndAccumulate(nowNanos, Math::max));
+        }
+
+        Duration longest() {
+            return Duration.ofNanos(Math.max(longestNanos.get(), System.nanoTime() - latestNanos.get()));
+        }
+    }
 
     /** Writes every key once, so that no read misses. */
-    void fill() throws IOException {
-        try (Client client = new Client(ports.getFirst())) {
-            for (int key = 0; key < options.keys(); key++) {
-                Client.Answer answer = client.ask(store.put(Session.name(key), Session.value(key, options)));
-                if (answer.status() >= FIRST_FAILURE) {
-                    throw new IOException("a key could not be written: " + answer.status());
+    void fill() throws InterruptedException {
+        sideBySide(FILLING_CLIENTS, client -> () -> {
+            try (Session session = new Session(Work.BATCH, client, store, ports, options)) {
+                int size = Session.OPERATIONS_OF_A_BATCH;
+                for (int from = client * size; from < options.keys(); from += FILLING_CLIENTS * size) {
+                    fill(session, IntStream.range(from, Math.min(from + size, options.keys())).toArray());
                 }
+            }
+            return client;
+        });
+    }
+
+    /** Nodes that have just started may miss a deadline. */
+    private static void fill(Session session, int[] keys) throws IOException {
+        for (int attempt = 1; !session.write(keys); attempt++) {
+            if (attempt == FILLING_ATTEMPTS) {
+                throw new IOException("the keys from " + Session.name(keys[0]) + " on could not be written");
             }
         }
     }
@@ -53,33 +89,32 @@ final class Load {
     /** Does one kind of work for so long. */
     Outcome run(Work work, Duration span) throws InterruptedException {
         long startNanos = System.nanoTime();
-        List<Future<Outcome>> clients = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(options.connections())) {
-            for (int i = 0; i < options.connections(); i++) {
-                int client = i;
-                clients.add(threads.submit(() -> run(work, client, startNanos, span)));
-            }
-        }
+        Gaps gaps = new Gaps();
+        List<Tally> clients = sideBySide(options.connections(),
+                client -> () -> run(work, client, startNanos, span, gaps));
         Histogram latencies = new Histogram(DIGITS);
         long wrong = 0;
-        for (Future<Outcome> client : clients) {
-            Outcome outcome = outcome(client);
-            latencies.add(outcome.latencies());
-            wrong += outcome.wrong();
+        for (Tally client : clients) {
+            latencies.add(client.latencies());
+            wrong += client.wrong();
         }
-        return new Outcome(latencies, wrong, Duration.ofNanos(System.nanoTime() - startNanos));
+        return new Outcome(latencies, wrong, gaps.longest(), Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
-    private static Outcome outcome(Future<Outcome> client) throws InterruptedException {
-        try {
-            return client.get();
+    private static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
+        try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+            List<T> results = new ArrayList<>();
+            for (Future<T> client : threads.invokeAll(IntStream.range(0, clients).mapToObj(task).toList())) {
+                results.add(client.get());
+            }
+            return results;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a client was left alone", e.getCause());
+            throw new IllegalStateException("a client has failed", e.getCause());
         }
     }
 
-    private Outcome run(Work work, int client, long startNanos, Duration span) throws IOException {
-        SplittableRandom random = new SplittableRandom(client);
+    private Tally run(Work work, int client, long startNanos, Duration span, Gaps gaps) throws IOException {
+        SplittableRandom random = new SplittableRandom(startNanos + client); // other keys in each round
         Histogram latencies = new Histogram(DIGITS);
         long wrong = 0;
         long endNanos = startNanos + span.toNanos();
@@ -87,12 +122,16 @@ final class Load {
             long dueNanos = due(startNanos, client, 0);
             for (long request = 1; dueNanos < endNanos; request++) {
                 Session.Done done = session.next(random, dueNanos);
-                wrong += done.isRight() ? 0 : 1;
+                if (done.isRight()) {
+                    gaps.answered();
+                } else {
+                    wrong++;
+                }
                 latencies.recordValue(Math.max(1, (System.nanoTime() - done.sinceNanos()) / 1_000));
                 dueNanos = due(startNanos, client, request);
             }
         }
-        return new Outcome(latencies, wrong, span);
+        return new Tally(latencies, wrong);
     }
 
     /** Waits until the next request of a client is due. Without a rate that is now. */

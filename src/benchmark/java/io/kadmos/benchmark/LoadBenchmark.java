@@ -9,6 +9,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.kadmos.benchmark.CpuTime.Purpose;
@@ -23,11 +25,18 @@ public final class LoadBenchmark {
 
     private static final double[] PERCENTILES = {50, 99, 99.9};
     private static final double MICROS = 1_000;
+    private static final int PERCENT = 100;
 
     private LoadBenchmark() {}
 
     /** One work in one round. */
     private record Measured(Outcome outcome, CpuTime cpu) {
+
+        static Measured of(Load load, Work work, Duration span, List<Long> pids) throws InterruptedException {
+            CpuTime before = CpuTime.of(pids);
+            Outcome outcome = load.run(work, span);
+            return new Measured(outcome, CpuTime.of(pids).since(before));
+        }
 
         long requests() {
             return outcome.latencies().getTotalCount();
@@ -50,6 +59,7 @@ public final class LoadBenchmark {
         try {
             for (Store store : options.stores()) {
                 benches.add(Bench.start(store, options));
+                benches.getLast().warmUp(options);
             }
             for (int round = 0; round < options.rounds(); round++) {
                 for (Work work : options.works()) {
@@ -57,6 +67,9 @@ public final class LoadBenchmark {
                         bench.measure(work, Duration.ofSeconds(options.seconds()));
                     }
                 }
+            }
+            for (Bench bench : benches) {
+                bench.end(options);
             }
         } finally {
             for (Bench bench : benches) {
@@ -74,22 +87,52 @@ public final class LoadBenchmark {
     /** A cluster of one store, and what was measured of it. */
     private record Bench(Store store, Nodes nodes, Load load, Map<Work, List<Measured>> rounds) {
 
-        /** Starts a cluster, and has it warm up. */
         static Bench start(Store store, LoadOptions options) throws IOException, InterruptedException {
             Nodes nodes = Nodes.start(store, options.nodes(), options.heap());
-            Load load = new Load(store, nodes.ports(), options);
-            load.fill();
-            for (Work work : options.works()) {
-                load.run(work, Duration.ofSeconds(options.warmUpSeconds()).dividedBy(options.works().size()));
-            }
-            return new Bench(store, nodes, load, new EnumMap<>(Work.class));
+            return new Bench(store, nodes, new Load(store, nodes.ports(), options), new EnumMap<>(Work.class));
         }
 
-        void measure(Work work, Duration span) throws InterruptedException {
+        /** As fast as the nodes answer: behind a rate that cold nodes cannot keep, it would take much longer. */
+        void warmUp(LoadOptions options) throws InterruptedException {
+            load.fill();
+            for (Work work : options.works()) {
+                new Load(store, nodes.ports(), options.withoutRate()).run(work,
+                        Duration.ofSeconds(options.warmUpSeconds()).dividedBy(options.works().size()));
+            }
+        }
+
+        /** Measures a round, and prints it: so a long run shows what drifts. */
+        void measure(Work work, Duration span) throws IOException, InterruptedException {
+            Measured measured = Measured.of(load, work, span, nodes.pids());
+            rounds.computeIfAbsent(work, _ -> new ArrayList<>()).add(measured);
+            System.out.println(store + " " + row(work, List.of(measured)) + " " + nodes.footprint());
+        }
+
+        void end(LoadOptions options) throws InterruptedException {
+            Duration span = Duration.ofSeconds(options.seconds());
+            for (LoadOptions.Ending ending : options.endings()) {
+                System.out.println(store + " " + switch (ending) {
+                    case IDLE -> idle(span);
+                    case KILL -> kill(options, span);
+                });
+            }
+        }
+
+        private String idle(Duration span) throws InterruptedException {
             CpuTime before = CpuTime.of(nodes.pids());
-            Outcome outcome = load.run(work, span);
-            rounds.computeIfAbsent(work, _ -> new ArrayList<>())
-                    .add(new Measured(outcome, CpuTime.of(nodes.pids()).since(before)));
+            Thread.sleep(span);
+            double cores = (double) CpuTime.of(nodes.pids()).since(before).total() / span.toNanos();
+            return "idle: %.1f %% of a core for each node".formatted(PERCENT * cores / nodes.pids().size());
+        }
+
+        private String kill(LoadOptions options, Duration span) throws InterruptedException {
+            int others = options.nodes() - 1;
+            Work work = options.works().getFirst();
+            CompletableFuture.delayedExecutor(span.toMillis() / 4, TimeUnit.MILLISECONDS).execute(nodes::killLast);
+            Measured measured = Measured.of(new Load(store, nodes.ports().subList(0, others), options), work, span,
+                    nodes.pids().subList(0, others));
+            return "with a node killed " + row(work, List.of(measured)) + " longest gap "
+                    + measured.outcome().longestGap().toMillis() + " ms";
         }
     }
 

@@ -19,14 +19,23 @@ import java.util.Map;
  * @param rate requests a second over all connections; 0 for as many as the nodes answer
  * @param warmUpSeconds of all works together, before the first round
  * @param seconds of one work in one round
+ * @param endings what happens behind the last round
  */
 record LoadOptions(List<Store> stores, int nodes, String heap, List<Work> works, int connections, int rate, int keys,
-        int valueBytes, int warmUpSeconds, int seconds, int rounds) {
+        int valueBytes, int warmUpSeconds, int seconds, int rounds, List<Ending> endings) {
+
+    /** What is measured once, for as long as a round takes. */
+    enum Ending {
+        /** No client asks anything. */
+        IDLE,
+        /** The first work through all nodes but one, which is killed after a quarter of the time. */
+        KILL
+    }
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(entry("store", "kadmos"),
             entry("nodes", "3"), entry("heap", "256m"), entry("work", "get,put,mix"),
             entry("connections", "32"), entry("rate", "0"), entry("keys", "10000"), entry("value-bytes", "100"),
-            entry("warm-up", "60"), entry("seconds", "10"), entry("rounds", "3"));
+            entry("warm-up", "60"), entry("seconds", "10"), entry("rounds", "3"), entry("then", ""));
 
     /** Parses arguments. @throws IllegalArgumentException if one is not known, or its value is no number */
     static LoadOptions parse(String... arguments) {
@@ -45,11 +54,18 @@ record LoadOptions(List<Store> stores, int nodes, String heap, List<Work> works,
         return new LoadOptions(stores, number(given, "nodes"), given.get("heap"), works,
                 number(given, "connections"), number(given, "rate"), number(given, "keys"),
                 number(given, "value-bytes"), number(given, "warm-up"), number(given, "seconds"),
-                number(given, "rounds"));
+                number(given, "rounds"), named(Ending.class, given.get("then")));
+    }
+
+    /** The same with as many requests as the nodes answer. */
+    LoadOptions withoutRate() {
+        return new LoadOptions(stores, nodes, heap, works, connections, 0, keys, valueBytes, warmUpSeconds, seconds,
+                rounds, endings);
     }
 
     private static <E extends Enum<E>> List<E> named(Class<E> type, String names) {
-        return Arrays.stream(names.split(",")).map(name -> Enum.valueOf(type, name.toUpperCase(Locale.ROOT))).toList();
+        return Arrays.stream(names.split(",")).filter(name -> !name.isEmpty())
+                .map(name -> Enum.valueOf(type, name.toUpperCase(Locale.ROOT).replace('-', '_'))).toList();
     }
 
     private static int number(Map<String, String> given, String name) {

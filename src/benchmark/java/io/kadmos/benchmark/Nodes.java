@@ -55,7 +55,23 @@ final class Nodes implements AutoCloseable {
     }
 
     List<Long> pids() {
-        return processes.stream().map(Process::pid).toList();
+        return processes.stream().filter(Process::isAlive).map(Process::pid).toList();
+    }
+
+    /** Kills the last node, without a warning. */
+    void killLast() {
+        processes.getLast().destroyForcibly();
+    }
+
+    /** What the first node holds now, as Linux tells it: its memory, and its open files and sockets. */
+    String footprint() throws IOException {
+        Path process = Path.of("/proc", pids().getFirst().toString());
+        long kibibytes = Files.readAllLines(process.resolve("status")).stream()
+                .filter(line -> line.startsWith("VmRSS")).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
+        try (Stream<Path> handles = Files.list(process.resolve("fd"))) {
+            return (kibibytes >> 10) + " MiB, " + handles.count() + " handles";
+        }
     }
 
     @Override

@@ -5,13 +5,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /** What one client does, request after request, over its connection. For one thread. */
 final class Session implements AutoCloseable {
 
+    static final int OPERATIONS_OF_A_BATCH = 100;
+
     private static final int FIRST_FAILURE = 400;
-    private static final int OPERATIONS_OF_A_BATCH = 100;
+    /** Several batches of larger values at once would be more than a node admits. */
+    private static final int MOST_BYTES_IN_A_LINE = 4 << 10;
     private static final int KEYS_OF_A_PAGE = 1_000;
+    private static final int REQUESTS_OF_A_CHURN = 10;
+    private static final byte[] NO_BODY = {};
 
     private final Work work;
     private final LoadOptions options;
@@ -19,6 +26,8 @@ final class Session implements AutoCloseable {
     private final Client connection;
     private final Client stream;
     private final String ownKey;
+    /** The path of the key that this client created last. */
+    private String created = "/kv/none";
 
     /** @param sinceNanos from when the time of the request counts */
     record Done(boolean isRight, long sinceNanos) {}
@@ -39,8 +48,10 @@ final class Session implements AutoCloseable {
     Done next(SplittableRandom random, long dueNanos) throws IOException {
         return switch (work) {
             case GET, LOCAL, PUT, MIX -> new Done(isRight(random), dueNanos);
-            case BATCH -> new Done(isBatchRight(random), dueNanos);
-            case LIST -> new Done(isPageRight(), dueNanos);
+            case BATCH, BATCH_GET -> new Done(isBatchRight(random), dueNanos);
+            case ADD -> new Done(succeeds("POST", "/kv/counter?add=1", NO_BODY), dueNanos);
+            case CHURN -> new Done(isChurnRight(random), dueNanos);
+            case LIST -> new Done(isPageRight(random), dueNanos);
             case FOLLOW -> follow();
         };
     }
@@ -53,24 +64,60 @@ final class Session implements AutoCloseable {
         return store.holds(connection.ask(store.get(name(key) + work.query())), value(key, options));
     }
 
-    private boolean isBatchRight(SplittableRandom random) throws IOException {
-        StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < OPERATIONS_OF_A_BATCH; i++) {
-            int key = random.nextInt(options.keys());
-            lines.append("{\"put\":\"key-").append(key).append("\",\"text\":\"").append(text(value(key, options)))
-                    .append("\"}\n");
+    /** Writes some keys, in one request where the store can. Returns whether all are written. */
+    boolean write(int... keys) throws IOException {
+        if (store == Store.KADMOS && options.valueBytes() <= MOST_BYTES_IN_A_LINE) {
+            return isBatchRight(keys,
+                    key -> "{\"put\":\"" + name(key) + "\",\"text\":\"" + text(value(key, options)) + "\"}\n");
         }
-        Client.Answer answer = connection.ask("POST", "/kv/", lines.toString().getBytes(StandardCharsets.US_ASCII));
-        return count(answer, "\"status\":20") == OPERATIONS_OF_A_BATCH;
+        boolean isWritten = true;
+        for (int key : keys) {
+            isWritten &= connection.ask(store.put(name(key), value(key, options))).status() < FIRST_FAILURE;
+        }
+        return isWritten;
     }
 
-    private boolean isPageRight() throws IOException {
-        Client.Answer page = connection.ask("GET", "/kv/?prefix=key-&limit=" + KEYS_OF_A_PAGE, new byte[0]);
-        return count(page, "\"key\":") == Math.min(KEYS_OF_A_PAGE, options.keys());
+    private boolean isBatchRight(SplittableRandom random) throws IOException {
+        int[] keys = random.ints(OPERATIONS_OF_A_BATCH, 0, options.keys()).toArray();
+        return work == Work.BATCH ? write(keys) : isBatchRight(keys, key -> "{\"get\":\"" + name(key) + "\"}\n");
+    }
+
+    private boolean isBatchRight(int[] keys, IntFunction<String> line) throws IOException {
+        String lines = Arrays.stream(keys).mapToObj(line).collect(Collectors.joining());
+        Client.Answer answer = connection.ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
+        return count(answer, "\"status\":20") == keys.length;
+    }
+
+    private boolean isChurnRight(SplittableRandom random) throws IOException {
+        return switch (random.nextInt(REQUESTS_OF_A_CHURN)) {
+            case 0 -> {
+                created = ownKey + "-" + System.nanoTime();
+                yield succeeds("PUT", created + "?ttl=30s", value(0, options));
+            }
+            case 1 -> succeeds("DELETE", created, NO_BODY);
+            default -> isRight(random);
+        };
+    }
+
+    private boolean succeeds(String method, String path, byte[] body) throws IOException {
+        return connection.ask(method, path, body).status() < FIRST_FAILURE;
+    }
+
+    /** The same page again and again would come from the caches. Only the last one may be short. */
+    private boolean isPageRight(SplittableRandom random) throws IOException {
+        Client.Answer page = connection.ask("GET",
+                "/kv/?prefix=key-&limit=" + KEYS_OF_A_PAGE + "&after=" + name(random.nextInt(options.keys())), NO_BODY);
+        return page.status() < FIRST_FAILURE
+                && (count(page, "\"key\":") == KEYS_OF_A_PAGE || count(page, "\"next\":") == 0);
     }
 
     private static int count(Client.Answer answer, String part) {
-        return text(answer.body()).split(part, -1).length - 1;
+        String text = text(answer.body());
+        int count = 0;
+        for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
+            count++;
+        }
+        return count;
     }
 
     private Done follow() throws IOException {

@@ -14,7 +14,13 @@ enum Work {
     MIX(10, ""),
     /** A hundred writes in one request. */
     BATCH(100, ""),
-    /** A page of up to 1 000 keys. */
+    /** A hundred reads in one request. */
+    BATCH_GET(0, ""),
+    /** All clients add to one counter. */
+    ADD(100, ""),
+    /** Keys come and go: of ten requests eight read, one creates a key that expires or is deleted, and one deletes. */
+    CHURN(0, ""),
+    /** A page of up to 1 000 keys, which begins anywhere. */
     LIST(0, ""),
     /** A write through one node, and the time from its answer until a client hears of it that follows at another one. */
     FOLLOW(100, "");
