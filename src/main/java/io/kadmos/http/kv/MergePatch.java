@@ -1,11 +1,7 @@
 package io.kadmos.http.kv;
 
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.cfg.JsonNodeFeature;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import io.kadmos.dht.record.Body;
@@ -24,10 +20,9 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
     /** For patch and value each: a node merges them on its event loop, where more would keep all others waiting. */
     static final int MAX_BYTES = 64 << 10;
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
-                    DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
+    /** What patch and value have to be, for a client that is told that one of them is not. */
+    static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH
+            + " levels deep, in which no object has a member twice";
 
     /** Parses a patch of values of at most so many bytes. @throws Problem if it is too large, or not JSON */
     static MergePatch parse(Bytes body, int maxValueBytes) {
@@ -35,14 +30,8 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
             throw new Problem(Kind.VALUE_TOO_LARGE, "a patch has at most " + MAX_BYTES + " bytes")
                     .with("limit", MAX_BYTES);
         }
-        try {
-            JsonNode patch = JSON.readTree(body.array());
-            if (!patch.isMissingNode()) {
-                return new MergePatch(patch, maxValueBytes);
-            }
-        } catch (JacksonException _) { // answered below
-        }
-        throw new Problem(Kind.BAD_REQUEST, "the body is no JSON value: see RFC 7396");
+        return new MergePatch(LiteralJson.read(body).orElseThrow(
+                () -> new Problem(Kind.BAD_REQUEST, "the body is not " + FORM + ": see RFC 7396")), maxValueBytes);
     }
 
     @Override
@@ -53,18 +42,14 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
         if (present.value().length() > MAX_BYTES) {
             return new Next.None(Cause.TOO_LARGE_TO_PATCH);
         }
-        try {
-            JsonNode value = JSON.readTree(present.value().array());
-            if (value.isMissingNode()) {
-                return new Next.None(Cause.NOT_JSON);
-            }
-            byte[] merged = JSON.writeValueAsBytes(merge(value, patch));
-            return merged.length > maxValueBytes
-                    ? new Next.None(Cause.TOO_LARGE)
-                    : new Next.Value(new Body(present.contentType(), present.contentEncoding(), Bytes.wrap(merged)));
-        } catch (JacksonException e) {
+        JsonNode value = LiteralJson.read(present.value()).orElse(null);
+        if (value == null) {
             return new Next.None(Cause.NOT_JSON);
         }
+        Bytes merged = LiteralJson.write(merge(value, patch));
+        return merged.length() > maxValueBytes
+                ? new Next.None(Cause.TOO_LARGE)
+                : new Next.Value(new Body(present.contentType(), present.contentEncoding(), merged));
     }
 
     /** The function MergePatch of RFC 7396 §2. The parser bounds how deep both are. */
@@ -72,7 +57,7 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
         if (!(patch instanceof ObjectNode changes)) {
             return patch;
         }
-        ObjectNode merged = target instanceof ObjectNode object ? object : JSON.createObjectNode();
+        ObjectNode merged = target instanceof ObjectNode object ? object : changes.objectNode();
         changes.properties().forEach(change -> {
             if (change.getValue().isNull()) {
                 merged.remove(change.getKey());

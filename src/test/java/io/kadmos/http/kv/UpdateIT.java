@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
 
@@ -135,6 +136,14 @@ final class UpdateIT {
         HttpResponse<String> now = gateway.get("/kv/json");
         assertThat(now.body()).isEqualTo(merged);
         assertThat(now.headers().firstValue("Content-Type")).contains("application/json");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1e9999999999", "-0.0", "1.5e1", "0.00000001", "-0"})
+    void mergesNumbersAsTheyAreWritten(String number) {
+        gateway.put("/kv/numbers", "{\"a\":[" + number + "]}");
+        assertThat(gateway.send("PATCH", "/kv/numbers", "{\"b\":" + number + "}", MERGE).statusCode()).isEqualTo(204);
+        assertThat(gateway.get("/kv/numbers").body()).isEqualTo("{\"a\":[" + number + "],\"b\":" + number + "}");
     }
 
     @Test
