@@ -182,6 +182,23 @@ class PromptnessTest {
     }
 
     @Test
+    void aFunctionThatThrowsHoldsUpNoOtherWriteOfItsKey() {
+        Scenario scenario = new Scenario(4, 3);
+        List<Effect> effects = List.of(new Effect.Update(_ -> {
+            throw new IllegalStateException("a bug, on purpose");
+        }, null), new Effect.Delete());
+
+        List<CompletableFuture<WriteOutcome>> writes = effects.stream().map(effect -> scenario.machine(0).node()
+                .orElseThrow().write(Key.of("greeting"), scenario.mutation(effect), Call.within(Scenario.TIMEOUT)))
+                .toList();
+        scenario.pass(MOMENTS);
+
+        assertThat(writes).allMatch(CompletableFuture::isDone);
+        assertThat(writes.getLast().join()).isInstanceOf(Written.class);
+        assertThat(scenario.world().findings().all()).as("the bug is reported").hasSize(1);
+    }
+
+    @Test
     void aGatewayWithoutAMajorityAnswersWhenTheTimeIsOver() {
         Scenario scenario = new Scenario(4, 3);
         scenario.put(0, "greeting", "hello");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent.Phase;
@@ -200,9 +201,23 @@ final class ProposalRun {
         private void promiseEnded(Member member, CallResult result) {
             watch.replied(member, result);
             follow(result instanceof CallResult.Answered(var response, _)
-                    ? proposal.promiseAnswered(member, response, gateway.trustedTime())
+                    ? decide(() -> proposal.promiseAnswered(member, response, gateway.trustedTime()))
                     : proposal.failed(member));
             waitIfRefused(result);
+        }
+
+        /**
+         * Takes a step that may apply a function to the bytes of a client. A bug there ends this run before it is
+         * reported: all other writes of the key wait for that end.
+         */
+        private Step decide(Supplier<Step> step) {
+            try {
+                return step.get();
+            } catch (RuntimeException bug) {
+                end(RoundEnd.FAILED);
+                ProposalRun.this.end(new Ending.Uncertain());
+                throw bug;
+            }
         }
 
         /**
@@ -309,7 +324,7 @@ final class ProposalRun {
             switch (answer) {
                 case Receipts.Answer.Known(var held) when !deadline.hasPassed() -> {
                     operation.learn(known -> learn.apply(held, known));
-                    follow(proposal.goOn(gateway.trustedTime()));
+                    follow(decide(() -> proposal.goOn(gateway.trustedTime())));
                 }
                 case Receipts.Answer.Known _ -> {
                     end(RoundEnd.FAILED);

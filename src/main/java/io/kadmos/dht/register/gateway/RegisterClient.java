@@ -205,8 +205,11 @@ public final class RegisterClient {
 
     private void run(GatewayContext through, Key key, Operation operation, Deadline deadline, Consumer<Ending> done) {
         ProposalRun run = new ProposalRun(through, key, operation, deadline, ending -> {
-            done.accept(ending);
-            queues.leave(key, ending);
+            try {
+                done.accept(ending);
+            } finally {
+                queues.leave(key, ending);
+            }
         });
         if (!queues.enter(key, deadline, new KeyQueues.Turn(operation, run::start, done))) {
             done.accept(new Ending.NothingDone(Reason.OVERLOADED));
