@@ -138,6 +138,8 @@ final class CounterClients {
         if (outcome instanceof Written(Applied applied, _, _) && applied.value() != null) {
             counted.add(new Counted(calledAt, world.scheduler().nowNanos(), number(applied.value()),
                     applied.fence().orElseThrow()));
+        } else if (outcome instanceof Written) {
+            world.findings().add(key, "an addition is not told its sum: " + outcome);
         } else if (!(outcome instanceof NotApplied)) {
             unknown++;
         }

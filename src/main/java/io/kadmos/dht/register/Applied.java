@@ -14,7 +14,8 @@ import io.kadmos.dht.record.Version;
  * @param created whether the key held no value before
  * @param expiresAt when the value expires; null if it does not, or if a later write has replaced it
  * @param fence greater than that of every earlier write of the key (protocol.md R20); empty if it is not known any more
- * @param value what a {@link Mutation.Effect.Update} made; null for every other write, or if a later one replaced it
+ * @param value what a {@link Mutation.Effect.Update} made; null for every other write. If a later write has replaced
+ *        it, only the request that made a small one knows it
  */
 public record Applied(Version version, boolean created, @Nullable Instant expiresAt, OptionalLong fence,
         @Nullable Body value) {

@@ -80,6 +80,11 @@ final class JointUpdate implements Function {
         return made.isEmpty() ? steps.getLast() : new Next.Value(made.getLast(), made.size());
     }
 
+    @Override
+    public boolean isSmall() {
+        return true;
+    }
+
     /** What each of them makes of the value that those before it left. */
     private List<Next> inTurn(@Nullable Body base) {
         List<Next> steps = new ArrayList<>(parts.size());
@@ -103,11 +108,8 @@ final class JointUpdate implements Function {
             return;
         }
         switch (all) {
-            case Written(Applied applied, _, _) when !applied.version().equals(operation.version()) ->
-                // An earlier round made them, of a value that is not known any more: some may have been refused.
-                tellNothing();
-            case Written written -> tellEach(written, operation.base());
-            case Refused _ -> tellEach(null, operation.base());
+            case Written written -> tellEach(written, operation.base(written.applied().version()));
+            case Refused _ -> tellEach(null, operation.base(operation.version()));
             case OutcomeUnknown _ -> tellNothing();
             default -> parts.forEach(part -> part.done.accept(all));
         }

@@ -1,6 +1,8 @@
 package io.kadmos.dht.register.gateway;
 
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,6 +44,11 @@ final class Operation {
     private @Nullable Sent sent;
     /** What the latest round made a new value of; null if the key held none. */
     private @Nullable Body base;
+    /** What each round made of a small value. Any of them may be the chosen one, and be replaced before it is known. */
+    private final Map<Version, Made> small = new HashMap<>();
+
+    /** What a function made of a value, which is null if there was none. */
+    private record Made(@Nullable Body base, Body value) {}
 
     /**
      * The chains that the ACCEPTs of the mutation were built on.
@@ -172,14 +179,15 @@ final class Operation {
         }
     }
 
-    /**
-     * The result of a write that a chosen record remembers; empty if it does not, or lacks the value that a change has
-     * made.
-     */
+    /** The result of a write that a chosen record remembers; empty if it does not, or only a round tells its value. */
     Optional<Result> resultIn(Held chosen) {
-        return chosen.outline() == null || mutation == null || mutation.effect() instanceof Effect.Update
-                ? Optional.empty()
-                : own(chosen.outline().lineage(), mutation.op()).map(own -> new Result.Done(applied(own, chosen)));
+        if (chosen.outline() == null || mutation == null) {
+            return Optional.empty();
+        }
+        boolean isUpdate = mutation.effect() instanceof Effect.Update;
+        return own(chosen.outline().lineage(), mutation.op())
+                .filter(own -> !isUpdate || small.containsKey(own.version()))
+                .map(own -> new Result.Done(applied(own, chosen)));
     }
 
     /**
@@ -204,9 +212,9 @@ final class Operation {
         return version;
     }
 
-    /** What the value of the latest {@link #version} was made of, if the operation is a change; null for no value. */
-    @Nullable Body base() {
-        return base;
+    /** The value to which a small function was applied in the round of a version; null for no value. */
+    @Nullable Body base(Version of) {
+        return of.equals(version) ? base : Objects.requireNonNull(small.get(of)).base;
     }
 
     /** Decides what a round proposes at its ballot, over the newest record among the promises. */
@@ -266,6 +274,9 @@ final class Operation {
         return switch (update.function().apply(base)) {
             case Next.None(var reason) -> keep(current, promises, ballot, new Result.Refused(reason));
             case Next.Value(var body, int updates) -> {
+                if (update.function().isSmall()) {
+                    small.put(version, new Made(base, body));
+                }
                 Lineage lineage = lineage(current, ballot.epoch());
                 long end = update.timeToLive() == null && isThere
                         ? Objects.requireNonNull(current.outline()).expiresAtMillis()
@@ -363,8 +374,10 @@ final class Operation {
         boolean stillThere = outline.version().equals(own.version());
         long fence = outline.lineage().fence(outline.lineage().countBefore(own) + own.writes());
         boolean isMade = Objects.requireNonNull(mutation).effect() instanceof Effect.Update;
+        Body there = stillThere && isMade ? current.body() : null;
+        Made made = small.get(own.version());
         return new Applied(own.version(), own.created(), stillThere ? current.expiry() : null, OptionalLong.of(fence),
-                stillThere && isMade ? current.body() : null);
+                made == null ? there : made.value);
     }
 
     private static Lineage lineage(Held held, int epoch) {

@@ -26,7 +26,6 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
-import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
@@ -75,13 +74,15 @@ class JointUpdateTest {
     }
 
     @Test
-    void whenAnEarlierRoundMadeThemNobodyKnowsOfWhat() {
+    void eachIsToldWhatAnEarlierRoundMade() {
         change.join(part(2, "b"), DEADLINE);
         Propose chosen = round(100, held(record(4, "")));
         round(200, held(record(5, "other")));
         Propose found = round(300, held(chosen.record()));
         end(found);
-        assertThat(told).hasSize(2).allMatch(OutcomeUnknown.class::isInstance);
+        long last = chosen.record().outline().lineage().fence(6);
+        assertThat(told).containsExactly(written(version(1), false, last - 1, "a"),
+                written(version(100), false, last, "ab"));
     }
 
     @Test
