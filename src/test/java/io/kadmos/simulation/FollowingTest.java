@@ -8,14 +8,18 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Follower.End;
 import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.Written;
 
 /** What a follower of keys hears: the last state of each, soon, whatever happens to nodes meanwhile. */
 class FollowingTest {
@@ -52,6 +56,32 @@ class FollowingTest {
         cluster.until(() -> !follower.told().isEmpty());
         assertThat(cluster.world().scheduler().nowNanos() - answered).isLessThan(Duration.ofMillis(20).toNanos());
         assertThat(follower.told()).containsExactly("put lock");
+    }
+
+    /** An identity round would outbid the write, and move the whole value once more. */
+    @Test
+    void leavesTheWriteOfALargeValueItsTime() {
+        Key key = Key.of("users/photo");
+        List<Member> members = cluster.cluster().configurations(SimulationOptions.FEW_SLOTS.slotOf(key.id())).getFirst()
+                .members();
+        List<Machine> holders = cluster.cluster().machines().stream().filter(each -> members.contains(each.member()))
+                .toList();
+        follow(0, USERS, Following.NOW);
+        cluster.put(1, key.text(), "small");
+        cluster.pass(SOON);
+
+        holders.subList(1, 3).forEach(slow -> slow.disk().hang(true));
+        var write = cluster.machine(1).node().orElseThrow().write(key,
+                cluster.mutation(new Effect.Put(Scenario.body("x".repeat(60_000)), null)),
+                Call.within(Scenario.TIMEOUT));
+        cluster.pass(Duration.ofSeconds(1));
+        Ballot own = cluster.cluster().durable(holders.getFirst(), key).orElseThrow().accepted();
+        holders.forEach(each -> each.disk().hang(false));
+        cluster.pass(Duration.ofSeconds(3));
+
+        assertThat(write.getNow(null)).isInstanceOf(Written.class);
+        assertThat(cluster.cluster().durable(holders.getFirst(), key).orElseThrow().accepted()).isEqualTo(own);
+        assertThat(follower.told()).containsExactly("put users/photo", "put users/photo");
     }
 
     @Test

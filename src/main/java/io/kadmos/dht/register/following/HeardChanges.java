@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.KeyChanges;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Ballot;
@@ -35,6 +36,8 @@ final class HeardChanges {
 
     /** So long after the last news of a key a quorum should have said the same. */
     private static final Duration PATIENCE = Duration.ofMillis(250);
+    /** A round beside the write of a large value would outbid it, and move the value again: it has its whole time. */
+    private static final Duration PATIENCE_WITH_LARGE = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final int ROUNDS_AT_ONCE = 32;
     private static final Call CALL = Call.within(Duration.ofSeconds(5));
@@ -61,6 +64,11 @@ final class HeardChanges {
 
         private Open(long position) {
             this.position = position;
+        }
+
+        private boolean isOverdue(Duration now) {
+            boolean isSmall = said.values().stream().allMatch(each -> Bodies.IF_SMALL.carries(each.summary.bytes()));
+            return !isInRound && now.minus(newsAt).compareTo(isSmall ? PATIENCE : PATIENCE_WITH_LARGE) > 0;
         }
     }
 
@@ -168,9 +176,9 @@ final class HeardChanges {
             isLooking = true;
             registers.gateway().loop().schedule(LOOK, () -> {
                 isLooking = false;
-                Duration overdue = now().minus(PATIENCE);
+                Duration now = now();
                 List<Key> late = open.entrySet().stream()
-                        .filter(each -> !each.getValue().isInRound && each.getValue().newsAt.compareTo(overdue) < 0)
+                        .filter(each -> each.getValue().isOverdue(now))
                         .limit(ROUNDS_AT_ONCE - rounds).map(Map.Entry::getKey).toList();
                 late.forEach(this::decide);
                 look();
