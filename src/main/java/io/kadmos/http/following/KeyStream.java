@@ -143,13 +143,18 @@ final class KeyStream implements FollowerPlaces.Client, OpenAnswer.Writer {
 
     private void send(OpenAnswer open, List<KeyChange> changes) throws IOException {
         requireRights();
+        boolean isTold = true;
         if (hasValues) {
-            parts.messages().sendWithValue(changes.getFirst(), open::write);
+            isTold = parts.messages().sendWithValue(changes.getFirst(), open::write);
         } else {
             open.write(parts.messages().of(changes));
         }
         telling.sent(changes.getLast());
-        changes.forEach(change -> parts.listener().told(change.kind()));
+        if (isTold) {
+            changes.forEach(change -> parts.listener().told(change.kind()));
+        } else {
+            parts.listener().folded();
+        }
     }
 
     /** The client may read what it could read at the beginning. @throws Problem if it may not, or may read more */

@@ -72,15 +72,16 @@ final class Messages {
 
     /**
      * Reads the value of a change and sends both: the state that the read finds, which may be a newer one. The change
-     * goes without a value that is too large, or that cannot be read now.
+     * goes without a value that is too large, or that cannot be read now. Returns false, and sends nothing, if the
+     * value has gone meanwhile: the next change of the key tells whether it was deleted or has expired.
      */
-    void sendWithValue(KeyChange change, Sink sink) throws IOException {
+    boolean sendWithValue(KeyChange change, Sink sink) throws IOException {
         Found found = change.value();
         ReadOutcome outcome = found == null || found.bytes() > MAX_VALUE_BYTES ? null : read(change);
         if (!(outcome instanceof Read(var value))) {
             sink.send(message(change, true));
         } else if (value.isEmpty()) {
-            sink.send(message(Kind.DELETE, ChangeView.gone(change.key()), change.position()));
+            return false;
         } else {
             try {
                 sink.send(message(Kind.PUT, ChangeView.of(change.key(), value.get(), MAX_VALUE_BYTES),
@@ -89,6 +90,7 @@ final class Messages {
                 admission.give(value.get().body().value().length());
             }
         }
+        return true;
     }
 
     private ReadOutcome read(KeyChange change) {

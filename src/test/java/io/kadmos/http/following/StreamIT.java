@@ -103,7 +103,9 @@ final class StreamIT {
             node.put("large", VERSION, 70_000);
             assertThat(reader.next().data().path("valueOmitted").asBoolean()).isTrue();
             node.put("gone", VERSION, 1);
-            assertThat(reader.next()).hasToString("Message[event=delete, data={\"key\":\"gone\"}]");
+            node.put("small", VERSION, 1);
+            assertThat(reader.next().data().path("key").asString()).as("only the node knows how a value has gone")
+                    .isEqualTo("small");
         }
     }
 
