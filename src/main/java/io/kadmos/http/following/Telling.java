@@ -173,7 +173,7 @@ final class Telling implements Follower {
 
     private static Problem problem(End end) {
         return switch (end) {
-            case TOO_OLD -> new Problem(Kind.TOO_OLD, "nodes have forgotten which keys were deleted since: follow"
+            case TOO_OLD -> new Problem(Kind.TOO_OLD, "nodes have forgotten this position, or never were there: follow"
                     + " without \"Last-Event-ID\" and \"since\", and list the keys when the stream has begun");
             case TOO_MANY -> FollowerPlaces.tooMany();
             case CLOSED -> Outcomes.notApplied(NotApplied.Reason.CLOSED);
