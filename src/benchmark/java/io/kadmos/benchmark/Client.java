@@ -27,16 +27,22 @@ final class Client implements AutoCloseable {
     /** No answer of these requests has a longer head. */
     private static final int HEAD_BYTES = 1 << 10;
 
-    private final Socket socket;
-    private final OutputStream out;
-    private final InputStream in;
+    private final int port;
     private final byte[] buffer = new byte[BUFFER_BYTES];
+    private Socket socket;
+    private OutputStream out;
+    private InputStream in;
 
     /** @param status of HTTP */
     @SuppressWarnings("ArrayRecordComponent")
     record Answer(int status, byte[] body) {}
 
     Client(int port) throws IOException {
+        this.port = port;
+        connect();
+    }
+
+    private void connect() throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         out = socket.getOutputStream();
@@ -66,12 +72,16 @@ final class Client implements AutoCloseable {
             end += readMore(end);
             head = endOfHead(end);
         }
-        String text = new String(buffer, 0, head, StandardCharsets.US_ASCII);
+        String text = new String(buffer, 0, head, StandardCharsets.US_ASCII).toLowerCase(Locale.ROOT);
         int status = Integer.parseInt(text.substring(STATUS_AT, STATUS_AT + 3));
-        boolean isInParts = text.toLowerCase(Locale.ROOT).contains("transfer-encoding: chunked");
+        boolean isInParts = text.contains("transfer-encoding: chunked");
         int length = length(text);
         while (isInParts ? !endsWithLastChunk(end) : end < head + length) {
             end += readMore(end);
+        }
+        if (text.contains("connection: close")) { // as behind a 503
+            close();
+            connect();
         }
         return new Answer(status, isInParts ? chunks(head, end) : Arrays.copyOfRange(buffer, head, head + length));
     }
@@ -129,7 +139,7 @@ final class Client implements AutoCloseable {
     }
 
     private static int length(String head) {
-        int at = head.toLowerCase(Locale.ROOT).indexOf(LENGTH);
+        int at = head.indexOf(LENGTH);
         return at < 0 ? 0 : Integer.parseInt(head.substring(at + LENGTH.length(), head.indexOf('\r', at)).strip());
     }
 
