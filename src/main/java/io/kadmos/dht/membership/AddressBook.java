@@ -1,5 +1,6 @@
 package io.kadmos.dht.membership;
 
+import java.util.HashMap;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,8 @@ final class AddressBook {
 
     private final int capacity;
     private final Map<Id, Peer> peers = new LinkedHashMap<>();
+    /** Where new starts of known nodes say that they are, until they have answered there. Never iterated. */
+    private final Map<Id, Contact> moving = new HashMap<>();
 
     AddressBook() {
         this(MAX_PEERS);
@@ -70,7 +73,7 @@ final class AddressBook {
             return add(new Peer(contact, introduction, now, now, false));
         }
         boolean hasOtherDisk = !known.disk().equals(introduction.disk());
-        boolean isElsewhere = !known.contact().equals(contact);
+        boolean isElsewhere = !holderOf(known).equals(contact);
         if (hasOtherDisk || (isElsewhere && known.introduction().isOfAnotherProcess(introduction))) {
             return new Acquaintance.Rival(known);
         }
@@ -79,6 +82,7 @@ final class AddressBook {
         }
         Peer renewed = known.answeredAt(better(known, contact.endpoint(), introduction), introduction, now);
         peers.put(renewed.id(), renewed);
+        moving.remove(renewed.id());
         return isSame(known, renewed) ? new Acquaintance.Same(renewed) : new Acquaintance.Changed(known, renewed);
     }
 
@@ -118,13 +122,27 @@ final class AddressBook {
         return Optional.of(silent);
     }
 
-    /** The process of a known node is gone: the next one with its disk takes its place. */
-    void vacate(Id id) {
-        peers.computeIfPresent(id, (_, known) -> known.vacant());
+    /**
+     * The process of a known node is gone, and this start of its disk has its place from now on (protocol.md B8). Its
+     * address counts when it has answered there.
+     */
+    void succeed(Contact successor, long start) {
+        Peer known = peers.computeIfPresent(successor.id(), (_, peer) -> peer.ofStart(start));
+        if (known == null || known.contact().equals(successor)) {
+            moving.remove(successor.id());
+        } else {
+            moving.put(successor.id(), successor);
+        }
+    }
+
+    /** Where the process is that has the place of a known node, even if it has not answered there yet. */
+    Contact holderOf(Peer known) {
+        return moving.getOrDefault(known.id(), known.contact());
     }
 
     void forget(Id id) {
         peers.remove(id);
+        moving.remove(id);
     }
 
     private Acquaintance add(Peer peer) {

@@ -71,7 +71,7 @@ final class Contests {
      */
     boolean hasLost(Contact contact) {
         return losers.containsKey(contact) && book.peer(contact.id())
-                .filter(known -> known.contact().equals(contact) && !known.isVacant()).isEmpty();
+                .filter(known -> book.holderOf(known).equals(contact)).isEmpty();
     }
 
     /**
@@ -80,7 +80,7 @@ final class Contests {
      */
     void decide(Peer known, Challenger challenger) {
         if (lostBefore(known, challenger)) {
-            challenger.answer.accept(diskTaken(known.contact()));
+            challenger.answer.accept(diskTaken(book.holderOf(known)));
         } else if (open.add(known.id())) {
             ask(known, challenger, 0);
         } else {
@@ -91,7 +91,7 @@ final class Contests {
     private void ask(Peer known, Challenger challenger, int unanswered) {
         Duration began = context.loop().uptime();
         Request question = new Request.Hello(introduction.get(), challenger.contact.endpoint());
-        context.caller().call(known.contact(), question, Call.within(patience), result -> {
+        context.caller().call(book.holderOf(known), question, Call.within(patience), result -> {
             int silences = wasHeardSince(began, known) ? 0 : unanswered + 1;
             if (isAnswer(result) || !isSameStart(known, challenger) || silences >= unansweredOfTheGone) {
                 open.remove(known.id());
@@ -107,7 +107,7 @@ final class Contests {
 
     private void decide(Peer known, Challenger challenger, CallResult result) {
         if (result instanceof CallResult.Answered(Response.Welcome(Introduction present), Duration _)
-                && !present.isOfAnotherProcess(known.introduction()) && present.state() != NodeState.GONE) {
+                && keepsThePlace(present, known, challenger)) {
             refuse(known, challenger);
         } else if (isStillKnown(known)) {
             accept(known, challenger);
@@ -116,20 +116,27 @@ final class Contests {
         }
     }
 
+    /** The known process does, and so does a later start at its address against a challenger from elsewhere. */
+    private boolean keepsThePlace(Introduction present, Peer known, Challenger challenger) {
+        boolean isRestart = present.disk().equals(known.disk()) && present.isOfAnotherProcess(challenger.introduction)
+                && !challenger.contact.equals(book.holderOf(known));
+        return present.state() != NodeState.GONE && (isRestart || !present.isOfAnotherProcess(known.introduction()));
+    }
+
     private void refuse(Peer known, Challenger challenger) {
         met.accept(new Meeting.DuplicateName(known));
         if (!known.disk().equals(challenger.introduction.disk())) {
             challenger.answer.accept(nameTaken(known.introduction()));
             return;
         }
-        lose(challenger.contact, challenger.introduction, known.contact());
-        challenger.answer.accept(diskTaken(known.contact()));
+        lose(challenger.contact, challenger.introduction, book.holderOf(known));
+        challenger.answer.accept(diskTaken(book.holderOf(known)));
     }
 
     private void accept(Peer known, Challenger challenger) {
         if (known.disk().equals(challenger.introduction.disk())) {
-            book.vacate(known.id());
-            lose(known.contact(), known.introduction(), challenger.contact);
+            lose(book.holderOf(known), known.introduction(), challenger.contact);
+            book.succeed(challenger.contact, challenger.introduction.start());
         } else {
             book.forget(known.id());
         }

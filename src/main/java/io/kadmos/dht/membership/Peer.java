@@ -53,14 +53,9 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
         return new Peer(contact, introduction, introduced, lastHeard, true);
     }
 
-    /** The same node, whose process is gone: any start of its disk may follow. */
-    Peer vacant() {
-        return new Peer(contact, introduction.ofStart(0), introduced, lastHeard, isSuspect);
-    }
-
-    /** Whether the process is gone, and no other one has taken its place. */
-    boolean isVacant() {
-        return introduction.start() == 0;
+    /** The same node after another start of its disk, of which nothing else is known yet. */
+    Peer ofStart(long start) {
+        return new Peer(contact, introduction.ofStart(start), introduced, lastHeard, isSuspect);
     }
 
     /** Takes a newer introduction. It does not prove that the node is alive at its address. */

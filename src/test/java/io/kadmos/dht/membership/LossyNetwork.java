@@ -1,5 +1,6 @@
 package io.kadmos.dht.membership;
 
+import java.util.function.BiPredicate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ final class LossyNetwork {
     private double loss;
     private final Set<Endpoint> narrow = new HashSet<>();
     private final Set<Endpoint> cutOff = new HashSet<>();
+    private BiPredicate<Endpoint, Request> isLost = (_, _) -> false;
     private Duration maxDelay = Duration.ofMillis(5);
 
     LossyNetwork(VirtualLoop loop, RandomGenerator random) {
@@ -36,6 +38,11 @@ final class LossyNetwork {
 
     void lose(double share) {
         loss = share;
+    }
+
+    /** Loses certain questions, by where they go and what they are. */
+    void lose(BiPredicate<Endpoint, Request> questions) {
+        isLost = questions;
     }
 
     void delayUpTo(Duration longest) {
@@ -71,7 +78,8 @@ final class LossyNetwork {
     }
 
     private boolean passes(Request request, Contact from, Contact to) {
-        return isNeither(cutOff, from, to) && (!(request instanceof Request.ProbePath) || isNeither(narrow, from, to));
+        return isNeither(cutOff, from, to) && !isLost.test(to.endpoint(), request)
+                && (!(request instanceof Request.ProbePath) || isNeither(narrow, from, to));
     }
 
     private static boolean isNeither(Set<Endpoint> among, Contact from, Contact to) {

@@ -1,5 +1,9 @@
 package io.kadmos.dht.membership;
 
+import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.message.Request;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -173,6 +177,41 @@ class MembershipTest {
         town.loop.runFor(SETTLED);
         assertThat(original.contests).isEmpty();
         assertThat(copy.contests).isNotEmpty();
+    }
+
+    /** The node has won its place after a restart, and the greetings that were to follow got lost. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 77})
+    void aCopyDoesNotTakeThePlaceThatANewStartHasJustWon(int house) {
+        Resident original = startedResidents(2).getLast();
+        original.crash();
+        original.moveTo(house);
+        town.network.lose((to, request) -> to.equals(Town.endpoint(house))
+                && request instanceof Request.Hello hello && hello.rival() == null);
+        original.start();
+        town.loop.runFor(Duration.ofSeconds(8));
+        assertThatACopyStaysOut(original);
+    }
+
+    @Test
+    void aCopyDoesNotTakeThePlaceOfANewStartThatAnswersAtTheKnownAddress() {
+        Resident original = startedResidents(2).getLast();
+        original.crash();
+        Endpoint home = original.local().contact().endpoint();
+        town.network.lose((to, request) -> request instanceof Request.Hello hello && hello.rival() == null
+                && (to.equals(home) || hello.introduction().advertised().equals(home)));
+        original.start();
+        town.loop.runFor(Duration.ofMillis(200));
+        assertThatACopyStaysOut(original);
+    }
+
+    private void assertThatACopyStaysOut(Resident original) {
+        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
+        copy.copyDisk(original);
+        copy.start();
+        town.loop.runFor(SETTLED);
+        assertThat(copy.contests).isNotEmpty();
+        assertThat(original.contests).isEmpty();
     }
 
     /** What was written since is on the winner's disk only. */
