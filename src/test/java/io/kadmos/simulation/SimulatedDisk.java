@@ -42,6 +42,8 @@ final class SimulatedDisk {
     /** What the disk would have finished while it hung. */
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
+    private int openScans;
+    private int mostOpenScans;
     private @Nullable Snapshot snapshot;
     private @Nullable Session session;
 
@@ -62,6 +64,8 @@ final class SimulatedDisk {
     /** Opens the disk for a process. */
     Disk open(SimulatedLoop loop) {
         session = new Session(loop);
+        openScans = 0;
+        mostOpenScans = 0;
         return session;
     }
 
@@ -219,6 +223,11 @@ final class SimulatedDisk {
         return Collections.unmodifiableNavigableMap(durable);
     }
 
+    /** The most scans that the running process has waited for at one time: on a real disk, writes wait behind them. */
+    int mostOpenScans() {
+        return mostOpenScans;
+    }
+
     /** What the running process reads. */
     NavigableMap<RowName, byte[]> visible() {
         return Collections.unmodifiableNavigableMap(visible);
@@ -294,7 +303,12 @@ final class SimulatedDisk {
                     .iterator());
             boolean unreadable = isWorn(new RowName(from), new RowName(to))
                     || (new RowName(from).isRecord() && happens(health.readErrorRate()));
-            answerSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, answer);
+            openScans++;
+            mostOpenScans = Math.max(mostOpenScans, openScans);
+            answerSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, scanned -> {
+                openScans--;
+                answer.accept(scanned);
+            });
         }
 
         @Override

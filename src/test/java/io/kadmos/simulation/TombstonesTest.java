@@ -67,6 +67,30 @@ class TombstonesTest {
                 .filter(record -> record.outline().tombstone()).isPresent());
     }
 
+    /** After a start the time of all slots comes at one moment. */
+    @Test
+    void slotsAreCollectedOneAfterTheOther() {
+        IntStream.range(0, 200).forEach(i -> {
+            three.put(0, "other-" + i, "hello");
+            three.delete(0, "other-" + i);
+        });
+        three.pass(Duration.ofSeconds(10));
+        Machine machine = three.machine(2);
+        long rows = rowsOf(machine);
+        three.cluster().machines().forEach(Machine::crash);
+        three.cluster().bootAll();
+
+        three.pass(FORGET_AFTER.minusSeconds(5));
+        three.isolate(2); // so that no other member has it scan
+        three.pass(Duration.ofSeconds(30));
+        assertThat(rowsOf(machine)).isLessThan(rows - 2 * KEYS);
+        assertThat(machine.disk().mostOpenScans()).isLessThanOrEqualTo(3);
+    }
+
+    private static long rowsOf(Machine machine) {
+        return machine.disk().durable().keySet().stream().filter(RowName::isRecord).count();
+    }
+
     private int epoch() {
         return three.cluster().configurations(slot).getFirst().epoch();
     }

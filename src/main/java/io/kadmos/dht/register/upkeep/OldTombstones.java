@@ -1,5 +1,10 @@
 package io.kadmos.dht.register.upkeep;
 
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.Slot;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,15 +28,33 @@ final class OldTombstones {
 
     private final SlotTable table;
     private final Rows rows;
+    private final SequencedMap<Slot, SlotEpoch> waiting = new LinkedHashMap<>();
+    private boolean isCollecting;
 
     OldTombstones(SlotTable table, Rows rows) {
         this.table = table;
         this.rows = rows;
     }
 
-    /** Drops all of them in a slot, page by page, for as long as the replica is active in this epoch. */
+    /**
+     * Drops all of them in a slot, page by page, for as long as the replica is active in this epoch. Slots wait for
+     * each other: the time of thousands comes at once, and clients need the disk, too.
+     */
     void forgetAll(SlotEpoch where) {
-        forgetBehind(where, null, null, key -> true);
+        if (where.epoch() != Formation.EPOCH && rows.tombstones(where.slot()) > 0) {
+            waiting.put(where.slot(), where);
+            if (!isCollecting) {
+                collectNext();
+            }
+        }
+    }
+
+    private void collectNext() {
+        Map.Entry<Slot, SlotEpoch> next = waiting.pollFirstEntry();
+        isCollecting = next != null;
+        if (next != null) {
+            forgetBehind(next.getValue(), null, null, key -> true, this::collectNext);
+        }
     }
 
     /**
@@ -45,17 +68,20 @@ final class OldTombstones {
         if (isPage && rows.tombstones(where.slot()) > 0) {
             Set<Key> kept = theirs.rows().stream().map(RowDigest::key).collect(Collectors.toSet());
             forgetBehind(where, after, theirs.more() ? theirs.rows().getLast().key() : null,
-                    key -> !kept.contains(key));
+                    key -> !kept.contains(key), () -> {});
         }
     }
 
-    private void forgetBehind(SlotEpoch where, @Nullable Key after, @Nullable Key last, Predicate<Key> isChosen) {
+    private void forgetBehind(SlotEpoch where, @Nullable Key after, @Nullable Key last, Predicate<Key> isChosen,
+            Runnable ended) {
         rows.list(where.slot(), after, Response.Rows.MAX_ROWS, found -> {
             Listing listing = found.orElse(Listing.NOTHING);
             listing.items().stream().filter(item -> isUpTo(item.key(), last) && isChosen.test(item.key()))
                     .filter(item -> isForgettable(where, item.record())).forEach(item -> forget(where, item.key()));
             if (listing.more() && isUpTo(listing.last(), last)) {
-                forgetBehind(where, listing.last(), last, isChosen);
+                forgetBehind(where, listing.last(), last, isChosen, ended);
+            } else {
+                ended.run();
             }
         });
     }
