@@ -27,29 +27,42 @@ class SweepTest {
 
     @Test
     void oneSweepBuriesThousands() {
-        List<Key> keys = lease(2_000);
+        List<Key> keys = lease(three, 2_000);
         three.pass(TIME_TO_LIVE.plus(SOON));
-        assertThat(unburied(keys)).isZero();
+        assertThat(unburied(three, keys)).isZero();
     }
 
     @Test
     void noValueWaitsForTheTurnOfAMemberThatIsGone() {
-        List<Key> keys = lease(50);
+        List<Key> keys = lease(three, 50);
         three.machine(2).crash();
         three.pass(TIME_TO_LIVE.plus(SOON));
-        assertThat(unburied(keys)).isZero();
+        assertThat(unburied(three, keys)).isZero();
     }
 
     /** Nobody suspects a member whose clock is wrong, and it sweeps nothing. */
     @Test
     void valuesThatWaitForAnotherMemberHoldUpNoOthers() {
-        List<Key> keys = lease(1_000);
+        List<Key> keys = lease(three, 1_000);
         three.machine(2).stepClock(Duration.ofHours(-3));
         three.pass(TIME_TO_LIVE.plus(SOON));
-        assertThat(unburied(keys.stream().filter(key -> !isNearest(three.machine(2), key)).toList())).isZero();
+        assertThat(unburied(three, keys.stream().filter(key -> !isNearest(three.machine(2), key)).toList())).isZero();
 
         three.pass(Duration.ofSeconds(30));
-        assertThat(unburied(keys)).isZero();
+        assertThat(unburied(three, keys)).isZero();
+    }
+
+    @Test
+    void valuesOfSlotsWithoutAQuorumHoldUpNoOthers() {
+        Scenario five = new Scenario(SimulationOptions.calm(7, 5));
+        List<Key> keys = lease(five, 1_000);
+        List<Machine> gone = five.cluster().members(keys.stream()
+                .filter(key -> five.cluster().members(key).contains(five.machine(0))).findFirst().orElseThrow())
+                .subList(1, 3);
+        gone.forEach(Machine::crash);
+        five.pass(TIME_TO_LIVE.plus(SOON));
+        assertThat(unburied(five, keys.stream().filter(key -> !five.cluster().members(key).containsAll(gone)).toList()))
+                .isZero();
     }
 
     private boolean isNearest(Machine machine, Key key) {
@@ -57,17 +70,17 @@ class SweepTest {
                 .getFirst().equals(machine.member());
     }
 
-    private List<Key> lease(int count) {
+    private static List<Key> lease(Scenario nodes, int count) {
         List<Key> keys = IntStream.range(0, count).mapToObj(i -> Key.of("session-" + i)).toList();
         for (Key key : keys) {
-            assertThat(three.write(0, key.text(), three.mutation(new Effect.Put(Scenario.body("x"), TIME_TO_LIVE))))
+            assertThat(nodes.write(0, key.text(), nodes.mutation(new Effect.Put(Scenario.body("x"), TIME_TO_LIVE))))
                     .isInstanceOf(Written.class);
         }
         return keys;
     }
 
-    private long unburied(List<Key> keys) {
-        return keys.stream().filter(key -> three.cluster().durable(three.machine(0), key)
+    private static long unburied(Scenario nodes, List<Key> keys) {
+        return keys.stream().filter(key -> nodes.cluster().durable(nodes.machine(0), key)
                 .filter(record -> !record.outline().tombstone()).isPresent()).count();
     }
 }

@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.upkeep;
 
+import io.kadmos.dht.quorum.Votes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -70,7 +71,7 @@ public final class ExpirySweeper {
     private void sweep(@Nullable Expiry after, Instant until) {
         isSweeping = true;
         rows.expiries().list(after, until.toEpochMilli(), PAGE,
-                page -> buryAll(page.stream().filter(expiry -> isDue(expiry, until)).toList(), () -> {
+                page -> buryAll(page.stream().filter(each -> isDue(each, until) && hasQuorum(each)).toList(), () -> {
                     if (page.size() == PAGE) {
                         loop.execute(() -> sweep(page.getLast(), until));
                     } else {
@@ -107,6 +108,12 @@ public final class ExpirySweeper {
         long before = members(expiry).stream().takeWhile(member -> !member.equals(self))
                 .filter(registers.gateway().members()::isTrusted).count();
         return now.toEpochMilli() - expiry.atMillis() >= before * TURN.toMillis();
+    }
+
+    /** Without one, the value would keep its page waiting until the call ends. */
+    private boolean hasQuorum(Expiry expiry) {
+        return table.configuration(expiry.slot())
+                .map(members -> Votes.cast(members, registers.gateway().members()::isTrusted).isWon()).orElse(true);
     }
 
     private List<Member> members(Expiry expiry) {
