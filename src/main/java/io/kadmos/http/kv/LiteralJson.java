@@ -39,8 +39,7 @@ final class LiteralJson {
 
     /** One JSON value in UTF-8; empty for other bytes, also if it is too deep or an object has a member twice. */
     static Optional<JsonNode> read(Bytes bytes) {
-        try (JsonParser parser = JSON.createParser(
-                StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.array())).toString())) {
+        try (JsonParser parser = JSON.createParser(text(bytes))) {
             if (parser.nextToken() == null) {
                 return Optional.empty();
             }
@@ -54,6 +53,12 @@ final class LiteralJson {
     /** The value in UTF-8, without spaces. */
     static Bytes write(JsonNode value) {
         return Bytes.wrap(JSON.writeValueAsBytes(value));
+    }
+
+    /** Without the byte order mark that some editors put first (RFC 8259 §8.1). */
+    private static String text(Bytes bytes) throws CharacterCodingException {
+        String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.array())).toString();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     private static JsonNode value(JsonParser parser) {

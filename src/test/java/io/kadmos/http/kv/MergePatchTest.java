@@ -1,5 +1,6 @@
 package io.kadmos.http.kv;
 
+import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,6 +39,13 @@ class MergePatchTest {
     void aMemberThatThePatchDoesNotNameStays(String member) {
         Body value = body("{\"a\":" + member + "}");
         assertThat(patch("{}").apply(value)).isEqualTo(new Next.Value(value));
+    }
+
+    @Test
+    void aByteOrderMarkIsIgnored() {
+        String mark = "\u00ef\u00bb\u00bf";
+        assertThat(patch(mark + "{\"b\":2}").apply(body(mark + "{\"a\":1}")))
+                .isEqualTo(new Next.Value(body("{\"a\":1,\"b\":2}")));
     }
 
     private static MergePatch patch(String text) {
