@@ -50,9 +50,9 @@ final class Backoff {
     }
 
     /**
-     * How long a round waits for the other members after a member refused: the usual time of an
-     * answer at first, and twice as long after each retry. It is never longer than half of the time that is left, so
-     * that the next round can ask the member again.
+     * How long a round waits for the other members after a member refused: the usual time of an answer at first, and
+     * twice as long after each retry. It is never longer than half of the time that is left, so that the next round can
+     * ask the member again.
      */
     Duration patience(Duration usual, Duration left) {
         return atMost(left.dividedBy(2), usual.multipliedBy(1L << Math.min(retries, MAX_PATIENCE_DOUBLINGS)));
