@@ -33,9 +33,19 @@ final class Client implements AutoCloseable {
     private OutputStream out;
     private InputStream in;
 
-    /** @param status of HTTP */
+    /**
+     * What a node answered.
+     *
+     * @param head in lower case
+     */
     @SuppressWarnings("ArrayRecordComponent")
-    record Answer(int status, byte[] body) {}
+    record Answer(int status, String head, byte[] body) {
+
+        /** The version that it names; empty for none. */
+        String entityTag() {
+            return header(head, "etag: ");
+        }
+    }
 
     Client(int port) throws IOException {
         this.port = port;
@@ -56,7 +66,12 @@ final class Client implements AutoCloseable {
 
     /** Sends a request and reads its answer. */
     Answer ask(String method, String path, byte[] body) throws IOException {
-        String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n"
+        return ask(method, path, "", body);
+    }
+
+    /** The same with further headers, each of which ends its line. */
+    Answer ask(String method, String path, String headers, byte[] body) throws IOException {
+        String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers
                 + (method.equals("GET") ? "" : "Content-Length: " + body.length + "\r\n")
                 + (method.equals("POST") && body.length > 0 ? "Content-Type: application/x-ndjson\r\n" : "") + "\r\n";
         byte[] request = Arrays.copyOf(head.getBytes(StandardCharsets.US_ASCII), head.length() + body.length);
@@ -83,7 +98,8 @@ final class Client implements AutoCloseable {
             close();
             connect();
         }
-        return new Answer(status, isInParts ? chunks(head, end) : Arrays.copyOfRange(buffer, head, head + length));
+        return new Answer(status, text,
+                isInParts ? chunks(head, end) : Arrays.copyOfRange(buffer, head, head + length));
     }
 
     /** What the chunks of an answer hold, without the lines that tell their sizes. */
@@ -139,8 +155,13 @@ final class Client implements AutoCloseable {
     }
 
     private static int length(String head) {
-        int at = head.indexOf(LENGTH);
-        return at < 0 ? 0 : Integer.parseInt(head.substring(at + LENGTH.length(), head.indexOf('\r', at)).strip());
+        String length = header(head, LENGTH);
+        return length.isEmpty() ? 0 : Integer.parseInt(length);
+    }
+
+    private static String header(String head, String name) {
+        int at = head.indexOf(name);
+        return at < 0 ? "" : head.substring(at + name.length(), head.indexOf('\r', at)).strip();
     }
 
     @Override

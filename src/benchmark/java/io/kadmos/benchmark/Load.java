@@ -25,12 +25,10 @@ final class Load {
     private static final int FILLING_ATTEMPTS = 10;
     private static final int DIGITS = 3;
 
-    private final Store store;
     private final List<Integer> ports;
     private final LoadOptions options;
 
-    Load(Store store, List<Integer> ports, LoadOptions options) {
-        this.store = store;
+    Load(List<Integer> ports, LoadOptions options) {
         this.ports = ports;
         this.options = options;
     }
@@ -42,8 +40,9 @@ final class Load {
      *     slow answer does not leave out the requests that it would have sent meanwhile
      * @param wrong answers that were refusals, or other values than were written
      * @param longestGap the longest time between two right answers, whichever clients had them
+     * @param fewest the requests of the client that had the fewest
      */
-    record Outcome(Histogram latencies, long wrong, Duration longestGap, Duration elapsed) {}
+    record Outcome(Histogram latencies, long wrong, Duration longestGap, Duration elapsed, long fewest) {}
 
     /** What happened to one client. */
     private record Tally(Histogram latencies, long wrong) {}
@@ -67,7 +66,7 @@ final class Load {
     /** Writes every key once, so that no read misses. */
     void fill() throws InterruptedException {
         sideBySide(FILLING_CLIENTS, client -> () -> {
-            try (Session session = new Session(Work.BATCH, client, store, ports, options)) {
+            try (Session session = new Session(Work.BATCH, client, ports, options)) {
                 int size = Session.OPERATIONS_OF_A_BATCH;
                 for (int from = client * size; from < options.keys(); from += FILLING_CLIENTS * size) {
                     fill(session, IntStream.range(from, Math.min(from + size, options.keys())).toArray());
@@ -98,7 +97,8 @@ final class Load {
             latencies.add(client.latencies());
             wrong += client.wrong();
         }
-        return new Outcome(latencies, wrong, gaps.longest(), Duration.ofNanos(System.nanoTime() - startNanos));
+        return new Outcome(latencies, wrong, gaps.longest(), Duration.ofNanos(System.nanoTime() - startNanos),
+                clients.stream().mapToLong(client -> client.latencies().getTotalCount()).min().orElse(0));
     }
 
     private static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
@@ -118,7 +118,7 @@ final class Load {
         Histogram latencies = new Histogram(DIGITS);
         long wrong = 0;
         long endNanos = startNanos + span.toNanos();
-        try (Session session = new Session(work, client, store, ports, options)) {
+        try (Session session = new Session(work, client, ports, options)) {
             long dueNanos = due(startNanos, client, 0);
             for (long request = 1; dueNanos < endNanos; request++) {
                 Session.Done done = session.next(random, dueNanos);

@@ -17,7 +17,7 @@ import io.kadmos.benchmark.CpuTime.Purpose;
 import io.kadmos.benchmark.Load.Outcome;
 
 /**
- * Starts a cluster of each store, has clients work on them in several ways in turn, and prints what each costs, as a
+ * Starts one cluster or more, has clients work on them in several ways in turn, and prints what each costs, as a
  * table. The processor time of all nodes for one request is the figure that counts: nodes and clients share the
  * machine, so rates and latencies tell more about it than about them. See developing.md.
  */
@@ -26,6 +26,8 @@ public final class LoadBenchmark {
     private static final double[] PERCENTILES = {50, 99, 99.9};
     private static final double MICROS = 1_000;
     private static final int PERCENT = 100;
+    /** Works take short turns, because Java compiles anew for a work that it meets late. */
+    private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
 
     private LoadBenchmark() {}
 
@@ -53,13 +55,15 @@ public final class LoadBenchmark {
 
     /** Takes arguments like {@code work=get,put connections=32 seconds=10}; see {@link LoadOptions}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        LoadOptions options = LoadOptions.parse(arguments);
-        System.out.println(options);
+        List<LoadOptions> clusters = LoadOptions.parse(arguments);
+        LoadOptions options = clusters.getFirst();
         List<Bench> benches = new ArrayList<>();
         try {
-            for (Store store : options.stores()) {
-                benches.add(Bench.start(store, options));
-                benches.getLast().warmUp(options);
+            for (LoadOptions cluster : clusters) {
+                System.out.println(cluster);
+                benches.add(Bench.start(cluster));
+                benches.getLast().load.fill();
+                benches.getLast().warmUp();
             }
             for (int round = 0; round < options.rounds(); round++) {
                 for (Work work : options.works()) {
@@ -69,35 +73,34 @@ public final class LoadBenchmark {
                 }
             }
             for (Bench bench : benches) {
-                bench.end(options);
+                bench.end();
             }
         } finally {
             for (Bench bench : benches) {
                 bench.nodes.close();
             }
         }
-        System.out.println("| store | work | requests/s | p50 ms | p99 ms | p99.9 ms | wrong | CPU µs/request | of it "
+        System.out.println("| cluster | work | requests/s | p50 ms | p99 ms | p99.9 ms | wrong | CPU µs/request | of it "
                 + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
                         .collect(Collectors.joining(" / "))
                 + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
         benches.forEach(bench -> bench.rounds.forEach((work, rounds) -> System.out
-                .println("| " + bench.store + " " + row(work, rounds))));
+                .println("| " + bench.options.name() + " " + row(work, rounds))));
     }
 
     /** A cluster of one store, and what was measured of it. */
-    private record Bench(Store store, Nodes nodes, Load load, Map<Work, List<Measured>> rounds) {
+    private record Bench(LoadOptions options, Nodes nodes, Load load, Map<Work, List<Measured>> rounds) {
 
-        static Bench start(Store store, LoadOptions options) throws IOException, InterruptedException {
-            Nodes nodes = Nodes.start(store, options.nodes(), options.heap());
-            return new Bench(store, nodes, new Load(store, nodes.ports(), options), new EnumMap<>(Work.class));
+        static Bench start(LoadOptions options) throws IOException, InterruptedException {
+            Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java());
+            return new Bench(options, nodes, new Load(nodes.ports(), options), new EnumMap<>(Work.class));
         }
 
         /** As fast as the nodes answer: behind a rate that cold nodes cannot keep, it would take much longer. */
-        void warmUp(LoadOptions options) throws InterruptedException {
-            load.fill();
-            for (Work work : options.works()) {
-                new Load(store, nodes.ports(), options.withoutRate()).run(work,
-                        Duration.ofSeconds(options.warmUpSeconds()).dividedBy(options.works().size()));
+        void warmUp() throws InterruptedException {
+            Load unbounded = new Load(nodes.ports(), options.withoutRate());
+            for (int turn = 0; turn < options.warmUpSeconds() / WARM_UP_TURN.toSeconds(); turn++) {
+                unbounded.run(options.works().get(turn % options.works().size()), WARM_UP_TURN);
             }
         }
 
@@ -105,15 +108,16 @@ public final class LoadBenchmark {
         void measure(Work work, Duration span) throws IOException, InterruptedException {
             Measured measured = Measured.of(load, work, span, nodes.pids());
             rounds.computeIfAbsent(work, _ -> new ArrayList<>()).add(measured);
-            System.out.println(store + " " + row(work, List.of(measured)) + " " + nodes.footprint());
+            System.out.println(options.name() + " " + row(work, List.of(measured)) + " " + nodes.footprint()
+                    + "; no client had fewer than " + measured.outcome().fewest());
         }
 
-        void end(LoadOptions options) throws InterruptedException {
+        void end() throws InterruptedException {
             Duration span = Duration.ofSeconds(options.seconds());
             for (LoadOptions.Ending ending : options.endings()) {
-                System.out.println(store + " " + switch (ending) {
+                System.out.println(options.name() + " " + switch (ending) {
                     case IDLE -> idle(span);
-                    case KILL -> kill(options, span);
+                    case KILL -> kill(span);
                 });
             }
         }
@@ -125,11 +129,11 @@ public final class LoadBenchmark {
             return "idle: %.1f %% of a core for each node".formatted(PERCENT * cores / nodes.pids().size());
         }
 
-        private String kill(LoadOptions options, Duration span) throws InterruptedException {
+        private String kill(Duration span) throws InterruptedException {
             int others = options.nodes() - 1;
             Work work = options.works().getFirst();
             CompletableFuture.delayedExecutor(span.toMillis() / 4, TimeUnit.MILLISECONDS).execute(nodes::killLast);
-            Measured measured = Measured.of(new Load(store, nodes.ports().subList(0, others), options), work, span,
+            Measured measured = Measured.of(new Load(nodes.ports().subList(0, others), options), work, span,
                     nodes.pids().subList(0, others));
             return "with a node killed " + row(work, List.of(measured)) + " longest gap "
                     + measured.outcome().longestGap().toMillis() + " ms";

@@ -1,5 +1,6 @@
 package io.kadmos.benchmark;
 
+import java.util.ArrayList;
 import static java.util.Map.entry;
 
 import java.util.Arrays;
@@ -9,11 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What is measured, from arguments like {@code work=get,put connections=32}.
+ * A cluster and what is measured of it, from arguments like {@code work=get,put connections=32}.
  *
- * @param stores measured beside each other, in turn
- * @param nodes how many nodes of each are started
- * @param heap the heap of each node, as Java takes it behind {@code -Xmx}
+ * @param nodes how many nodes are started
+ * @param java options for each node of Kadmos, behind those of {@code jvm.options}; {@code -Dkadmos...} is a setting
  * @param works measured one after the other, in each round
  * @param connections over all nodes
  * @param rate requests a second over all connections; 0 for as many as the nodes answer
@@ -21,7 +21,7 @@ import java.util.Map;
  * @param seconds of one work in one round
  * @param endings what happens behind the last round
  */
-record LoadOptions(List<Store> stores, int nodes, String heap, List<Work> works, int connections, int rate, int keys,
+record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, int connections, int rate, int keys,
         int valueBytes, int warmUpSeconds, int seconds, int rounds, List<Ending> endings) {
 
     /** What is measured once, for as long as a round takes. */
@@ -33,12 +33,16 @@ record LoadOptions(List<Store> stores, int nodes, String heap, List<Work> works,
     }
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(entry("store", "kadmos"),
-            entry("nodes", "3"), entry("heap", "256m"), entry("work", "get,put,mix"),
+            entry("nodes", "3"), entry("java", ""), entry("work", "get,put,mix"),
             entry("connections", "32"), entry("rate", "0"), entry("keys", "10000"), entry("value-bytes", "100"),
             entry("warm-up", "60"), entry("seconds", "10"), entry("rounds", "3"), entry("then", ""));
 
-    /** Parses arguments. @throws IllegalArgumentException if one is not known, or its value is no number */
-    static LoadOptions parse(String... arguments) {
+    /**
+     * Parses arguments. Lists behind {@code store}, {@code nodes} and {@code keys} give a cluster for each combination.
+     *
+     * @throws IllegalArgumentException if an argument is not known, or its value is no number
+     */
+    static List<LoadOptions> parse(String... arguments) {
         Map<String, String> given = new HashMap<>(DEFAULTS);
         for (String argument : arguments) {
             String[] pair = argument.split("=", 2);
@@ -51,21 +55,42 @@ record LoadOptions(List<Store> stores, int nodes, String heap, List<Work> works,
         if (!stores.equals(List.of(Store.KADMOS)) && !works.stream().allMatch(Work::isCommon)) {
             throw new IllegalArgumentException("other stores are asked to get and put only, not " + works);
         }
-        return new LoadOptions(stores, number(given, "nodes"), given.get("heap"), works,
-                number(given, "connections"), number(given, "rate"), number(given, "keys"),
-                number(given, "value-bytes"), number(given, "warm-up"), number(given, "seconds"),
-                number(given, "rounds"), named(Ending.class, given.get("then")));
+        if (works.contains(Work.BATCH) && number(given, "value-bytes") > Session.MOST_BYTES_IN_A_LINE) {
+            throw new IllegalArgumentException("batches have values of up to " + Session.MOST_BYTES_IN_A_LINE);
+        }
+        List<LoadOptions> clusters = new ArrayList<>();
+        for (Store store : stores) {
+            words(given.get("nodes")).forEach(nodes -> words(given.get("keys")).forEach(
+                    keys -> clusters.add(of(store, Integer.parseInt(nodes), Integer.parseInt(keys), given))));
+        }
+        return clusters;
+    }
+
+    private static LoadOptions of(Store store, int nodes, int keys, Map<String, String> given) {
+        return new LoadOptions(store, nodes, words(given.get("java")), named(Work.class, given.get("work")),
+                number(given, "connections"), number(given, "rate"), keys, number(given, "value-bytes"),
+                number(given, "warm-up"), number(given, "seconds"), number(given, "rounds"),
+                named(Ending.class, given.get("then")));
+    }
+
+    /** What tells the cluster from the others of a run. */
+    String name() {
+        return store + ", " + nodes + " nodes, " + keys + " keys";
     }
 
     /** The same with as many requests as the nodes answer. */
     LoadOptions withoutRate() {
-        return new LoadOptions(stores, nodes, heap, works, connections, 0, keys, valueBytes, warmUpSeconds, seconds,
+        return new LoadOptions(store, nodes, java, works, connections, 0, keys, valueBytes, warmUpSeconds, seconds,
                 rounds, endings);
     }
 
     private static <E extends Enum<E>> List<E> named(Class<E> type, String names) {
-        return Arrays.stream(names.split(",")).filter(name -> !name.isEmpty())
+        return words(names).stream()
                 .map(name -> Enum.valueOf(type, name.toUpperCase(Locale.ROOT).replace('-', '_'))).toList();
+    }
+
+    private static List<String> words(String list) {
+        return Arrays.stream(list.split(",")).filter(word -> !word.isEmpty()).toList();
     }
 
     private static int number(Map<String, String> given, String name) {

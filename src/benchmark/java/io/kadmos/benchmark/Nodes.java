@@ -13,12 +13,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A cluster of nodes on this machine, each a process of its own. Their data go with them. */
+/** A cluster of nodes on this machine, each a process of its own. Their data go with them, their logs stay. */
 final class Nodes implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final long POLL_MILLIS = 50;
     private static final int OK = 200;
+    private static final Path LOGS = Path.of("target", "benchmark-logs");
 
     private final Store store;
     private final Store.Places places;
@@ -30,20 +31,21 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Starts so many nodes together, and returns when all are ready. */
-    static Nodes start(Store store, int count, String heap) throws IOException, InterruptedException {
+    static Nodes start(Store store, int count, List<String> java) throws IOException, InterruptedException {
         List<Integer> ports = freePorts(count * 3);
         Path directory = Files.createTempDirectory("kadmos-benchmark");
+        Path logs = Files.createDirectories(LOGS.resolve(directory.getFileName()));
         Nodes started = new Nodes(store, new Store.Places(directory, ports.subList(0, count),
                 ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)));
         try {
             for (int i = 0; i < count; i++) {
-                started.processes.add(new ProcessBuilder(store.command(started.places, i, heap))
-                        .redirectErrorStream(true).redirectOutput(directory.resolve("node-" + i + ".log").toFile())
+                started.processes.add(new ProcessBuilder(store.command(started.places, i, java))
+                        .redirectErrorStream(true).redirectOutput(logs.resolve("node-" + i + ".log").toFile())
                         .start());
             }
             started.awaitReady();
         } catch (IOException | InterruptedException e) {
-            started.processes.forEach(Process::destroyForcibly); // their logs stay, to tell why
+            started.close();
             throw e;
         }
         return started;
@@ -93,7 +95,7 @@ final class Nodes implements AutoCloseable {
         for (int node = 0; node < processes.size(); node++) {
             while (!isReady(store.health(places, node))) {
                 if (!processes.get(node).isAlive() || System.nanoTime() > deadline) {
-                    throw new IOException("a node does not get ready: see " + places.directory());
+                    throw new IOException("a node does not get ready: see " + LOGS);
                 }
                 Thread.sleep(POLL_MILLIS);
             }

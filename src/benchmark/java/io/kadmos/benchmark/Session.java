@@ -13,9 +13,11 @@ final class Session implements AutoCloseable {
 
     static final int OPERATIONS_OF_A_BATCH = 100;
 
-    private static final int FIRST_FAILURE = 400;
     /** Several batches of larger values at once would be more than a node admits. */
-    private static final int MOST_BYTES_IN_A_LINE = 4 << 10;
+    static final int MOST_BYTES_IN_A_LINE = 4 << 10;
+
+    private static final int FIRST_FAILURE = 400;
+    private static final int PRECONDITION_FAILED = 412;
     private static final int KEYS_OF_A_PAGE = 1_000;
     private static final int REQUESTS_OF_A_CHURN = 10;
     private static final byte[] NO_BODY = {};
@@ -28,14 +30,18 @@ final class Session implements AutoCloseable {
     private final String ownKey;
     /** The path of the key that this client created last. */
     private String created = "/kv/none";
+    /** Of the hot key, as this client saw it last. */
+    private String entityTag = "";
+    /** Of the counter, as this client saw it last. */
+    private long sum;
 
     /** @param sinceNanos from when the time of the request counts */
     record Done(boolean isRight, long sinceNanos) {}
 
-    Session(Work work, int client, Store store, List<Integer> ports, LoadOptions options) throws IOException {
+    Session(Work work, int client, List<Integer> ports, LoadOptions options) throws IOException {
         this.work = work;
         this.options = options;
-        this.store = store;
+        this.store = options.store();
         this.connection = new Client(ports.get(client % ports.size()));
         this.stream = new Client(ports.get((client + 1) % ports.size()));
         this.ownKey = "/kv/own-" + client;
@@ -49,7 +55,8 @@ final class Session implements AutoCloseable {
         return switch (work) {
             case GET, LOCAL, PUT, MIX -> new Done(isRight(random), dueNanos);
             case BATCH, BATCH_GET -> new Done(isBatchRight(random), dueNanos);
-            case ADD -> new Done(succeeds("POST", "/kv/counter?add=1", NO_BODY), dueNanos);
+            case ADD -> new Done(isSumRight(), dueNanos);
+            case HOT -> new Done(isSwapped(), dueNanos);
             case CHURN -> new Done(isChurnRight(random), dueNanos);
             case LIST -> new Done(isPageRight(random), dueNanos);
             case FOLLOW -> follow();
@@ -86,6 +93,26 @@ final class Session implements AutoCloseable {
         String lines = Arrays.stream(keys).mapToObj(line).collect(Collectors.joining());
         Client.Answer answer = connection.ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
         return count(answer, "\"status\":20") == keys.length;
+    }
+
+    private boolean isSumRight() throws IOException {
+        Client.Answer answer = connection.ask("POST", "/kv/counter?add=1", NO_BODY);
+        long before = sum;
+        if (answer.status() < FIRST_FAILURE && answer.body().length > 0) {
+            sum = Long.parseLong(text(answer.body()).strip());
+        }
+        return sum > before;
+    }
+
+    /** Tries until it is this client's turn: each refusal names the version for the next try. */
+    private boolean isSwapped() throws IOException {
+        Client.Answer answer;
+        do {
+            String condition = entityTag.isEmpty() ? "If-None-Match: *" : "If-Match: " + entityTag;
+            answer = connection.ask("PUT", "/kv/hot", condition + "\r\n", value(0, options));
+            entityTag = answer.entityTag();
+        } while (answer.status() == PRECONDITION_FAILED);
+        return answer.status() < FIRST_FAILURE;
     }
 
     private boolean isChurnRight(SplittableRandom random) throws IOException {

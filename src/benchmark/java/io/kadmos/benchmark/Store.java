@@ -18,12 +18,14 @@ enum Store {
     /** From this build. */
     KADMOS {
         @Override
-        List<String> command(Places places, int node, String heap) {
+        List<String> command(Places places, int node, List<String> java) {
             List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "@src/main/jvm.options", "-Xmx" + heap,
+                    "@src/main/jvm.options", "-Xmx256m",
                     "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
-                    System.getProperty("java.class.path"), "io.kadmos.Kadmos"));
+                    System.getProperty("java.class.path")));
+            command.addAll(java);
+            command.add("io.kadmos.Kadmos");
             Map.of("kadmos.node.name", "node-" + node, "kadmos.node.data-dir", places.data(node), "server.port",
                     places.clients().get(node), "management.server.port", places.management().get(node),
                     "kadmos.peer.port", places.peers().get(node), "kadmos.peer.bind-host", "127.0.0.1",
@@ -58,7 +60,7 @@ enum Store {
     /** The program {@code etcd} on the path, through its JSON gateway. */
     ETCD {
         @Override
-        List<String> command(Places places, int node, String heap) {
+        List<String> command(Places places, int node, List<String> java) {
             String client = "http://127.0.0.1:" + places.clients().get(node);
             String peer = "http://127.0.0.1:" + places.peers().get(node);
             return List.of("etcd", "--name", "node-" + node, "--data-dir", places.data(node).toString(),
@@ -126,7 +128,7 @@ enum Store {
     }
 
     /** How a node starts. */
-    abstract List<String> command(Places places, int node, String heap);
+    abstract List<String> command(Places places, int node, List<String> java);
 
     /** What answers 200 when a node is ready. */
     abstract String health(Places places, int node);

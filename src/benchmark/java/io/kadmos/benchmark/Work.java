@@ -18,6 +18,8 @@ enum Work {
     BATCH_GET(0, ""),
     /** All clients add to one counter. */
     ADD(100, ""),
+    /** All clients write one key if it has the version that they saw last. A request is all tries for one write. */
+    HOT(100, ""),
     /** Keys come and go: of ten requests eight read, one creates a key that expires or is deleted, and one deletes. */
     CHURN(0, ""),
     /** A page of up to 1 000 keys, which begins anywhere. */
