@@ -28,6 +28,7 @@ final class Scenario {
     private final World world;
     private final Cluster cluster;
     private long ops;
+    private long tickNanos = TICK_NANOS;
 
     /** Boots a cluster and waits until every node is ready. */
     Scenario(long seed, int machines) {
@@ -86,6 +87,11 @@ final class Scenario {
         return partition;
     }
 
+    /** From now on looks so often whether a step has ended, so that next to no time passes between two of them. */
+    void hurry() {
+        tickNanos = TICK_NANOS / 200;
+    }
+
     WriteOutcome put(int through, String key, String value) {
         return write(through, key, mutation(new Effect.Put(body(value), null)));
     }
@@ -136,7 +142,7 @@ final class Scenario {
             if (world.scheduler().nowNanos() > end) {
                 throw new DidNotHappenError("it waited " + PATIENCE + " in vain");
             }
-            world.scheduler().runUntil(world.scheduler().nowNanos() + TICK_NANOS);
+            world.scheduler().runUntil(world.scheduler().nowNanos() + tickNanos);
         }
     }
 }

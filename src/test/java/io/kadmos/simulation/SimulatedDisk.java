@@ -42,6 +42,7 @@ final class SimulatedDisk {
     /** What the disk would have finished while it hung. */
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
+    private long reads;
     private int openScans;
     private int mostOpenScans;
     private @Nullable Snapshot snapshot;
@@ -223,6 +224,11 @@ final class SimulatedDisk {
         return Collections.unmodifiableNavigableMap(durable);
     }
 
+    /** How many single entries were read so far. */
+    long reads() {
+        return reads;
+    }
+
     /** The most scans that the running process has waited for at one time: on a real disk, writes wait behind them. */
     int mostOpenScans() {
         return mostOpenScans;
@@ -287,6 +293,7 @@ final class SimulatedDisk {
 
         @Override
         public void get(byte[] key, Consumer<Reading> answer) {
+            reads++;
             RowName name = new RowName(key);
             byte[] value = visible.get(name);
             Reading reading = value == null ? new Reading.Absent() : new Reading.Found(asRead(name, value));

@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.upkeep;
 
+import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,8 +29,9 @@ import io.kadmos.dht.runtime.EventLoop;
 /**
  * Brings this replica up to what the other members of its slots hold (protocol.md R16). It asks one member after the
  * other which of their common slots differ, 512 digests a question. When 64 slots or more differ, or all were asked
- * about, it pulls them from that member. So a write that two of three members acknowledged reaches the third. Every
- * member repairs itself, so pulling is enough. Event loop only.
+ * about, it asks about those again, since a write that was on its way makes a slot differ for a moment. It pulls the
+ * rest from that member. So a write that two of three members acknowledged reaches the third. Every member repairs
+ * itself, so pulling is enough. Event loop only.
  */
 public final class Repair {
 
@@ -111,16 +113,27 @@ public final class Repair {
 
     private void compare(Member member, List<SlotEpoch> shared, List<SlotEpoch> differing) {
         if (shared.isEmpty() || differing.size() >= SLOTS_PER_ROUND) {
-            pullSlots(member, new ArrayDeque<>(differing));
+            whichDiffer(member, differing.subList(0, Math.min(DIGESTS_PER_QUESTION, differing.size())),
+                    still -> pullSlots(member, new ArrayDeque<>(still)));
             return;
         }
         List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_QUESTION, shared.size()));
-        List<SlotDigest> digests = now.stream()
+        whichDiffer(member, now, found -> {
+            differing.addAll(found);
+            compare(member, shared.subList(now.size(), shared.size()), differing);
+        });
+    }
+
+    /** Tells nothing if there is nothing to ask, or the member does not answer. */
+    private void whichDiffer(Member member, List<SlotEpoch> among, Consumer<List<SlotEpoch>> found) {
+        if (among.isEmpty()) {
+            return;
+        }
+        List<SlotDigest> digests = among.stream()
                 .map(where -> new SlotDigest(where, replica.rows().digest(where.slot()))).toList();
         members.ask(member, new CompareSlots(digests), SlotPull.CALL, result -> {
             if (result instanceof CallResult.Answered(Response.DifferingSlots(var slots), _)) {
-                now.stream().filter(where -> slots.contains(where.slot())).forEach(differing::add);
-                compare(member, shared.subList(now.size(), shared.size()), differing);
+                found.accept(among.stream().filter(where -> slots.contains(where.slot())).toList());
             }
         });
     }

@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.upkeep;
 
+import java.util.HashSet;
+import java.util.List;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -69,10 +71,19 @@ final class SlotPull {
             if (result instanceof CallResult.Answered(Response.Rows theirs, _)) {
                 Key next = theirs.more() && !theirs.rows().isEmpty() ? theirs.rows().getLast().key() : null;
                 tombstones.forgetLike(where, after, theirs);
-                pull(new ArrayDeque<>(theirs.rows()), next);
+                pullDiffering(after, theirs.rows(), next);
             } else {
                 done.run();
             }
+        });
+    }
+
+    /** One scan tells which rows are equal here. To load them all would push the rows of clients out of the memory. */
+    private void pullDiffering(@Nullable Key after, List<RowDigest> theirs, @Nullable Key next) {
+        replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
+            Queue<RowDigest> differing = new ArrayDeque<>(theirs);
+            ours.ifPresent(listing -> differing.removeAll(new HashSet<>(RepairServer.rows(listing).rows())));
+            pull(differing, next);
         });
     }
 
