@@ -86,7 +86,7 @@ final class StatusReport {
         nodes.merge(state(), 1, Integer::sum);
         membership.peers().forEach(peer -> nodes.merge(peer.state(), 1, Integer::sum));
         Reach reach = reach();
-        int held = table.which(known -> known.current().contains(self.asMember())).size();
+        int held = table.count(known -> known.contains(self.asMember()));
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),
                 new Measurements.Rows(rows.values(), rows.tombstones(), rows.keyOrder().built(), rows.isFull(),
                         watches.disk().health() == Health.HANGING),
@@ -165,11 +165,10 @@ final class StatusReport {
     }
 
     private NodeStatus.Slots slots() {
-        List<Configuration> known = table.configurations();
         int replicas = replicationFactor();
-        int incomplete = (int) known.stream().filter(configuration -> alive(configuration) < replicas).count();
+        int incomplete = table.count(configuration -> alive(configuration) < replicas);
         int moving = table.moving().size();
-        return new NodeStatus.Slots(table.space().count(), known.size() - moving, moving, incomplete);
+        return new NodeStatus.Slots(table.space().count(), table.count(_ -> true) - moving, moving, incomplete);
     }
 
     private int replicationFactor() {
@@ -185,10 +184,8 @@ final class StatusReport {
     }
 
     private Reach reach() {
-        List<Configuration> known = table.configurations();
-        long inReach = known.stream()
-                .filter(each -> Votes.cast(each, member -> isAlive(member, each)).isWon()).count();
-        return new Reach((int) inReach, known.size());
+        return new Reach(table.count(each -> Votes.cast(each, member -> isAlive(member, each)).isWon()),
+                table.count(_ -> true));
     }
 
     private long alive(Configuration configuration) {

@@ -1,5 +1,6 @@
 package io.kadmos.dht.slot;
 
+import java.util.stream.Collectors;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -54,6 +55,10 @@ public final class SlotTable {
     /** Counted anew when a configuration may have changed. */
     private OptionalInt others = OptionalInt.empty();
     private @Nullable Roster roster;
+    private @Nullable Map<Configuration, Integer> slotCounts;
+    private @Nullable List<Slot> foreign;
+    /** Null when a state has changed since. */
+    private @Nullable List<Slot> moving;
     /** Null when a state has changed since. It holds for one revision of the trust only. */
     private @Nullable OpenSlots open;
     private long openAtRevision;
@@ -94,9 +99,7 @@ public final class SlotTable {
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
                 SlotState.first(formation.configuration(slot), self))).toArray(SlotState[]::new);
         durable = Map.of();
-        others = OptionalInt.empty();
-        roster = null;
-        open = null;
+        configurationsChanged();
         IntStream.range(0, space.count()).mapToObj(Slot::new).forEach(listener);
     }
 
@@ -133,6 +136,15 @@ public final class SlotTable {
     /** The newest configurations that this node knows, in the order of slots; empty while it belongs to no cluster. */
     public List<Configuration> configurations() {
         return Arrays.stream(states).map(SlotState::current).toList();
+    }
+
+    /** How many slots have a newest configuration that matches. Many slots share one, which is looked at once. */
+    public int count(Predicate<Configuration> holds) {
+        if (slotCounts == null) {
+            slotCounts = Arrays.stream(states).collect(Collectors.toMap(SlotState::current, _ -> 1, Integer::sum));
+        }
+        return slotCounts.entrySet().stream().filter(each -> holds.test(each.getKey())).mapToInt(Map.Entry::getValue)
+                .sum();
     }
 
     /** How many other nodes are members of a slot, as far as this node knows; empty while it belongs to no cluster. */
@@ -190,10 +202,21 @@ public final class SlotTable {
                 .toList();
     }
 
+    /** All slots of which this node is no member, ascending. */
+    public List<Slot> foreign() {
+        if (foreign == null) {
+            foreign = which(state -> !state.current().contains(self));
+        }
+        return foreign;
+    }
+
     /** All slots that this node hands over, takes over or has sealed without a known decision, ascending. */
     public List<Slot> moving() {
-        return which(state -> state.isUndecided() || state.replica() == ReplicaState.SEALED
-                || (state.current().contains(self) && !state.isActive()));
+        if (moving == null) {
+            moving = which(state -> state.isUndecided() || state.replica() == ReplicaState.SEALED
+                    || (state.current().contains(self) && !state.isActive()));
+        }
+        return moving;
     }
 
     /**
@@ -237,9 +260,7 @@ public final class SlotTable {
      * {@code whenDurable} when they, and all states before them, are durable (protocol.md C5).
      */
     public void replace(Map<Slot, SlotState> news, Runnable whenDurable) {
-        others = OptionalInt.empty();
-        roster = null;
-        open = null;
+        configurationsChanged();
         news.forEach((slot, state) -> states[slot.index()] = state);
         storage.save(news, whenDurable);
         news.keySet().forEach(listener);
@@ -260,7 +281,7 @@ public final class SlotTable {
             activating.remove(slot);
             if (states[slot.index()].succession().equals(complete)) {
                 states[slot.index()] = activated;
-                open = null;
+                statesChanged();
                 active.run();
             }
             listener.accept(slot);
@@ -270,6 +291,19 @@ public final class SlotTable {
     /** Whether the activation of a slot is on its way to the disk. */
     public boolean isActivating(Slot slot) {
         return activating.contains(slot);
+    }
+
+    private void configurationsChanged() {
+        others = OptionalInt.empty();
+        roster = null;
+        slotCounts = null;
+        foreign = null;
+        statesChanged();
+    }
+
+    private void statesChanged() {
+        open = null;
+        moving = null;
     }
 
     private @Nullable SlotState known(Slot slot) {

@@ -76,8 +76,8 @@ public final class Retirement {
     private void tick() {
         forgetKept();
         Map<List<Member>, List<Slot>> bySuccessors = new LinkedHashMap<>();
-        List<Slot> retiring = context.table().which(this::isRetiring);
-        since.keySet().removeIf(slot -> context.table().state(slot).filter(this::isRetiring).isEmpty());
+        List<Slot> retiring = context.table().moving().stream().filter(this::isRetiring).toList();
+        since.keySet().removeIf(slot -> !isRetiring(slot));
         toGo = retiring.size();
         for (Slot slot : retiring) {
             since.putIfAbsent(slot, context.loop().uptime());
@@ -89,9 +89,12 @@ public final class Retirement {
                 ask(members, slots.subList(from, Math.min(slots.size(), from + Request.MAX_BATCH)));
             }
         });
-        context.table().which(this::isUseless).stream().filter(this::hasLeftovers).limit(MAX_ERASERS)
-                .forEach(this::erase);
+        context.table().foreign().stream().filter(this::hasLeftovers).limit(MAX_ERASERS).forEach(this::erase);
         start();
+    }
+
+    private boolean isRetiring(Slot slot) {
+        return context.table().state(slot).filter(this::isRetiring).isPresent();
     }
 
     private boolean isRetiring(SlotState state) {
@@ -103,10 +106,8 @@ public final class Retirement {
     }
 
     private boolean hasLeftovers(Slot slot) {
-        boolean isInactive = context.table().state(slot).filter(state -> state.replica() == ReplicaState.INACTIVE)
-                .isPresent();
-        return isInactive && context.rows().digest(slot) != 0 && !warmUps.isWarmingUp(slot)
-                && !facts.kept().contains(slot);
+        return context.rows().digest(slot) != 0 && !warmUps.isWarmingUp(slot) && !facts.kept().contains(slot)
+                && context.table().state(slot).filter(state -> state.replica() == ReplicaState.INACTIVE).isPresent();
     }
 
     private void erase(Slot slot) {
