@@ -47,6 +47,8 @@ final class RocksStore implements AutoCloseable {
     /** One table in memory that takes writes, one on its way to the disk. */
     private static final long MEMTABLE_BYTES = 8 << 20;
     private static final int MEMTABLES = 2;
+    /** Of a table in memory, for a filter that spares most reads the search in it. */
+    private static final double MEMTABLE_FILTER_SHARE = 0.01;
     /** About one needless read of a table in a hundred lookups of absent keys. */
     private static final double FILTER_BITS_PER_KEY = 10;
     /** Bounds the memory for open tables; far above what the sizes above lead to before tables are merged. */
@@ -291,6 +293,8 @@ final class RocksStore implements AutoCloseable {
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setWriteBufferSize(MEMTABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMTABLES)
+                .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
+                .setMemtableWholeKeyFiltering(true)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
