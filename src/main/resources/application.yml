@@ -204,6 +204,8 @@ spring:
       # RequestTimers has the same meter for less, and sees what is refused in front of Spring's filters, too.
       - org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration
       - org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration
+      # A filter in front of every request, though bodies are read as bytes.
+      - org.springframework.boot.servlet.autoconfigure.HttpEncodingAutoConfiguration
       # No class of Kadmos uses these.
       - org.springframework.boot.autoconfigure.aop.AopAutoConfiguration
       - org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration

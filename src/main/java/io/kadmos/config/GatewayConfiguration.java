@@ -1,5 +1,7 @@
 package io.kadmos.config;
 
+import org.springframework.web.filter.RequestContextFilter;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
@@ -90,6 +92,14 @@ class GatewayConfiguration {
     KeyHandlers handlers(KeyHandlers.Handler listings, KeyHandlers.Handler batches, KeyHandlers.Handler streams,
             KeyHandlers.WaitingReads waits) {
         return new KeyHandlers(listings, batches, streams, waits);
+    }
+
+    /** Spring would bind every request to its thread: keys do not need that, and its dispatcher does it anyway. */
+    @Bean
+    FilterRegistrationBean<RequestContextFilter> noRequestContext() {
+        var registration = new FilterRegistrationBean<>(new RequestContextFilter());
+        registration.setEnabled(false);
+        return registration;
     }
 
     @Bean

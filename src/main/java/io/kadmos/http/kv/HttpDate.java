@@ -1,5 +1,7 @@
 package io.kadmos.http.kv;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -39,10 +41,22 @@ public final class HttpDate {
     /** A minute may have a second of this number, and Java has no room for it. */
     private static final int LEAP_SECOND = 60;
 
+    /** Every answer with a value tells two times, and most have been told before. */
+    private static final AtomicReferenceArray<@Nullable Formatted> RECENT = new AtomicReferenceArray<>(256);
+
     private HttpDate() {}
 
+    private record Formatted(long second, String text) {}
+
     static String format(Instant time) {
-        return FORMAT.format(time);
+        long second = time.getEpochSecond();
+        int place = Math.floorMod(second, RECENT.length());
+        Formatted recent = RECENT.get(place);
+        if (recent == null || recent.second != second) {
+            recent = new Formatted(second, FORMAT.format(time));
+            RECENT.set(place, recent);
+        }
+        return recent.text;
     }
 
     /**

@@ -19,7 +19,7 @@ public final class PercentEncoding {
 
     /** Whether a raw path or query is UTF-8 when it is decoded. A percent sign that begins no escape is itself. */
     public static boolean isUtf8(@Nullable String raw) {
-        if (raw == null || raw.chars().allMatch(c -> c != '%' && c < 0x80)) {
+        if (raw == null || isPlain(raw)) {
             return true;
         }
         try {
@@ -32,7 +32,16 @@ public final class PercentEncoding {
 
     /** Whether a percent sign begins no escape: decoders drop it, fail by it, or take it for itself. */
     public static boolean isBroken(String raw) {
-        return BROKEN.matcher(raw).find();
+        return raw.indexOf('%') >= 0 && BROKEN.matcher(raw).find();
+    }
+
+    private static boolean isPlain(String raw) {
+        for (int i = 0; i < raw.length(); i++) {
+            if (raw.charAt(i) == '%' || raw.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static ByteBuffer decode(String raw) {

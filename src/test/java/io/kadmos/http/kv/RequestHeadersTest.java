@@ -91,6 +91,7 @@ final class RequestHeadersTest {
     void writesAndReadsDates() {
         Instant time = Instant.parse("1994-11-06T08:49:37.5Z");
         assertThat(HttpDate.format(time)).isEqualTo("Sun, 06 Nov 1994 08:49:37 GMT");
+        assertThat(HttpDate.format(time.plusSeconds(4_096))).isEqualTo("Sun, 06 Nov 1994 09:57:53 GMT");
         assertThat(HttpDate.isAfter(time, Instant.parse("1994-11-06T08:49:37Z"))).isFalse();
     }
 
