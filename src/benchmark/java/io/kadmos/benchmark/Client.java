@@ -23,12 +23,12 @@ final class Client implements AutoCloseable {
     /** Ends an answer that is sent in parts. */
     private static final String LAST_CHUNK = "\r\n0\r\n\r\n";
     private static final int LINE_END_BYTES = 2;
-    private static final int BUFFER_BYTES = 2 << 20;
+    private static final int FIRST_BUFFER_BYTES = 16 << 10;
     /** No answer of these requests has a longer head. */
     private static final int HEAD_BYTES = 1 << 10;
 
     private final int port;
-    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
     private Socket socket;
     private OutputStream out;
     private InputStream in;
@@ -137,6 +137,9 @@ final class Client implements AutoCloseable {
     }
 
     private int readMore(int from) throws IOException {
+        if (from == buffer.length) {
+            buffer = Arrays.copyOf(buffer, 2 * from);
+        }
         int read = in.read(buffer, from, buffer.length - from);
         if (read < 0) {
             throw new EOFException("the node has closed the connection");

@@ -87,10 +87,12 @@ final class Load {
 
     /** Does one kind of work for so long. */
     Outcome run(Work work, Duration span) throws InterruptedException {
-        long startNanos = System.nanoTime();
+        List<Session> sessions = sideBySide(options.connections(),
+                client -> () -> new Session(work, client, ports, options));
+        long startNanos = System.nanoTime(); // no request is due while clients connect
         Gaps gaps = new Gaps();
         List<Tally> clients = sideBySide(options.connections(),
-                client -> () -> run(work, client, startNanos, span, gaps));
+                client -> () -> run(sessions.get(client), client, startNanos, span, gaps));
         Histogram latencies = new Histogram(DIGITS);
         long wrong = 0;
         for (Tally client : clients) {
@@ -113,12 +115,12 @@ final class Load {
         }
     }
 
-    private Tally run(Work work, int client, long startNanos, Duration span, Gaps gaps) throws IOException {
+    private Tally run(Session session, int client, long startNanos, Duration span, Gaps gaps) throws IOException {
         SplittableRandom random = new SplittableRandom(startNanos + client); // other keys in each round
         Histogram latencies = new Histogram(DIGITS);
         long wrong = 0;
         long endNanos = startNanos + span.toNanos();
-        try (Session session = new Session(work, client, ports, options)) {
+        try (session) {
             long dueNanos = due(startNanos, client, 0);
             for (long request = 1; dueNanos < endNanos; request++) {
                 Session.Done done = session.next(random, dueNanos);
