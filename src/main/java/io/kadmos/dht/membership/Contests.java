@@ -108,6 +108,9 @@ final class Contests {
     private void decide(Peer known, Challenger challenger, CallResult result) {
         if (result instanceof CallResult.Answered(Response.Welcome(Introduction present), Duration _)
                 && keepsThePlace(present, known, challenger)) {
+            if (isStillKnown(known)) {
+                book.succeed(book.holderOf(known), present.start());
+            }
             refuse(known, challenger);
         } else if (isStillKnown(known)) {
             accept(known, challenger);
@@ -156,7 +159,7 @@ final class Contests {
     private boolean lostBefore(Peer known, Challenger challenger) {
         long start = challenger.introduction.start();
         return start != 0 && known.disk().equals(challenger.introduction.disk())
-                && losers.getOrDefault(challenger.contact, 0L) == start;
+                && losers.containsValue(start);
     }
 
     /** Whether both have one disk, and nothing but an answer tells which of them has it now. */
@@ -165,8 +168,10 @@ final class Contests {
                 && book.peer(known.id()).filter(peer -> peer.state() != NodeState.GONE).isPresent();
     }
 
+    /** What is heard at the known address does not speak for a start that is elsewhere. */
     private boolean wasHeardSince(Duration uptime, Peer known) {
-        return book.peer(known.id()).filter(peer -> peer.lastHeard().uptime().compareTo(uptime) >= 0).isPresent();
+        return book.peer(known.id()).filter(peer -> book.holderOf(peer).equals(peer.contact()))
+                .filter(peer -> peer.lastHeard().uptime().compareTo(uptime) >= 0).isPresent();
     }
 
     private boolean isStillKnown(Peer known) {

@@ -1,9 +1,5 @@
 package io.kadmos.dht.membership;
 
-import io.kadmos.dht.id.Endpoint;
-import io.kadmos.dht.message.Request;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -11,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupEnd;
 import io.kadmos.dht.lookup.LookupResult;
@@ -21,6 +20,7 @@ import io.kadmos.dht.lookup.LookupTrace;
 import io.kadmos.dht.lookup.LookupTrace.Asked;
 import io.kadmos.dht.lookup.LookupTrace.Outcome;
 import io.kadmos.dht.membership.Town.Resident;
+import io.kadmos.dht.message.Request;
 import io.kadmos.dht.record.NodeState;
 
 /** Nodes join, move and fall silent: the membership of whole nodes over a network in memory, in virtual time. */
@@ -203,6 +203,25 @@ class MembershipTest {
         original.start();
         town.loop.runFor(Duration.ofMillis(200));
         assertThatACopyStaysOut(original);
+    }
+
+    /** That it answers pings there says nothing about the start in between, which has the place. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 6, 7, 8})
+    void aNodeComesBackHomeAfterAStartElsewhereThatNeverAnswered(int secondsElsewhere) {
+        List<Resident> residents = startedResidents(2);
+        Resident node = residents.getLast();
+        node.crash();
+        node.moveTo(77);
+        town.network.lose((to, _) -> to.equals(Town.endpoint(77)));
+        node.start();
+        town.loop.runFor(Duration.ofSeconds(secondsElsewhere));
+        node.crash();
+        node.moveTo(1);
+        node.start();
+        town.loop.runFor(SETTLED);
+        assertThat(residents.getFirst().membership().hasLost(node.local().contact())).isFalse();
+        assertThat(node.contests).isEmpty();
     }
 
     private void assertThatACopyStaysOut(Resident original) {
