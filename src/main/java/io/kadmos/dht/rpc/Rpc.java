@@ -162,9 +162,14 @@ public final class Rpc implements Caller, HandlerRegistry {
                 server.contest(from, envelope.requestId());
             case Request _ when !reached -> server.refuse(from, envelope.requestId());
             case Request request -> server.received(from, envelope, request);
-            case Response response ->
-                client.received(from, envelope.requestId(), reached ? response : new Response.Busy(), small);
+            case Response response -> client.received(from, envelope.requestId(),
+                    reached && counts(from, response) ? response : new Response.Busy(), small);
         }
+    }
+
+    /** A process that lost its place may answer a greeting, and has no other say (protocol.md B8). */
+    private boolean counts(Contact from, Response response) {
+        return !hasLost.test(from) || response instanceof Response.Welcome || response instanceof Response.Disagrees;
     }
 
     /** The rest of the message counts: by it a node with a wrong clock learns what is wrong (protocol.md W14). */

@@ -55,6 +55,15 @@ class RpcTest {
     }
 
     @Test
+    void takesNoAnswerOfAProcessThatLostItsPlace() {
+        answerPings();
+        alice.rpc().onContest(bob.contact()::equals, _ -> {});
+        List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
+        stage.run(SECOND);
+        assertThat(results).singleElement().isInstanceOf(CallResult.Refused.class);
+    }
+
+    @Test
     void tellsWhoFollowsARequestOfItsQuestionsAndTheOtherNodeWhatTheyArePartOf() {
         answerPings();
         FollowedRequest request = new FollowedRequest();
