@@ -1,14 +1,15 @@
 package io.kadmos.dht.register.upkeep;
 
-import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.id.Id;
@@ -108,6 +109,9 @@ public final class Repair {
 
     private void compare(Member member) {
         List<SlotEpoch> shared = neighbours().getOrDefault(member, List.of());
+        if (shared.size() > SLOTS_PER_ROUND) { // else busy slots at the beginning would use up every comparison
+            Collections.rotate(shared, random.nextInt(shared.size()));
+        }
         compare(member, shared, new ArrayList<>());
     }
 
