@@ -5,18 +5,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The processor time of processes since they began, by what their threads are for. Linux tells it, in hundredths of a
  * second.
  *
- * @param nanos by purpose
+ * @param total of the processes, with the threads that have ended
+ * @param threads those that live, by the place where Linux tells of them
  */
-record CpuTime(Map<Purpose, Long> nanos) {
+record CpuTime(long total, Map<Path, Share> threads) {
 
     private static final long TICK_NANOS = 10_000_000;
     /** In {@code /proc/<pid>/stat}, behind the name in parentheses. */
@@ -50,39 +52,46 @@ record CpuTime(Map<Purpose, Long> nanos) {
         }
     }
 
+    /** The time of one thread or process. */
+    record Share(Purpose purpose, long nanos) {}
+
     /** The time of these processes until now. */
     static CpuTime of(List<Long> pids) {
-        Map<Purpose, Long> nanos = new EnumMap<>(Purpose.class);
+        Map<Path, Share> threads = new HashMap<>();
+        long total = 0;
         for (long pid : pids) {
-            try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-                threads.forEach(thread -> add(thread, nanos));
+            Path process = Path.of("/proc", Long.toString(pid));
+            try (Stream<Path> tasks = Files.list(process.resolve("task"))) {
+                tasks.forEach(task -> read(task).ifPresent(share -> threads.put(task, share)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            total += read(process).orElseThrow().nanos();
         }
-        return new CpuTime(nanos);
+        return new CpuTime(total, threads);
     }
 
     /** What was used since an earlier moment. */
     CpuTime since(CpuTime earlier) {
-        Map<Purpose, Long> used = new EnumMap<>(Purpose.class);
-        nanos.forEach((purpose, time) -> used.put(purpose, time - earlier.nanos.getOrDefault(purpose, 0L)));
-        return new CpuTime(used);
+        Map<Path, Share> used = new HashMap<>(threads);
+        earlier.threads.forEach((task, before) -> used.computeIfPresent(task,
+                (_, now) -> new Share(now.purpose, now.nanos - before.nanos)));
+        return new CpuTime(total - earlier.total, used);
     }
 
-    long total() {
-        return nanos.values().stream().mapToLong(Long::longValue).sum();
+    long nanos(Purpose purpose) {
+        return threads.values().stream().filter(share -> share.purpose == purpose).mapToLong(Share::nanos).sum();
     }
 
-    private static void add(Path thread, Map<Purpose, Long> nanos) {
+    private static Optional<Share> read(Path task) {
         try {
-            String stat = Files.readString(thread.resolve("stat"));
+            String stat = Files.readString(task.resolve("stat"));
             String name = stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
             long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[KERNEL_TICKS]);
-            nanos.merge(Purpose.of(name), ticks * TICK_NANOS, Long::sum);
-        } catch (IOException _) { // the thread has ended
-            return;
+            return Optional.of(new Share(Purpose.of(name), ticks * TICK_NANOS));
+        } catch (IOException _) { // it has ended
+            return Optional.empty();
         }
     }
 }

@@ -36,8 +36,8 @@ final class Load {
     /**
      * What happened.
      *
-     * @param latencies in microseconds. With a rate they count from when the request was due: a client that waits for a
-     *     slow answer does not leave out the requests that it would have sent meanwhile
+     * @param latencies of the right answers, in microseconds. With a rate they count from when the request was due: a
+     *     client that waits for a slow answer does not leave out the requests that it would have sent meanwhile
      * @param wrong answers that were refusals, or other values than were written
      * @param longestGap the longest time between two right answers, whichever clients had them
      * @param fewest the requests of the client that had the fewest
@@ -126,10 +126,10 @@ final class Load {
                 Session.Done done = session.next(random, dueNanos);
                 if (done.isRight()) {
                     gaps.answered();
+                    latencies.recordValue(Math.max(1, (System.nanoTime() - done.sinceNanos()) / 1_000));
                 } else {
                     wrong++;
                 }
-                latencies.recordValue(Math.max(1, (System.nanoTime() - done.sinceNanos()) / 1_000));
                 dueNanos = due(startNanos, client, request);
             }
         }

@@ -45,7 +45,7 @@ public final class LoadBenchmark {
         }
 
         double microsOfCpu(Purpose purpose) {
-            return cpu.nanos().getOrDefault(purpose, 0L) / MICROS / requests();
+            return cpu.nanos(purpose) / MICROS / requests();
         }
 
         double microsOfCpu() {
@@ -80,10 +80,11 @@ public final class LoadBenchmark {
                 bench.nodes.close();
             }
         }
-        System.out.println("| cluster | work | requests/s | p50 ms | p99 ms | p99.9 ms | wrong | CPU µs/request | of it "
-                + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
-                        .collect(Collectors.joining(" / "))
-                + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
+        System.out
+                .println("| cluster | work | requests/s | p50 ms | p99 ms | p99.9 ms | wrong | CPU µs/request | of it "
+                        + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
+                                .collect(Collectors.joining(" / "))
+                        + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
         benches.forEach(bench -> bench.rounds.forEach((work, rounds) -> System.out
                 .println("| " + bench.options.name() + " " + row(work, rounds))));
     }

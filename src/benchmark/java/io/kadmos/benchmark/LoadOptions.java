@@ -1,8 +1,8 @@
 package io.kadmos.benchmark;
 
-import java.util.ArrayList;
 import static java.util.Map.entry;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

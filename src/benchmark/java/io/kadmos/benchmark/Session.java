@@ -43,7 +43,7 @@ final class Session implements AutoCloseable {
         this.options = options;
         this.store = options.store();
         this.connection = new Client(ports.get(client % ports.size()));
-        this.stream = new Client(ports.get((client + 1) % ports.size()));
+        this.stream = work == Work.FOLLOW ? new Client(ports.get((client + 1) % ports.size())) : connection;
         this.ownKey = "/kv/own-" + client;
         if (work == Work.FOLLOW) {
             stream.follow(ownKey);
