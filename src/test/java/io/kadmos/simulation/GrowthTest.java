@@ -2,15 +2,16 @@ package io.kadmos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kadmos.dht.id.Key;
-import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.Written;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Written;
 
 /** The work of a request has a bound that holds for any number of nodes, that of a repair for any number of keys. */
 class GrowthTest {

@@ -1,11 +1,11 @@
 package io.kadmos.dht.membership;
 
-import java.util.function.BiPredicate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 

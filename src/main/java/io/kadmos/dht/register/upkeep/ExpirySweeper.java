@@ -1,6 +1,5 @@
 package io.kadmos.dht.register.upkeep;
 
-import io.kadmos.dht.quorum.Votes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -9,6 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.gateway.RegisterClient;

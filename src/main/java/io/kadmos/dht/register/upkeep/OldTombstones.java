@@ -1,10 +1,8 @@
 package io.kadmos.dht.register.upkeep;
 
-import io.kadmos.dht.record.Formation;
-import io.kadmos.dht.record.Slot;
 import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -13,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
+import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.slot.SlotTable;

@@ -1,9 +1,9 @@
 package io.kadmos.dht.register.upkeep;
 
-import java.util.HashSet;
-import java.util.List;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
