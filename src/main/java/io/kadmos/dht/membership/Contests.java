@@ -1,12 +1,15 @@
 package io.kadmos.dht.membership;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
@@ -43,6 +46,8 @@ final class Contests {
     private final Consumer<Contact> greet;
     /** The nodes about which a question is open. The set is never iterated. */
     private final Set<Id> open = new HashSet<>();
+    /** The silences that have ended a contest, until a challenger is heard again. At most one for a known node. */
+    private final Map<Id, Silence> outlasted = new HashMap<>();
     /** The start number of each process that lost, by its contact; the earliest loser first. */
     private final SequencedMap<Contact, Long> losers = new LinkedHashMap<>();
 
@@ -56,6 +61,9 @@ final class Contests {
         this.met = met;
         this.greet = greet;
     }
+
+    /** A known process has left all questions unanswered, the last of which was asked at an uptime. */
+    private record Silence(Peer known, Duration since) {}
 
     /** A process that claims to be a known node, and what becomes of it. */
     record Challenger(Contact contact, Introduction introduction, Consumer<Response> answer) {
@@ -81,6 +89,8 @@ final class Contests {
     void decide(Peer known, Challenger challenger) {
         if (lostBefore(known, challenger)) {
             challenger.answer.accept(diskTaken(book.holderOf(known)));
+        } else if (isStillSilent(outlasted.remove(known.id()))) {
+            accept(known, challenger);
         } else if (open.add(known.id())) {
             ask(known, challenger, 0);
         } else {
@@ -93,9 +103,12 @@ final class Contests {
         Request question = new Request.Hello(introduction.get(), challenger.contact.endpoint());
         context.caller().call(book.holderOf(known), question, Call.within(patience), result -> {
             int silences = wasHeardSince(began, known) ? 0 : unanswered + 1;
-            if (isAnswer(result) || !isSameStart(known, challenger) || silences >= unansweredOfTheGone) {
+            if (isAnswer(result) || !isSameStart(known, challenger)) {
                 open.remove(known.id());
                 decide(known, challenger, result);
+            } else if (silences >= unansweredOfTheGone) {
+                open.remove(known.id());
+                awaitChallenger(new Silence(known, began), challenger);
             } else {
                 challenger.answer.accept(new Response.Busy());
                 Duration rest = began.plus(patience).minus(context.loop().uptime());
@@ -103,6 +116,17 @@ final class Contests {
                         () -> ask(known, challenger.answered(), silences));
             }
         });
+    }
+
+    /** It may have ended or given way while it waited: it wins when it answers this greeting, or greets again. */
+    private void awaitChallenger(Silence silence, Challenger challenger) {
+        outlasted.put(silence.known.id(), silence);
+        challenger.answer.accept(new Response.Busy());
+        greet.accept(challenger.contact);
+    }
+
+    private boolean isStillSilent(@Nullable Silence silence) {
+        return silence != null && isStillKnown(silence.known) && !wasHeardSince(silence.since, silence.known);
     }
 
     private void decide(Peer known, Challenger challenger, CallResult result) {

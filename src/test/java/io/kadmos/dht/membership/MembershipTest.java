@@ -224,6 +224,21 @@ class MembershipTest {
         assertThat(node.contests).isEmpty();
     }
 
+    @Test
+    void aCopyThatHasEndedMeanwhileDoesNotTakeThePlaceOfASilentNode() {
+        Resident original = startedResidents(2).getLast();
+        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
+        copy.copyDisk(original);
+        town.network.cutOff(original.local().contact().endpoint(), true);
+        copy.start();
+        town.loop.runFor(Duration.ofMillis(500));
+        copy.crash();
+        town.loop.runFor(Duration.ofSeconds(10));
+        town.network.cutOff(original.local().contact().endpoint(), false);
+        town.loop.runFor(SETTLED);
+        assertThatACopyStaysOut(original);
+    }
+
     private void assertThatACopyStaysOut(Resident original) {
         Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
         copy.copyDisk(original);
