@@ -73,10 +73,10 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
                 : TrustedTime.UNKNOWN;
     }
 
-    /** Whether this node has to hear from the others before it can tell the time. */
+    /** Whether this node has to hear from the others: it cannot tell the time, or its time of day shows another one. */
     boolean isInDoubt() {
-        look();
-        return !agreed.isConfirmed();
+        Moment now = look();
+        return !agreed.isConfirmed() || Skew.isTooFar(Duration.between(agreed.at(now), now.wall()));
     }
 
     /**
