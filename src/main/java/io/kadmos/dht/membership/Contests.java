@@ -120,6 +120,7 @@ final class Contests {
 
     /** It may have ended or given way while it waited: it wins when it answers this greeting, or greets again. */
     private void awaitChallenger(Silence silence, Challenger challenger) {
+        outlasted.values().removeIf(earlier -> !isStillSilent(earlier));
         outlasted.put(silence.known.id(), silence);
         challenger.answer.accept(new Response.Busy());
         greet.accept(challenger.contact);

@@ -146,12 +146,7 @@ class MembershipTest {
     void aCopyOfALivingNodesDiskStaysOutAndTheOriginalHearsOfIt() {
         List<Resident> residents = startedResidents(4);
         Resident original = residents.get(2);
-        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
-        copy.copyDisk(original);
-        copy.start();
-        town.loop.runFor(SETTLED);
-        assertThat(copy.contests).isNotEmpty();
-        assertThat(original.contests).isEmpty();
+        assertThatACopyStaysOut(original);
         assertThat(original.membership().status().encounter()).get().asString().contains("10.0.0.88");
         assertThat(residents).filteredOn(resident -> resident != original).allSatisfy(resident -> assertThat(
                 resident.membership().contact(original.local().id())).contains(original.local().contact()));
