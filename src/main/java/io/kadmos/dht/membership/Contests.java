@@ -9,7 +9,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
@@ -62,8 +61,12 @@ final class Contests {
         this.greet = greet;
     }
 
-    /** A known process has left all questions unanswered, the last of which was asked at an uptime. */
-    private record Silence(Peer known, Duration since) {}
+    /**
+     * A known process has left all questions unanswered, the last of which was asked at an uptime.
+     *
+     * @param challenger the start for whose sake it was asked; another one may come much later
+     */
+    private record Silence(Peer known, Duration since, long challenger) {}
 
     /** A process that claims to be a known node, and what becomes of it. */
     record Challenger(Contact contact, Introduction introduction, Consumer<Response> answer) {
@@ -89,7 +92,7 @@ final class Contests {
     void decide(Peer known, Challenger challenger) {
         if (lostBefore(known, challenger)) {
             challenger.answer.accept(diskTaken(book.holderOf(known)));
-        } else if (isStillSilent(outlasted.remove(known.id()))) {
+        } else if (hasOutlasted(known, challenger)) {
             accept(known, challenger);
         } else if (open.add(known.id())) {
             ask(known, challenger, 0);
@@ -108,7 +111,7 @@ final class Contests {
                 decide(known, challenger, result);
             } else if (silences >= unansweredOfTheGone) {
                 open.remove(known.id());
-                awaitChallenger(new Silence(known, began), challenger);
+                awaitChallenger(new Silence(known, began, challenger.introduction.start()), challenger);
             } else {
                 challenger.answer.accept(new Response.Busy());
                 Duration rest = began.plus(patience).minus(context.loop().uptime());
@@ -126,8 +129,13 @@ final class Contests {
         greet.accept(challenger.contact);
     }
 
-    private boolean isStillSilent(@Nullable Silence silence) {
-        return silence != null && isStillKnown(silence.known) && !wasHeardSince(silence.since, silence.known);
+    private boolean hasOutlasted(Peer known, Challenger challenger) {
+        Silence silence = outlasted.remove(known.id());
+        return silence != null && silence.challenger == challenger.introduction.start() && isStillSilent(silence);
+    }
+
+    private boolean isStillSilent(Silence silence) {
+        return isStillKnown(silence.known) && !wasHeardSince(silence.since, silence.known);
     }
 
     private void decide(Peer known, Challenger challenger, CallResult result) {

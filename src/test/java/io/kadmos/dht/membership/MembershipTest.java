@@ -221,6 +221,18 @@ class MembershipTest {
 
     @Test
     void aCopyThatHasEndedMeanwhileDoesNotTakeThePlaceOfASilentNode() {
+        Resident original = backAfterACopyHasEnded(Duration.ofSeconds(10));
+        town.loop.runFor(SETTLED);
+        assertThatACopyStaysOut(original);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 31, 32, 33})
+    void aSilenceThatOneCopyHasOutlastedDoesNotCountForAnother(int seconds) {
+        assertThatACopyStaysOut(backAfterACopyHasEnded(Duration.ofSeconds(seconds)));
+    }
+
+    private Resident backAfterACopyHasEnded(Duration away) {
         Resident original = startedResidents(2).getLast();
         Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
         copy.copyDisk(original);
@@ -228,10 +240,9 @@ class MembershipTest {
         copy.start();
         town.loop.runFor(Duration.ofMillis(500));
         copy.crash();
-        town.loop.runFor(Duration.ofSeconds(10));
+        town.loop.runFor(away);
         town.network.cutOff(original.local().contact().endpoint(), false);
-        town.loop.runFor(SETTLED);
-        assertThatACopyStaysOut(original);
+        return original;
     }
 
     private void assertThatACopyStaysOut(Resident original) {
