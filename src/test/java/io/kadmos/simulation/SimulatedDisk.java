@@ -43,6 +43,7 @@ final class SimulatedDisk {
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
     private long reads;
+    private long rangesRead;
     private int openScans;
     private int mostOpenScans;
     private @Nullable Snapshot snapshot;
@@ -229,6 +230,11 @@ final class SimulatedDisk {
         return reads;
     }
 
+    /** How many scans there were so far. */
+    long rangesRead() {
+        return rangesRead;
+    }
+
     /** The most scans that the running process has waited for at one time: on a real disk, writes wait behind them. */
     int mostOpenScans() {
         return mostOpenScans;
@@ -305,6 +311,7 @@ final class SimulatedDisk {
 
         @Override
         public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+            rangesRead++;
             Scanned found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
                     .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
                     .iterator());

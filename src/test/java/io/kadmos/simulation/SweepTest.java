@@ -9,6 +9,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.Followed;
+import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Written;
 
@@ -63,6 +67,20 @@ class SweepTest {
         five.pass(TIME_TO_LIVE.plus(SOON));
         assertThat(unburied(five, keys.stream().filter(key -> !five.cluster().members(key).containsAll(gone)).toList()))
                 .isZero();
+    }
+
+    /** A sweep reads 16 pages here, and a follower has a node look four times a second. */
+    @Test
+    void aFollowerDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
+        lease(three, 1_000);
+        var _ = three.machine(0).node().orElseThrow().follow(
+                new Followed.Many(new KeyRanges(List.of(KeyRange.of("", "")))), Following.NOW, new RecordingFollower());
+        three.pass(Duration.ofSeconds(2));
+        three.isolate(0);
+        three.pass(TIME_TO_LIVE);
+        long before = three.machine(0).disk().rangesRead();
+        three.pass(SimulatedNodes.SWEEP_INTERVAL);
+        assertThat(three.machine(0).disk().rangesRead() - before).isBetween(1L, 40L);
     }
 
     private boolean isNearest(Machine machine, Key key) {

@@ -42,6 +42,8 @@ public final class ExpirySweeper {
     private final Duration interval;
     private Duration sweptAt = Duration.ZERO;
     private boolean isSweeping;
+    /** How many values the last sweep has left for want of a quorum. Each sweep reads them again. */
+    private long stuck;
 
     /** A sweeper that sweeps every {@code interval}, while this node can tell the time. */
     public ExpirySweeper(ReplicaContext replica, RegisterClient registers, EventLoop loop, Duration interval) {
@@ -61,8 +63,10 @@ public final class ExpirySweeper {
 
     private void look() {
         Duration now = loop.uptime();
-        if (!isSweeping && (rows.changes().isOpen() || now.minus(sweptAt).compareTo(interval) >= 0)) {
+        boolean isEager = rows.changes().isOpen() && stuck < PAGE;
+        if (!isSweeping && (isEager || now.minus(sweptAt).compareTo(interval) >= 0)) {
             sweptAt = now;
+            stuck = 0;
             registers.gateway().trustedTime().instant().ifPresent(time -> sweep(null, time));
         }
         loop.schedule(LOOK, this::look);
@@ -70,14 +74,17 @@ public final class ExpirySweeper {
 
     private void sweep(@Nullable Expiry after, Instant until) {
         isSweeping = true;
-        rows.expiries().list(after, until.toEpochMilli(), PAGE,
-                page -> buryAll(page.stream().filter(each -> isDue(each, until) && hasQuorum(each)).toList(), () -> {
-                    if (page.size() == PAGE) {
-                        loop.execute(() -> sweep(page.getLast(), until));
-                    } else {
-                        isSweeping = false;
-                    }
-                }));
+        rows.expiries().list(after, until.toEpochMilli(), PAGE, page -> {
+            List<Expiry> reachable = page.stream().filter(this::hasQuorum).toList();
+            stuck += page.size() - reachable.size();
+            buryAll(reachable.stream().filter(each -> isDue(each, until)).toList(), () -> {
+                if (page.size() == PAGE) {
+                    loop.execute(() -> sweep(page.getLast(), until));
+                } else {
+                    isSweeping = false;
+                }
+            });
+        });
     }
 
     private void buryAll(List<Expiry> due, Runnable ended) {
