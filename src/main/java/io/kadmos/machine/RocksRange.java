@@ -1,6 +1,5 @@
 package io.kadmos.machine;
 
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.rocksdb.RocksIterator;
@@ -8,22 +7,20 @@ import org.rocksdb.RocksIterator;
 import io.kadmos.dht.runtime.Disk.Entry;
 
 /**
- * The entries of the database from where an iterator stands up to but without a key. It ends early where the database
+ * The entries of the database from where an iterator stands up to its upper bound. It ends early where the database
  * cannot be read: the iterator's status tells. One thread at a time.
  */
 final class RocksRange implements Iterator<Entry> {
 
     private final RocksIterator iterator;
-    private final byte[] to;
 
-    RocksRange(RocksIterator iterator, byte[] to) {
+    RocksRange(RocksIterator iterator) {
         this.iterator = iterator;
-        this.to = to;
     }
 
     @Override
     public boolean hasNext() {
-        return iterator.isValid() && Arrays.compareUnsigned(iterator.key(), to) < 0;
+        return iterator.isValid();
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
@@ -239,11 +240,13 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** Reads the entries of a range in order. */
+    /** Reads the entries of a range in order. Without its end, RocksDB would step over all deleted keys behind it. */
     Scanned scan(byte[] from, byte[] to, Bounds bounds) {
-        try (RocksIterator iterator = database.newIterator(fromDisk)) {
+        try (Slice end = new Slice(to);
+                ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end);
+                RocksIterator iterator = database.newIterator(upToTheEnd)) {
             iterator.seek(from);
-            Scanned scanned = Scanned.Entries.within(bounds, new RocksRange(iterator, to));
+            Scanned scanned = Scanned.Entries.within(bounds, new RocksRange(iterator));
             iterator.status();
             return scanned;
         } catch (RocksDBException e) {
