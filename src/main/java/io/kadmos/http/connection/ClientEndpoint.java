@@ -8,10 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.Map.Entry;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketBufferHandler;
@@ -33,13 +31,16 @@ final class ClientEndpoint extends NioEndpoint {
     private static final byte[] REFUSAL = refusal();
     /** A client that was heard later than this ago is only slow. */
     private static final long SILENCE_MILLIS = Duration.ofSeconds(1).toMillis();
+    /** A search for a silent client looks at every connection. One that found none is not repeated for so long. */
+    private static final long SEARCH_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final Map<SocketChannel, Accepted> accepted = new ConcurrentHashMap<>();
+    private final OpenConnections accepted = new OpenConnections();
     private final Map<SocketWrapperBase<?>, ServedConnection> serving = new ConcurrentHashMap<>();
     private volatile ConnectionLimits limits = ConnectionLimits.NONE;
+    /** The last search that found no silent client. Of the acceptor's thread. */
+    private @Nullable Search inVain;
 
-    /** When a connection was accepted, and from which network: an IPv4 address, or the /64 of an IPv6 address. */
-    private record Accepted(long sinceNanos, ByteBuffer network) {}
+    private record Search(ByteBuffer network, long atNanos) {}
 
     void limit(ConnectionLimits newLimits) {
         limits = newLimits;
@@ -52,7 +53,7 @@ final class ClientEndpoint extends NioEndpoint {
 
     /** Counts a connection no more, and leaves it alone from now on. */
     void release(SocketWrapperBase<?> connection) {
-        SocketChannel channel = ((NioChannel) connection.getSocket()).getIOChannel();
+        SocketChannel channel = channelOf(connection);
         if (channel != null) {
             accepted.remove(channel);
         }
@@ -67,26 +68,26 @@ final class ClientEndpoint extends NioEndpoint {
     protected boolean setSocketOptions(SocketChannel socket) {
         ByteBuffer network = networkOf(socket);
         if (isTooMuch(network) && !hasMadeRoom(network)) {
-            LOG.debug("a connection was refused: connections={} network={}", accepted.size(), network);
+            LOG.debug("a connection was refused: connections={} network={}", accepted.count(), network);
             refuse(socket);
             destroySocket(socket); // the caller closes connections that it knows, and never knew this one
             return false;
         }
-        accepted.put(socket, new Accepted(System.nanoTime(), network));
+        accepted.add(socket, network, System.nanoTime());
         return super.setSocketOptions(socket);
     }
 
     /** Ends the connections whose clients have taken too long for a handshake or for the head of a request. */
     void endLate(long nowNanos, long headNanos) {
-        forgetClosed();
-        accepted.forEach((channel, since) -> {
+        accepted.forgetClosed();
+        accepted.forEach((channel, sinceNanos) -> {
             SocketWrapperBase<NioChannel> connection = connections.get(channel);
             if (connection == null) {
                 return; // it is closed at this moment
             }
             boolean isSlowHead = connection.getCurrentProcessor() instanceof ServedConnection waiting
                     && waiting.isHeadOlderThan(nowNanos, headNanos);
-            if (isSlowHead || (nowNanos - since.sinceNanos() > headNanos
+            if (isSlowHead || (nowNanos - sinceNanos > headNanos
                     && !connection.getSocket().isHandshakeComplete())) {
                 LOG.debug("a connection was closed, its head took too long: {}", connection.getRemoteAddr());
                 processSocket(connection, SocketEvent.ERROR, true);
@@ -95,23 +96,21 @@ final class ClientEndpoint extends NioEndpoint {
     }
 
     /** Null for a connection that is closed at this moment: the web server takes its channel away. */
-    private @Nullable Accepted accepted(SocketWrapperBase<?> connection) {
-        SocketChannel channel = ((NioChannel) connection.getSocket()).getIOChannel();
-        return channel == null ? null : accepted.get(channel);
+    private static @Nullable SocketChannel channelOf(SocketWrapperBase<?> connection) {
+        return ((NioChannel) connection.getSocket()).getIOChannel();
     }
 
     private boolean isTooMuch(ByteBuffer network) {
         ConnectionLimits bounds = limits;
-        if (accepted.size() < Math.min(bounds.most(), bounds.ofOneAddress())) {
+        if (accepted.count() < Math.min(bounds.most(), bounds.ofOneAddress())) {
             return false; // one address may have them all
         }
-        forgetClosed();
-        return accepted.size() >= bounds.most() || isShareTaken(network);
+        accepted.forgetClosed();
+        return accepted.count() >= bounds.most() || isShareTaken(network);
     }
 
     private boolean isShareTaken(ByteBuffer network) {
-        return accepted.values().stream().filter(each -> each.network().equals(network)).count() >= limits
-                .ofOneAddress();
+        return accepted.countOf(network) >= limits.ofOneAddress();
     }
 
     /**
@@ -119,27 +118,26 @@ final class ClientEndpoint extends NioEndpoint {
      * else one of the network that has the most. So a client that lets connections wait displaces its own.
      */
     private boolean hasMadeRoom(ByteBuffer network) {
-        ByteBuffer giving = isShareTaken(network) ? network : largest();
+        ByteBuffer giving = isShareTaken(network) ? network : accepted.largest().orElse(network);
+        long nowNanos = System.nanoTime();
+        if (inVain != null && inVain.network().equals(giving) && nowNanos - inVain.atNanos() < SEARCH_PAUSE_NANOS) {
+            return false;
+        }
         long before = System.currentTimeMillis() - SILENCE_MILLIS;
-        Optional<? extends SocketWrapperBase<?>> silent = getConnections().stream()
+        Optional<? extends SocketWrapperBase<?>> silent = connections.values().stream()
                 .filter(each -> lastHeard(each) < before && isOf(giving, each) && isAwaited(each))
                 .min(Comparator.comparingLong(ClientEndpoint::lastHeard));
         silent.ifPresent(each -> {
             LOG.debug("a connection gave way to a new one, its client was silent: {}", each.getRemoteAddr());
             close(each);
         });
+        inVain = silent.isEmpty() ? new Search(giving, nowNanos) : null;
         return silent.isPresent();
     }
 
-    private ByteBuffer largest() {
-        return accepted.values().stream().collect(Collectors.groupingBy(Accepted::network, Collectors.counting()))
-                .entrySet().stream().max(Entry.comparingByValue()).map(Entry::getKey)
-                .orElseGet(() -> ByteBuffer.allocate(0));
-    }
-
     private boolean isOf(ByteBuffer network, SocketWrapperBase<NioChannel> connection) {
-        Accepted known = accepted(connection);
-        return known != null && known.network().equals(network);
+        SocketChannel channel = channelOf(connection);
+        return channel != null && accepted.isOf(network, channel);
     }
 
     private boolean isAwaited(SocketWrapperBase<?> connection) {
@@ -161,11 +159,6 @@ final class ClientEndpoint extends NioEndpoint {
         } else {
             served.cut();
         }
-    }
-
-    /** Connections end on many threads without a word; so they are counted when a limit may be reached. */
-    private void forgetClosed() {
-        accepted.keySet().removeIf(socket -> !socket.isOpen());
     }
 
     private void refuse(SocketChannel socket) {
