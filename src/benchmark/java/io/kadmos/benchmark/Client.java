@@ -14,7 +14,8 @@ import java.util.Locale;
 
 /**
  * One connection that sends one request after the other. A plain socket: on a machine that the client shares with the
- * nodes, a library would take more of it than they. For one thread.
+ * nodes, a library would take more of it than they. Once closed, it connects again for the next request.
+ * For one thread.
  */
 final class Client implements AutoCloseable {
 
@@ -26,12 +27,14 @@ final class Client implements AutoCloseable {
     private static final int FIRST_BUFFER_BYTES = 16 << 10;
     /** No answer of these requests has a longer head. */
     private static final int HEAD_BYTES = 1 << 10;
+    private static final int UNAVAILABLE = 503;
 
     private final int port;
     private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
     private Socket socket;
     private OutputStream out;
     private InputStream in;
+    private boolean wasRefused;
 
     /**
      * What a node answered.
@@ -76,8 +79,21 @@ final class Client implements AutoCloseable {
                 + (method.equals("POST") && body.length > 0 ? "Content-Type: application/x-ndjson\r\n" : "") + "\r\n";
         byte[] request = Arrays.copyOf(head.getBytes(StandardCharsets.US_ASCII), head.length() + body.length);
         System.arraycopy(body, 0, request, head.length(), body.length);
+        if (socket.isClosed()) {
+            connect();
+        }
         out.write(request);
-        return read();
+        Answer answer = read();
+        if (answer.head().contains("connection: close")) {
+            close();
+        }
+        wasRefused = answer.status() == UNAVAILABLE;
+        return answer;
+    }
+
+    /** Whether the last answer was a 503. */
+    boolean wasRefused() {
+        return wasRefused;
     }
 
     private Answer read() throws IOException {
@@ -93,10 +109,6 @@ final class Client implements AutoCloseable {
         int length = length(text);
         while (isInParts ? !endsWithLastChunk(end) : end < head + length) {
             end += readMore(end);
-        }
-        if (text.contains("connection: close")) { // as behind a 503
-            close();
-            connect();
         }
         return new Answer(status, text,
                 isInParts ? chunks(head, end) : Arrays.copyOfRange(buffer, head, head + length));

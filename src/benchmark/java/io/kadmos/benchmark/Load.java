@@ -1,9 +1,12 @@
 package io.kadmos.benchmark;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -13,9 +16,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Clients that ask all nodes for a while, each over a connection of its own, and check what they read. */
@@ -27,8 +33,15 @@ final class Load {
 
     private final List<Integer> ports;
     private final LoadOptions options;
+    private final Duration retryAfter;
 
     Load(List<Integer> ports, LoadOptions options) {
+        this(ports, options, Duration.ZERO);
+    }
+
+    /** Clients that wait for so long when a node has refused them. */
+    Load(List<Integer> ports, LoadOptions options, Duration retryAfter) {
+        this.retryAfter = retryAfter;
         this.ports = ports;
         this.options = options;
     }
@@ -38,16 +51,19 @@ final class Load {
      *
      * @param latencies of the right answers, in microseconds. With a rate they count from when the request was due: a
      *     client that waits for a slow answer does not leave out the requests that it would have sent meanwhile
-     * @param wrong answers that were refusals, or other values than were written
-     * @param longestGap the longest time between two right answers, whichever clients had them
+     * @param refusals the same of the answers 503
+     * @param wrong other errors, and answers with other values than were written
+     * @param cutOff requests whose connections ended without an answer
+     * @param longestGap the longest time in which one of the nodes gave no client a right answer
      * @param fewest the requests of the client that had the fewest
      */
-    record Outcome(Histogram latencies, long wrong, Duration longestGap, Duration elapsed, long fewest) {}
+    record Outcome(Histogram latencies, Histogram refusals, long wrong, long cutOff, Duration longestGap,
+            Duration elapsed, long fewest) {}
 
-    /** What happened to one client. */
-    private record Tally(Histogram latencies, long wrong) {}
+    /** What happens to all clients. Callable from any thread. */
+    private record Tally(Histogram latencies, Histogram refusals, LongAdder wrong, LongAdder cutOff, List<Gaps> gaps) {}
 
-    /** The times between the answers to all clients. Callable from any thread. */
+    /** The times between the answers of one node. Callable from any thread. */
     private static final class Gaps {
 
         private final AtomicLong latestNanos = new AtomicLong(System.nanoTime());
@@ -90,17 +106,14 @@ final class Load {
         List<Session> sessions = sideBySide(options.connections(),
                 client -> () -> new Session(work, client, ports, options));
         long startNanos = System.nanoTime(); // no request is due while clients connect
-        Gaps gaps = new Gaps();
-        List<Tally> clients = sideBySide(options.connections(),
-                client -> () -> run(sessions.get(client), client, startNanos, span, gaps));
-        Histogram latencies = new Histogram(DIGITS);
-        long wrong = 0;
-        for (Tally client : clients) {
-            latencies.add(client.latencies());
-            wrong += client.wrong();
-        }
-        return new Outcome(latencies, wrong, gaps.longest(), Duration.ofNanos(System.nanoTime() - startNanos),
-                clients.stream().mapToLong(client -> client.latencies().getTotalCount()).min().orElse(0));
+        Tally tally = new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(),
+                new LongAdder(),
+                Stream.generate(Gaps::new).limit(Math.min(ports.size(), options.connections())).toList());
+        List<Long> answered = sideBySide(options.connections(),
+                client -> () -> run(sessions.get(client), client, startNanos, span, tally));
+        return new Outcome(tally.latencies(), tally.refusals(), tally.wrong().sum(), tally.cutOff().sum(),
+                Collections.max(tally.gaps().stream().map(Gaps::longest).toList()),
+                Duration.ofNanos(System.nanoTime() - startNanos), Collections.min(answered));
     }
 
     private static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
@@ -115,25 +128,44 @@ final class Load {
         }
     }
 
-    private Tally run(Session session, int client, long startNanos, Duration span, Gaps gaps) throws IOException {
+    /** Returns how many right answers the client had. */
+    private long run(Session session, int client, long startNanos, Duration span, Tally tally) throws IOException {
         SplittableRandom random = new SplittableRandom(startNanos + client); // other keys in each round
-        Histogram latencies = new Histogram(DIGITS);
-        long wrong = 0;
+        long answered = 0;
         long endNanos = startNanos + span.toNanos();
         try (session) {
             long dueNanos = due(startNanos, client, 0);
             for (long request = 1; dueNanos < endNanos; request++) {
-                Session.Done done = session.next(random, dueNanos);
-                if (done.isRight()) {
-                    gaps.answered();
-                    latencies.recordValue(Math.max(1, (System.nanoTime() - done.sinceNanos()) / 1_000));
+                if (isAnswered(session, random, dueNanos, tally)) {
+                    tally.gaps().get(client % ports.size()).answered();
+                    answered++;
                 } else {
-                    wrong++;
+                    LockSupport.parkNanos(Math.min(retryAfter.toNanos(), endNanos - System.nanoTime()));
                 }
                 dueNanos = due(startNanos, client, request);
             }
         }
-        return new Tally(latencies, wrong);
+        return answered;
+    }
+
+    private static boolean isAnswered(Session session, SplittableRandom random, long dueNanos, Tally tally)
+            throws IOException {
+        try {
+            Session.Done done = session.next(random, dueNanos);
+            long micros = Math.max(1, (System.nanoTime() - done.sinceNanos()) / 1_000);
+            if (done.isRight()) {
+                tally.latencies().recordValue(micros);
+            } else if (session.wasRefused()) {
+                tally.refusals().recordValue(micros);
+            } else {
+                tally.wrong().increment();
+            }
+            return done.isRight();
+        } catch (EOFException | SocketException _) {
+            tally.cutOff().increment();
+            session.close();
+            return false;
+        }
     }
 
     /** Waits until the next request of a client is due. Without a rate that is now. */

@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.HdrHistogram.Histogram;
 
 import io.kadmos.benchmark.CpuTime.Purpose;
 import io.kadmos.benchmark.Load.Outcome;
@@ -28,6 +30,11 @@ public final class LoadBenchmark {
     private static final int PERCENT = 100;
     /** Works take short turns, because Java compiles anew for a work that it meets late. */
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
+    /** With so many connections a node answers the most requests a second. */
+    private static final int BUSY_CONNECTIONS = 100;
+    /** A node with a heap of 256 MiB lets in some 480 connections of one address. */
+    private static final int TOO_MANY_CONNECTIONS = 1_500;
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private LoadBenchmark() {}
 
@@ -80,11 +87,11 @@ public final class LoadBenchmark {
                 bench.nodes.close();
             }
         }
-        System.out
-                .println("| cluster | work | requests/s | p50 ms | p99 ms | p99.9 ms | wrong | CPU µs/request | of it "
-                        + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
-                                .collect(Collectors.joining(" / "))
-                        + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
+        System.out.println("| cluster | work | requests/s | p50 ms | p99 ms | p99.9 ms | refused / cut off / wrong"
+                + " | CPU µs/request | of it "
+                + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining(" / "))
+                + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
         benches.forEach(bench -> bench.rounds.forEach((work, rounds) -> System.out
                 .println("| " + bench.options.name() + " " + row(work, rounds))));
     }
@@ -93,13 +100,15 @@ public final class LoadBenchmark {
     private record Bench(LoadOptions options, Nodes nodes, Load load, Map<Work, List<Measured>> rounds) {
 
         static Bench start(LoadOptions options) throws IOException, InterruptedException {
+            long beganNanos = System.nanoTime();
             Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java());
+            System.out.println("ready after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos) + " ms");
             return new Bench(options, nodes, new Load(nodes.ports(), options), new EnumMap<>(Work.class));
         }
 
         /** As fast as the nodes answer: behind a rate that cold nodes cannot keep, it would take much longer. */
         void warmUp() throws InterruptedException {
-            Load unbounded = new Load(nodes.ports(), options.withoutRate());
+            Load unbounded = new Load(nodes.ports(), options.withoutRate(options.connections()));
             for (int turn = 0; turn < options.warmUpSeconds() / WARM_UP_TURN.toSeconds(); turn++) {
                 unbounded.run(options.works().get(turn % options.works().size()), WARM_UP_TURN);
             }
@@ -113,11 +122,12 @@ public final class LoadBenchmark {
                     + "; no client had fewer than " + measured.outcome().fewest());
         }
 
-        void end() throws InterruptedException {
+        void end() throws IOException, InterruptedException {
             Duration span = Duration.ofSeconds(options.seconds());
             for (LoadOptions.Ending ending : options.endings()) {
                 System.out.println(options.name() + " " + switch (ending) {
                     case IDLE -> idle(span);
+                    case OVERLOAD -> crowd(BUSY_CONNECTIONS, span) + "\n" + crowd(TOO_MANY_CONNECTIONS, span);
                     case KILL -> kill(span);
                 });
             }
@@ -128,6 +138,14 @@ public final class LoadBenchmark {
             Thread.sleep(span);
             double cores = (double) CpuTime.of(nodes.pids()).since(before).total() / span.toNanos();
             return "idle: %.1f %% of a core for each node".formatted(PERCENT * cores / nodes.pids().size());
+        }
+
+        private String crowd(int ofEachNode, Duration span) throws IOException, InterruptedException {
+            LoadOptions crowd = options.withoutRate(ofEachNode * options.nodes());
+            Work work = options.works().getFirst();
+            Measured measured = Measured.of(new Load(nodes.ports(), crowd, RETRY_AFTER), work, span, nodes.pids());
+            return crowd.connections() + " connections " + row(work, List.of(measured)) + " " + nodes.footprint()
+                    + "; refusals took " + percentiles(measured.outcome().refusals());
         }
 
         private String kill(Duration span) throws InterruptedException {
@@ -145,15 +163,20 @@ public final class LoadBenchmark {
     private static String row(Work work, List<Measured> rounds) {
         Measured median = rounds.stream().sorted(Comparator.comparingDouble(Measured::microsOfCpu))
                 .skip(rounds.size() / 2).findFirst().orElseThrow();
-        String latencies = Arrays.stream(PERCENTILES)
-                .mapToObj(each -> "%.1f".formatted(median.outcome().latencies().getValueAtPercentile(each) / MICROS))
-                .collect(Collectors.joining(" | "));
         String parts = Arrays.stream(Purpose.values()).map(each -> "%.0f".formatted(median.microsOfCpu(each)))
                 .collect(Collectors.joining(" / "));
-        return "| %s | %.0f | %s | %d | %.0f | %s |".formatted(work, median.requests()
-                / (median.outcome().elapsed().toMillis() / MICROS), latencies,
-                rounds.stream()
-                        .mapToLong(each -> each.outcome().wrong()).sum(),
-                median.microsOfCpu(), parts);
+        return "| %s | %.0f | %s | %d / %d / %d | %.0f | %s |".formatted(work,
+                median.requests() / (median.outcome().elapsed().toMillis() / MICROS),
+                percentiles(median.outcome().latencies()), sum(rounds, each -> each.refusals().getTotalCount()),
+                sum(rounds, Outcome::cutOff), sum(rounds, Outcome::wrong), median.microsOfCpu(), parts);
+    }
+
+    private static long sum(List<Measured> rounds, ToLongFunction<Outcome> count) {
+        return rounds.stream().map(Measured::outcome).mapToLong(count).sum();
+    }
+
+    private static String percentiles(Histogram micros) {
+        return Arrays.stream(PERCENTILES).mapToObj(each -> "%.1f".formatted(micros.getValueAtPercentile(each) / MICROS))
+                .collect(Collectors.joining(" | "));
     }
 }

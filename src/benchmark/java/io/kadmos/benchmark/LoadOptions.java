@@ -28,6 +28,8 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
     enum Ending {
         /** No client asks anything. */
         IDLE,
+        /** The first work by as many clients as the nodes serve best, then by three times as many as they let in. */
+        OVERLOAD,
         /** The first work through all nodes but one, which is killed after a quarter of the time. */
         KILL
     }
@@ -78,10 +80,10 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
         return store + ", " + nodes + " nodes, " + keys + " keys";
     }
 
-    /** The same with as many requests as the nodes answer. */
-    LoadOptions withoutRate() {
-        return new LoadOptions(store, nodes, java, works, connections, 0, keys, valueBytes, warmUpSeconds, seconds,
-                rounds, endings);
+    /** The same with so many connections, and as many requests as the nodes answer. */
+    LoadOptions withoutRate(int clients) {
+        return new LoadOptions(store, nodes, java, works, clients, 0, keys, valueBytes, warmUpSeconds, seconds, rounds,
+                endings);
     }
 
     private static <E extends Enum<E>> List<E> named(Class<E> type, String names) {

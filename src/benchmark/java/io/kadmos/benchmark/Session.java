@@ -63,6 +63,11 @@ final class Session implements AutoCloseable {
         };
     }
 
+    /** Whether the node has refused the last request. */
+    boolean wasRefused() {
+        return connection.wasRefused();
+    }
+
     private boolean isRight(SplittableRandom random) throws IOException {
         int key = random.nextInt(options.keys());
         if (work.drawsWrite(random)) {
@@ -158,12 +163,13 @@ final class Session implements AutoCloseable {
         return "key-" + key;
     }
 
-    /** Tells keys apart, so that an answer to another request is found out. */
+    /** Tells keys apart, so that an answer to another request is found out. Random, lest a store compress it away. */
     static byte[] value(int key, LoadOptions options) {
         byte[] value = new byte[options.valueBytes()];
-        Arrays.fill(value, (byte) 'x');
-        byte[] name = Integer.toString(key).getBytes(StandardCharsets.US_ASCII);
-        System.arraycopy(name, 0, value, 0, Math.min(name.length, value.length));
+        new SplittableRandom(key).nextBytes(value);
+        for (int i = 0; i < value.length; i++) {
+            value[i] = (byte) ('a' + (value[i] & 0xf));
+        }
         return value;
     }
 

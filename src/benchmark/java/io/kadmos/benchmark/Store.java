@@ -67,7 +67,7 @@ enum Store {
                     "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer,
                     "--initial-advertise-peer-urls", peer, "--initial-cluster",
                     places.all((i, port) -> "node-" + i + "=http://127.0.0.1:" + port), "--log-level", "warn",
-                    "--logger", "zap");
+                    "--logger", "zap", "--quota-backend-bytes", Long.toString(8L << 30));
         }
 
         @Override
