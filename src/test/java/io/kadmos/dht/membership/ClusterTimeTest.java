@@ -2,12 +2,13 @@ package io.kadmos.dht.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kadmos.dht.id.Key;
-import io.kadmos.dht.message.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Response;
 
 class ClusterTimeTest {
 
