@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +22,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
@@ -81,6 +84,35 @@ class PromptnessTest {
         }
         scenario.machine(silent).crash();
         assertThat(timeOfPut(scenario, 1)).isLessThan(SOON);
+    }
+
+    /** There are far fewer permits, of either kind, than reads here. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 5_000})
+    void readsOfASlotWithoutAQuorumHoldUpNoOthers(int valueBytes) {
+        Scenario five = new Scenario(5, 5);
+        Key stuck = Key.of("stuck");
+        List<Machine> members = five.cluster().members(stuck);
+        Machine gateway = members.getFirst();
+        List<Machine> gone = members.subList(1, 3);
+        String other = IntStream.range(0, ROUNDS).mapToObj(i -> "key-" + i)
+                .filter(key -> !five.cluster().members(Key.of(key)).containsAll(gone)).findFirst().orElseThrow();
+        five.put(gateway.index(), other, "x".repeat(valueBytes));
+        five.pass(MOMENTS);
+        gone.forEach(Machine::crash);
+
+        var waiting = reads(gateway, stuck);
+        var others = reads(gateway, Key.of(other));
+        five.pass(MOMENTS.multipliedBy(2));
+
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        assertThat(others).allMatch(read -> read.getNow(null) instanceof Read(var value)
+                && value.orElseThrow().body().value().length() == valueBytes);
+    }
+
+    private static List<CompletableFuture<ReadOutcome>> reads(Machine gateway, Key key) {
+        return Stream.generate(() -> gateway.node().orElseThrow().get(key, Consistency.LINEARIZABLE,
+                Call.within(Scenario.TIMEOUT))).limit(100).toList();
     }
 
     /** Long before anybody suspects the member. */

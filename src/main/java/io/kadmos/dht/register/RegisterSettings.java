@@ -17,7 +17,7 @@ public record RegisterSettings(Duration repairInterval, Duration sweepInterval, 
 
     /**
      * A replica compares itself with another member about every 30 s or more often, so a write that missed it arrives
-     * soon. 32 MiB hold the working set of a small cache. 64 reads at once keep a network busy.
+     * soon. 32 MiB hold the working set of a small cache. 64 large values at once keep a network busy.
      */
     public static final RegisterSettings DEFAULT = new RegisterSettings(Duration.ofSeconds(30), Duration.ofSeconds(5),
             32L << 20, 64);

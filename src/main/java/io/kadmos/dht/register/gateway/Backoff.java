@@ -44,11 +44,6 @@ final class Backoff {
         return atMost(left, Duration.ofNanos(random.nextLong(Duration.ofMillis(briefOnes).toNanos())));
     }
 
-    /** Whether the operation has paused between two rounds already. */
-    boolean hasBegun() {
-        return retries > 0;
-    }
-
     /**
      * How long a round waits for the other members after a member refused: the usual time of an answer at first, and
      * twice as long after each retry. It is never longer than half of the time that is left, so that the next round can

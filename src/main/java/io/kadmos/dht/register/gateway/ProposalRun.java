@@ -42,9 +42,8 @@ final class ProposalRun {
     private final Deadline deadline;
     private final Consumer<Ending> done;
     private final Backoff backoff;
+    private final Permit permit;
     private Bodies bodies = Bodies.IF_SMALL;
-    /** Whether this run has a permit, because it asks for bodies of any size. */
-    private boolean hasPermit;
     private @Nullable Round current;
 
     ProposalRun(GatewayContext gateway, Key key, Operation operation, Deadline deadline, Consumer<Ending> done) {
@@ -53,6 +52,7 @@ final class ProposalRun {
         this.operation = operation;
         this.deadline = deadline;
         this.done = done;
+        this.permit = new Permit(gateway.permits());
         this.backoff = new Backoff(gateway.random());
     }
 
@@ -88,25 +88,12 @@ final class ProposalRun {
     }
 
     private void end(Ending ending) {
-        try {
-            done.accept(ending);
-        } finally {
-            if (hasPermit) {
-                gateway.permits().release();
-            }
-        }
+        permit.end(done, ending);
     }
 
     private void askForBodies() {
         bodies = Bodies.ALWAYS;
-        if (hasPermit) {
-            attempt();
-            return;
-        }
-        gateway.permits().acquire(deadline, () -> {
-            hasPermit = true;
-            attempt();
-        }, () -> giveUp(NotApplied.Reason.OVERLOADED));
+        permit.hold(deadline, this::attempt, () -> giveUp(NotApplied.Reason.OVERLOADED));
     }
 
     private void attempt() {

@@ -25,10 +25,9 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
  * Reads a key in one round trip where a quorum agrees; otherwise it asks its caller for an identity round (protocol.md
- * R8, G5). The quickest member answers with the body, the others only with a small one. After the first round the
- * quickest member answers like the others, so that a round does not wait for a large body; the gateway fetches it when
- * a quorum has agreed, or takes the one that is still on its way from the first round. The run tells its ending once.
- * Event loop only.
+ * R8, G5). Members answer with small bodies only. A large one takes a permit: the gateway fetches it when a quorum has
+ * agreed, so a read of a small value never waits for one. While permits are to spare, the quickest member sends
+ * any body with its first answer, which saves that round trip. The run tells its ending once. Event loop only.
  */
 final class ReadRun {
 
@@ -38,31 +37,39 @@ final class ReadRun {
     private final GatewayContext gateway;
     private final Key key;
     private final Deadline deadline;
+    private final Runnable makeWay;
     private final Consumer<Ending> done;
     private final Backoff backoff;
+    private final Permit permit;
     private final boolean wantsBody;
     private int looks = 1;
     private @Nullable EarlyBody early;
+    /** Only one round asks for the body before a quorum agrees, so that the others do not wait for a large one. */
+    private boolean hasAskedEarly;
 
-    ReadRun(GatewayContext gateway, Key key, Deadline deadline, Consumer<Ending> done) {
-        this(true, gateway, key, deadline, done);
+    /** @param makeWay called whenever an answer is overdue, and when a round has ended */
+    ReadRun(GatewayContext gateway, Key key, Deadline deadline, Runnable makeWay, Consumer<Ending> done) {
+        this(true, gateway, key, deadline, makeWay, done);
     }
 
-    private ReadRun(boolean wantsBody, GatewayContext gateway, Key key, Deadline deadline, Consumer<Ending> done) {
+    private ReadRun(boolean wantsBody, GatewayContext gateway, Key key, Deadline deadline, Runnable makeWay,
+            Consumer<Ending> done) {
+        this.makeWay = makeWay;
         this.wantsBody = wantsBody;
         this.gateway = gateway;
         this.key = key;
         this.deadline = deadline;
         this.done = done;
+        this.permit = new Permit(gateway.permits());
         this.backoff = new Backoff(gateway.random());
     }
 
     /** Reads what a quorum has accepted, whether its time is over or not; the body may be missing. */
     static ReadRun ofOutline(GatewayContext gateway, Key key, Deadline deadline, Consumer<Ending> done) {
-        return new ReadRun(false, gateway, key, deadline, done);
+        return new ReadRun(false, gateway, key, deadline, () -> {}, done);
     }
 
-    /** The answer of the quickest member in the first round, which has the body. It may come behind the round. */
+    /** The answer of the quickest member that was asked early, which has the body. It may come behind the round. */
     private static final class EarlyBody {
 
         private final Member member;
@@ -104,12 +111,16 @@ final class ReadRun {
         Slot slot = gateway.table().slotOf(key);
         Optional<Configuration> configuration = gateway.table().configuration(slot);
         if (configuration.isEmpty()) {
-            done.accept(new Ending.Failed(NotApplied.Reason.NO_CONFIGURATION));
+            finish(new Ending.Failed(NotApplied.Reason.NO_CONFIGURATION));
         } else if (deadline.hasPassed()) {
-            done.accept(new Ending.Failed(NotApplied.Reason.NO_QUORUM));
+            finish(new Ending.Failed(NotApplied.Reason.NO_QUORUM));
         } else {
             new Round(slot, configuration.get()).start();
         }
+    }
+
+    private void finish(Ending ending) {
+        permit.end(done, ending);
     }
 
     /** One round: one question to a quorum. */
@@ -130,7 +141,7 @@ final class ReadRun {
             this.members = gateway.members().quickestFirst(configuration);
             this.read = new QuorumRead(configuration);
             this.whereabouts = new Whereabouts(gateway, where, () -> end(new Step.Disagreement()));
-            this.fanout = new Fanout(members, this::ask, this::ended, whereabouts::look);
+            this.fanout = new Fanout(members, this::ask, this::ended, this::overdue);
             this.watch = gateway.rounds().begin(Phase.QUERY);
         }
 
@@ -139,13 +150,19 @@ final class ReadRun {
                     gateway.members().hedgeDelay(members.subList(0, quorum), deadline));
         }
 
+        private void overdue() {
+            makeWay.run();
+            whereabouts.look();
+        }
+
         private void ask(Member member, Consumer<CallResult> ended) {
-            if (!wantsBody || looks > 1 || backoff.hasBegun() || !member.equals(members.getFirst())) {
+            if (!wantsBody || hasAskedEarly || !member.equals(members.getFirst()) || !permit.holdIfSpare()) {
                 ask(member, Bodies.IF_SMALL, ended);
                 return;
             }
             EarlyBody body = new EarlyBody(member);
             early = body;
+            hasAskedEarly = true;
             ask(member, Bodies.ALWAYS, result -> {
                 body.came(result);
                 ended.accept(result);
@@ -182,6 +199,7 @@ final class ReadRun {
             }
             watch.ended(kind(step));
             follow(step);
+            makeWay.run();
         }
 
         private RoundEnd kind(Step step) {
@@ -205,7 +223,7 @@ final class ReadRun {
                         looks++;
                         gateway.loop().schedule(backoff.brief(deadline.remaining()), ReadRun.this::start);
                     } else if (read.hasQuorum()) {
-                        done.accept(new Ending.NeedsIdentityRound());
+                        finish(new Ending.NeedsIdentityRound());
                     } else {
                         gateway.locator().accept(where.slot());
                         retry();
@@ -216,19 +234,20 @@ final class ReadRun {
 
         private void agreed(Held held, Set<Member> holders) {
             if (!wantsBody) {
-                done.accept(new Ending.Agreed(held));
+                finish(new Ending.Agreed(held));
             } else if (held.isExpiredAt(gateway.trustedTime())) {
-                done.accept(new Ending.NeedsIdentityRound());
+                finish(new Ending.NeedsIdentityRound());
             } else if (held.hasBody()) {
-                done.accept(new Ending.Agreed(held));
+                finish(new Ending.Agreed(held));
             } else {
-                fetchBody(held, members.stream().filter(holders::contains).toList());
+                permit.hold(deadline, () -> fetchBody(held, members.stream().filter(holders::contains).toList()),
+                        () -> finish(new Ending.Failed(NotApplied.Reason.OVERLOADED)));
             }
         }
 
         /**
          * Asks the members that hold the agreed record for its body, one after the other. If none of them holds that
-         * record any more, the read begins anew. A holder that is sending the body since the first round is not asked
+         * record any more, the read begins anew. A holder that is sending the body already is not asked
          * for it again: large ones would hold each other up.
          */
         private void fetchBody(Held agreed, List<Member> holders) {
@@ -247,9 +266,11 @@ final class ReadRun {
         private void take(CallResult result, Held agreed, List<Member> others) {
             if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _)
                     && body != null && outline != null && outline.equals(agreed.outline())) {
-                done.accept(new Ending.Agreed(new Held(outline, body)));
-            } else {
+                finish(new Ending.Agreed(new Held(outline, body)));
+            } else if (hasAskedEarly) {
                 fetchBody(agreed, others);
+            } else { // most likely written while the read waited for its permit: the others have the new value, too
+                ReadRun.this.start();
             }
         }
 

@@ -54,7 +54,7 @@ final class Receipts {
     /** Reads the receipt of a write, as a quorum holds it. */
     void find(OpId op, Consumer<Answer> done) {
         Key receipt = receipt(op);
-        new ReadRun(gateway, receipt, deadline, ending -> {
+        new ReadRun(gateway, receipt, deadline, () -> {}, ending -> {
             switch (ending) {
                 case ReadRun.Ending.Agreed(var held) -> done.accept(new Answer.Known(held));
                 case ReadRun.Ending.Failed(var reason) -> done.accept(new Answer.Missing(reason));

@@ -50,7 +50,17 @@ import io.kadmos.dht.slot.SlotLocator;
  */
 public final class RegisterClient {
 
+    /**
+     * So many reads await the answers of their first round at a time; one that takes longer makes way. A crowd waits
+     * more cheaply here than in the queues of the members, where each question would be repeated.
+     */
+    private static final int MAX_ASKING = 32;
+    /** With those that have made way. Half of the questions that may be open to one node are left for other work. */
+    private static final int MAX_READS = 128;
+
     private final GatewayContext gateway;
+    private final Permits reads = new Permits(MAX_READS);
+    private final Permits asking = new Permits(MAX_ASKING);
     private final KeyQueues queues;
     /** The latest joint change of each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
@@ -61,7 +71,7 @@ public final class RegisterClient {
         this.gateway = new GatewayContext(slots.table(), locator::locate, members, slots.clock(), slots.loop(),
                 slots.random(),
                 new RoundCount(slots.events()), slots.random().nextLong(),
-                new LargeValuePermits(settings.largestValuesUnderWay()),
+                new Permits(settings.largestValuesUnderWay()),
                 time);
         this.queues = new KeyQueues();
     }
@@ -89,8 +99,9 @@ public final class RegisterClient {
         Query query = new Query(new SlotEpoch(slot, configuration.get().epoch()), key, Bodies.ALWAYS);
         Iterator<Member> members = gateway.members().quickestFirst(configuration.get()).iterator();
         Deadline deadline = Deadline.of(call, gateway.loop());
-        gateway.permits().acquire(deadline,
-                () -> askOneByOne(members, query, deadline, outcome -> endWithPermit(done, outcome)),
+        Permit permit = new Permit(gateway.permits());
+        permit.hold(deadline,
+                () -> askOneByOne(members, query, deadline, outcome -> permit.end(done, outcome)),
                 () -> done.accept(new NotApplied(Reason.OVERLOADED)));
     }
 
@@ -175,18 +186,15 @@ public final class RegisterClient {
                 case ReadRun.Ending.NeedsIdentityRound() -> identityRound(through, key, deadline, done);
             }
         };
-        gateway.permits().acquire(deadline,
-                () -> new ReadRun(through, key, deadline, ending -> endWithPermit(follow, ending)).start(),
-                () -> done.accept(new NotApplied(Reason.OVERLOADED)));
-    }
-
-    /** The caller takes over the value, or refuses it, before another operation may ask for one. */
-    private <E> void endWithPermit(Consumer<E> done, E ending) {
-        try {
-            done.accept(ending);
-        } finally {
-            gateway.permits().release();
-        }
+        Permit place = new Permit(reads);
+        Permit turn = new Permit(asking);
+        Consumer<ReadRun.Ending> end = ending -> {
+            turn.release();
+            place.end(follow, ending);
+        };
+        Runnable start = () -> new ReadRun(through, key, deadline, turn::release, end).start();
+        Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
+        place.hold(deadline, () -> turn.hold(deadline, start, refuse), refuse);
     }
 
     private void identityRound(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {

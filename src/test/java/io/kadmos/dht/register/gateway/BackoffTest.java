@@ -44,12 +44,10 @@ class BackoffTest {
     void theLongerAnOperationTriesTheLongerItWaitsForAnAnswer() {
         Duration usual = Duration.ofMillis(10);
         assertThat(backoff.patience(usual, AMPLE)).isEqualTo(usual);
-        assertThat(backoff.hasBegun()).isFalse();
         for (int millis = 20; millis <= 1_280; millis *= 2) {
             backoff.next(AMPLE);
             assertThat(backoff.patience(usual, AMPLE)).isEqualTo(Duration.ofMillis(millis));
         }
-        assertThat(backoff.hasBegun()).isTrue();
     }
 
     @Test

@@ -11,12 +11,35 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.runtime.EventLoop;
 
-final class LargeValuePermitsTest {
+final class PermitsTest {
 
     private final ManualLoop loop = new ManualLoop();
     private final Deadline deadline = Deadline.of(Call.within(Duration.ofSeconds(2)), loop);
-    private final LargeValuePermits permits = new LargeValuePermits(2);
+    private final Permits permits = new Permits(2);
     private final List<String> ran = new ArrayList<>();
+
+    /** As reads do whose deadlines have passed while the loop stood still. */
+    @Test
+    void operationsThatEndAtOnceRunOneAfterTheOtherAndNotWithinEachOther() {
+        Permits one = new Permits(1);
+        one.acquire(deadline, () -> {}, () -> {});
+        for (String name : List.of("first", "second")) {
+            one.acquire(deadline, () -> {
+                one.release();
+                ran.add(name);
+            }, () -> {});
+        }
+        one.release();
+        assertThat(ran).containsExactly("first", "second");
+    }
+
+    @Test
+    void halfOfThePermitsAreToSpare() {
+        assertThat(permits.tryAcquireSpare()).isTrue();
+        assertThat(permits.tryAcquireSpare()).isFalse();
+        permits.release();
+        assertThat(permits.tryAcquireSpare()).isTrue();
+    }
 
     @Test
     void letsAsManyInAsThereArePermitsAndTheOthersInTheirOrder() {
@@ -52,7 +75,7 @@ final class LargeValuePermitsTest {
 
     @Test
     void refusesAtOnceWhenTheLineIsFull() {
-        for (int i = 0; i < 2 + LargeValuePermits.MAX_WAITING; i++) {
+        for (int i = 0; i < 2 + Permits.MAX_WAITING; i++) {
             enter("x");
         }
         enter("last");
