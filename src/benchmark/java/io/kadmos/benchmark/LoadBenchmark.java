@@ -72,6 +72,7 @@ public final class LoadBenchmark {
                 benches.getLast().load.fill();
                 benches.getLast().warmUp();
             }
+            printHead();
             for (int round = 0; round < options.rounds(); round++) {
                 for (Work work : options.works()) {
                     for (Bench bench : benches) {
@@ -87,13 +88,17 @@ public final class LoadBenchmark {
                 bench.nodes.close();
             }
         }
+        printHead();
+        benches.forEach(bench -> bench.rounds.forEach((work, rounds) -> System.out
+                .println("| " + bench.options.name() + " " + row(work, rounds))));
+    }
+
+    private static void printHead() {
         System.out.println("| cluster | work | requests/s | p50 ms | p99 ms | p99.9 ms | refused / cut off / wrong"
                 + " | CPU µs/request | of it "
                 + Arrays.stream(Purpose.values()).map(each -> each.name().toLowerCase(Locale.ROOT))
                         .collect(Collectors.joining(" / "))
                 + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
-        benches.forEach(bench -> bench.rounds.forEach((work, rounds) -> System.out
-                .println("| " + bench.options.name() + " " + row(work, rounds))));
     }
 
     /** A cluster of one store, and what was measured of it. */
@@ -145,7 +150,7 @@ public final class LoadBenchmark {
             Work work = options.works().getFirst();
             Measured measured = Measured.of(new Load(nodes.ports(), crowd, RETRY_AFTER), work, span, nodes.pids());
             return crowd.connections() + " connections " + row(work, List.of(measured)) + " " + nodes.footprint()
-                    + "; refusals took " + percentiles(measured.outcome().refusals());
+                    + "; p50, p99, p99.9 of refusals in ms: " + percentiles(measured.outcome().refusals());
         }
 
         private String kill(Duration span) throws InterruptedException {

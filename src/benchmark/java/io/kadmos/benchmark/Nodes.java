@@ -35,6 +35,7 @@ final class Nodes implements AutoCloseable {
         List<Integer> ports = freePorts(count * 3);
         Path directory = Files.createTempDirectory("kadmos-benchmark");
         Path logs = Files.createDirectories(LOGS.resolve(directory.getFileName()));
+        System.out.println("logs in " + logs);
         Nodes started = new Nodes(store, new Store.Places(directory, ports.subList(0, count),
                 ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)));
         try {

@@ -21,6 +21,7 @@ final class Session implements AutoCloseable {
     private static final int KEYS_OF_A_PAGE = 1_000;
     private static final int REQUESTS_OF_A_CHURN = 10;
     private static final byte[] NO_BODY = {};
+    private static final String SUCCESS = "\"status\":20";
 
     private final Work work;
     private final LoadOptions options;
@@ -34,6 +35,8 @@ final class Session implements AutoCloseable {
     private String entityTag = "";
     /** Of the counter, as this client saw it last. */
     private long sum;
+    /** Whether this client has printed why a batch failed. */
+    private boolean hasTold;
 
     /** @param sinceNanos from when the time of the request counts */
     record Done(boolean isRight, long sinceNanos) {}
@@ -97,7 +100,13 @@ final class Session implements AutoCloseable {
     private boolean isBatchRight(int[] keys, IntFunction<String> line) throws IOException {
         String lines = Arrays.stream(keys).mapToObj(line).collect(Collectors.joining());
         Client.Answer answer = connection.ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
-        return count(answer, "\"status\":20") == keys.length;
+        boolean isRight = count(answer, SUCCESS) == keys.length;
+        if (!isRight && !hasTold) {
+            hasTold = true;
+            System.out.println("a batch has failed: " + text(answer.body()).lines()
+                    .filter(each -> !each.contains(SUCCESS)).findFirst().orElse("lines are missing"));
+        }
+        return isRight;
     }
 
     private boolean isSumRight() throws IOException {
