@@ -120,30 +120,13 @@ final class Simulation {
         }
         cluster.present().stream().findFirst().ifPresent(counters::judge);
         until(READ_TIMEOUT, () -> false);
-        if (!until(LIVENESS_BOUND, this::areCopiesEqual) && !evenOutCopies()) {
-            return;
+        if (!until(LIVENESS_BOUND, this::areCopiesEqual)) {
+            tellUnequalCopies();
         }
         List<Key> keys = workload.history().keys();
         if (!until(LIVENESS_BOUND, () -> followers.mistakes(keys).isEmpty())) {
             followers.mistakes(keys).forEach(world.findings()::add);
         }
-    }
-
-    /**
-     * A node that counted on a wrong time promises by it only when it is asked, which may be by the last reads. If it
-     * asks for a new disk then, it gets one; else copies that differ are a finding. Returns whether the run can go on.
-     */
-    private boolean evenOutCopies() {
-        until(READ_TIMEOUT, () -> !isEachReady());
-        List<Machine> unfit = operator.askingForNewDisks();
-        if (!replaceDisks(unfit)) {
-            return false;
-        }
-        if (unfit.isEmpty() || !until(LIVENESS_BOUND, () -> isEachReady() && cluster.isSettled() && areCopiesEqual())) {
-            world.findings().add("the nodes do not come to hold the same: " + cluster.present());
-            tellUnequalCopies();
-        }
-        return true;
     }
 
     /** Returns false if that would be one lost disk too many. */
