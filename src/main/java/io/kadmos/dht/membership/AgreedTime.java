@@ -64,15 +64,21 @@ final class AgreedTime {
         return hasStepped;
     }
 
+    /** Another node told which time it counts on. If it was asked before the last step, that may be long ago. */
+    void told(Id node, long millis, Duration roundTrip, Moment now) {
+        if (now.uptime().minus(roundTrip).compareTo(evenSince) >= 0) {
+            others.measured(node, millis, roundTrip, now.uptime());
+        }
+    }
+
     /**
-     * Another node told which time it counts on. A time is agreed on when more than half of all nodes count on it, not
-     * of those that were heard so far: two that start with one wrong time may hear each other first.
+     * Counts what was told. A time is agreed on when more than half of all nodes count on it, not of those that were
+     * heard so far: two that start with one wrong time may hear each other first.
      *
      * @param otherNodes how many other nodes there are. If there is only one, this node follows it if its own time of
      *     day, which has stepped, agrees with it: the machine has slept
      */
-    void told(Id node, long millis, Duration roundTrip, Moment now, int otherNodes) {
-        others.measured(node, millis, roundTrip, now.uptime());
+    void decide(Moment now, int otherNodes) {
         int nodes = 1 + Math.min(otherNodes, MOST_OTHERS);
         Optional<Instant> agreed = others.majority(own(now), nodes);
         if (agreed.isEmpty() && otherNodes == 1 && !isConfirmed) {
@@ -104,6 +110,11 @@ final class AgreedTime {
     /** The time agreed on, or the time of day while there is none. */
     Instant at(Moment now) {
         return line.wall().plus(now.since(line));
+    }
+
+    /** How far the time of day is ahead of the time agreed on. */
+    Duration lead(Moment now) {
+        return Duration.between(at(now), now.wall());
     }
 
     /** For how long the node has counted on this time, give or take what clocks differ by. */

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +27,6 @@ import io.kadmos.dht.rpc.Rpc;
  */
 public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
 
-    /** How many other nodes there are while none is known. */
-    private static final int SOME = Skew.MIN_NODES - 1;
     /** How long the number of other members is kept: to count them means to look at every slot. */
     private static final Duration COUNTED_FOR = Duration.ofSeconds(1);
 
@@ -47,7 +44,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
 
     private Supplier<OptionalInt> otherMembers = OptionalInt::empty;
     private OptionalInt others = OptionalInt.empty();
-    private @Nullable Duration countedAt;
+    private Duration countedAt = Duration.ZERO;
     /** How far the time of day is from the median of all, by the last measurement. */
     private Skew skew = Skew.NONE;
 
@@ -76,7 +73,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     /** Whether this node has to hear from the others: it cannot tell the time, or its time of day shows another one. */
     boolean isInDoubt() {
         Moment now = look();
-        return !agreed.isConfirmed() || Skew.isTooFar(Duration.between(agreed.at(now), now.wall()));
+        return !agreed.isConfirmed() || Skew.isTooFar(agreed.lead(now));
     }
 
     /**
@@ -85,7 +82,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
      */
     Skew skew() {
         Moment now = look();
-        Duration step = Duration.between(agreed.at(now), now.wall());
+        Duration step = agreed.lead(now);
         return skew.isTrusted() && Skew.isTooFar(step) ? new Skew(step, Skew.Level.ALARM) : skew;
     }
 
@@ -100,7 +97,8 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     void told(Id node, Response.Pong pong, Duration roundTrip) {
         told(node, pong.wallMillis(), roundTrip);
         Moment now = look();
-        agreed.told(node, pong.agreedMillis(), roundTrip, now, others(now));
+        agreed.told(node, pong.agreedMillis(), roundTrip, now);
+        decide(now);
     }
 
     /** What this node answers to a ping. */
@@ -187,7 +185,12 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     /** The present moment, after a look at whether the time of day has stepped. */
     Moment look() {
         Moment now = clock.get();
-        boolean isAlone = others(now) == 0;
+        boolean isFirstCount = others.isEmpty();
+        if (isFirstCount || now.uptime().minus(countedAt).compareTo(COUNTED_FOR) >= 0) {
+            others = otherMembers.get();
+            countedAt = now.uptime();
+        }
+        boolean isAlone = others.isPresent() && others.getAsInt() == 0;
         if (isAlone) {
             forgetTimesOfDay(); // those of nodes that have left would count for ever
         }
@@ -196,19 +199,19 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
             LOG.warn("clock-step: the time of day of this node has stepped to {}, while it counts on {}: until that is"
                     + " decided, values end by the uptime; check the clock", now.wall(), agreed.at(now));
         }
+        if (isFirstCount) {
+            decide(now);
+        }
         return now;
+    }
+
+    /** A node that does not know its cluster yet cannot tell how many are most. */
+    private void decide(Moment now) {
+        others.ifPresent(count -> agreed.decide(now, count));
     }
 
     private void forgetTimesOfDay() {
         walls.clear();
         skew = Skew.NONE;
-    }
-
-    private int others(Moment now) {
-        if (countedAt == null || now.uptime().minus(countedAt).compareTo(COUNTED_FOR) >= 0) {
-            others = otherMembers.get();
-            countedAt = now.uptime();
-        }
-        return others.orElse(SOME);
     }
 }

@@ -141,8 +141,9 @@ class AgreedTimeTest {
     void aNodeWithAWrongClockCountsOnTheTimeOfTheOthersAndTellsIt() {
         ahead = HOURS;
         AgreedTime started = new AgreedTime(now());
-        started.told(new Id(1, 0, 0), START.toEpochMilli(), Duration.ZERO, now(), 2);
-        started.told(new Id(2, 0, 0), START.toEpochMilli(), Duration.ZERO, now(), 2);
+        started.told(new Id(1, 0, 0), START.toEpochMilli(), Duration.ZERO, now());
+        started.told(new Id(2, 0, 0), START.toEpochMilli(), Duration.ZERO, now());
+        started.decide(now(), 2);
         assertThat(started.at(now())).isEqualTo(START);
         assertThat(started.own(now()).wall()).isEqualTo(START);
     }
@@ -177,7 +178,7 @@ class AgreedTimeTest {
     private void tell(int node, Duration itsAhead, int otherNodes) {
         uptime = uptime.plusSeconds(1);
         look(false);
-        time.told(new Id(node, 0, 0), START.plus(itsAhead).plus(uptime).toEpochMilli(), Duration.ZERO, now(),
-                otherNodes);
+        time.told(new Id(node, 0, 0), START.plus(itsAhead).plus(uptime).toEpochMilli(), Duration.ZERO, now());
+        time.decide(now(), otherNodes);
     }
 }

@@ -1,5 +1,9 @@
 package io.kadmos.dht.membership;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.kadmos.dht.record.TrustedTime;
+import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -14,11 +18,13 @@ class ClusterTimeTest {
 
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
-    private final ClusterTime time = new ClusterTime(new AddressBook(), () -> new Moment(Duration.ZERO, NOW));
+    private Moment now = new Moment(Duration.ZERO, NOW);
+    private final ClusterTime time = new ClusterTime(new AddressBook(), () -> now);
 
     /** The others may be set right a moment later, and what this node promises by their time binds it. */
     @Test
     void aNodeKeepsAskingWhileItCountsOnAnotherTimeThanItsOwn() {
+        time.among(() -> OptionalInt.of(2));
         Instant far = NOW.plus(Duration.ofDays(200));
         bothOthersTell(far);
         assertThat(time.time()).contains(far);
@@ -29,8 +35,36 @@ class ClusterTimeTest {
         assertThat(time.isInDoubt()).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, true", "4, true", "5, false"})
+    void aNewcomerTakesNoNodesForMostBeforeItKnowsHowManyThereAre(int others, boolean areMost) {
+        bothOthersTell(NOW);
+        assertThat(time.time()).isEmpty();
+
+        time.among(() -> OptionalInt.of(others));
+        assertThat(time.time().isPresent()).isEqualTo(areMost);
+    }
+
+    /** The machine has slept for an hour, while the answer was waiting in its socket. */
+    @Test
+    void anAnswerToAQuestionOfBeforeAStepConfirmsNothing() {
+        time.among(() -> OptionalInt.of(1));
+        tell("other", NOW, Duration.ZERO);
+
+        now = new Moment(Duration.ofSeconds(1), NOW.plus(Duration.ofHours(1)));
+        tell("other", NOW, Duration.ofMillis(5));
+        assertThat(time.trusted()).isEqualTo(TrustedTime.UNKNOWN);
+
+        tell("other", now.wall(), Duration.ZERO);
+        assertThat(time.trusted().instant()).contains(now.wall());
+    }
+
     private void bothOthersTell(Instant theirs) {
+        List.of("one", "other").forEach(name -> tell(name, theirs, Duration.ZERO));
+    }
+
+    private void tell(String name, Instant theirs, Duration roundTrip) {
         Response.Pong pong = new Response.Pong(theirs.toEpochMilli(), theirs.toEpochMilli());
-        List.of("one", "other").forEach(name -> time.told(Key.of(name).id(), pong, Duration.ZERO));
+        time.told(Key.of(name).id(), pong, roundTrip);
     }
 }
