@@ -232,11 +232,15 @@ final class Nemesis {
         world.scheduler().after(random.nextLong(LONGEST_LIFE_NANOS), () -> crashAgain(victim, times - 1));
     }
 
-    /** Destroys a machine; when the others have noticed, an operator has it replaced, through whichever node. */
+    /**
+     * Destroys a machine; when the others have noticed, an operator has it replaced, through whichever node. In every
+     * other run the operator reaches for a recovery, which must lose no more than a give-up does.
+     */
     private void giveUp(Machine victim) {
         if (cluster.present().size() > 2 && cluster.mayLoseDisk()) {
             world.timeline().add("node-" + victim.index() + " is gone for good");
-            RecoveryOrder order = new RecoveryOrder(Set.of(victim.member()), Intent.GIVE_UP);
+            Intent intent = options.seed() % 2 == 0 ? Intent.GIVE_UP : Intent.ACT;
+            RecoveryOrder order = new RecoveryOrder(Set.of(victim.member()), intent);
             victim.loseDisk(cluster.newDisk());
             victim.depart();
             world.scheduler().after(UNTIL_GIVEN_UP_NANOS, () -> {

@@ -112,6 +112,7 @@ final class SeedRuns {
         report.faults().forEach((fault, count) -> totals.merge(fault.name(), (long) count, Long::sum));
         totals.merge("events", report.events(), Long::sum);
         totals.merge("datagrams", report.datagrams(), Long::sum);
+        totals.merge("virtual seconds", report.virtualTime().toSeconds(), Long::sum);
         if (!report.isClean()) {
             failures.add(describe(report));
         }

@@ -55,7 +55,7 @@ final class Simulation {
 
     /** What a run came to. */
     record Report(SimulationOptions options, List<String> findings, String timeline, long events, long datagrams,
-            long traceHash, Map<String, Integer> outcomes, Map<Fault, Integer> faults) {
+            long traceHash, Map<String, Integer> outcomes, Map<Fault, Integer> faults, Duration virtualTime) {
 
         boolean isClean() {
             return findings.isEmpty();
@@ -215,6 +215,6 @@ final class Simulation {
         String timeline = world.findings().isEmpty() ? "" : world.timeline().with(attempts);
         return new Report(options, world.findings().all(), timeline, world.scheduler().eventsRun(),
                 world.network().carried(), world.scheduler().traceHash(), workload.history().counts(),
-                nemesis.injected());
+                nemesis.injected(), Duration.ofNanos(world.scheduler().nowNanos()));
     }
 }
