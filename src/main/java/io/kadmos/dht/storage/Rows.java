@@ -293,6 +293,9 @@ public final class Rows {
         if (waiting != null) {
             waiting.forEach(consumer -> consumer.accept(row));
         }
+        if (reading instanceof Reading.Unreadable && row.isDamaged() && cached.remove(key, row)) {
+            left(row); // the error may pass, so the next use asks the disk again
+        }
         trim();
     }
 
@@ -368,9 +371,13 @@ public final class Rows {
             Row row = oldest.next();
             if (row.isWritten()) {
                 oldest.remove();
-                usedBytes -= row.footprintBytes();
-                row.unwritten(forgottenUpTo()).ifPresent(unwritten -> departed.add(row.key(), unwritten));
+                left(row);
             }
         }
+    }
+
+    private void left(Row row) {
+        usedBytes -= row.footprintBytes();
+        row.unwritten(forgottenUpTo()).ifPresent(unwritten -> departed.add(row.key(), unwritten));
     }
 }

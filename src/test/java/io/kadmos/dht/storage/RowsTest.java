@@ -150,6 +150,15 @@ class RowsTest {
     }
 
     @Test
+    void aReadThatFailedIsTriedAgainThoughTheMemoryHasRoom() {
+        rows = restart(1 << 20);
+        disk.unreadable(true);
+        assertThat(row().isDamaged()).isTrue();
+        disk.unreadable(false);
+        assertThat(row().isDamaged()).isFalse();
+    }
+
+    @Test
     void afterARestartEverythingCountsAsPromisedUpToTheCeilingInEveryEpoch() {
         PromiseCeiling ceiling = ceiling();
         ceiling.cover(CLOCK, () -> {});
