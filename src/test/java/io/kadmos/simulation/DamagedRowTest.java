@@ -1,5 +1,7 @@
 package io.kadmos.simulation;
 
+import java.util.stream.IntStream;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -58,9 +60,34 @@ class DamagedRowTest {
         assertThat(text(giveUp())).isEqualTo("hello");
     }
 
+    @Test
+    void aDamagedRowKeepsNoOtherSlotFromANewcomer() {
+        scenario = new Scenario(options(2).withSpares(1, 2));
+        scenario.put(0, KEY, "hello");
+        scenario.machine(1).drain(() -> {});
+        scenario.until(() -> slotsWithOneMember().size() == SimulationOptions.FEW_SLOTS.count());
+        damageCopies(1);
+
+        scenario.cluster().boot(scenario.machine(2));
+        scenario.pass(Duration.ofMinutes(1));
+        assertThat(slotsWithOneMember()).containsExactly(slot());
+
+        assertThat(giveUp()).isInstanceOf(Read.class);
+        scenario.until(() -> slotsWithOneMember().isEmpty());
+    }
+
+    private List<Slot> slotsWithOneMember() {
+        return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new)
+                .filter(slot -> scenario.cluster().configurations(slot).getFirst().members().size() == 1).toList();
+    }
+
     private void damage(int members, int damaged) {
         scenario = new Scenario(options(members));
         scenario.put(0, KEY, "hello");
+        damageCopies(damaged);
+    }
+
+    private void damageCopies(int damaged) {
         scenario.pass(Duration.ofSeconds(1));
         scenario.put(0, "another key, in whose place the first one leaves the memory", "");
         scenario.pass(Duration.ofSeconds(1));

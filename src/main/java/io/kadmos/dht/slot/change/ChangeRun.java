@@ -45,7 +45,7 @@ final class ChangeRun {
     /** How long the run waits before it asks the newcomer again: twice as long each time, up to the bound. */
     private static final Duration WARM_UP_PAUSE = Duration.ofMillis(10);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
-    /** The run ends if the newcomer makes no progress for this long. {@link Rebalancing} tries again later. */
+    /** After so long without progress the warm slots go on alone. {@link Rebalancing} tries the others later. */
     private static final Duration WARM_UP_PATIENCE = Duration.ofSeconds(30);
 
     private final SlotContext context;
@@ -84,7 +84,11 @@ final class ChangeRun {
 
     /** Begins with the decision: the slots are sealed, so the time of a warm-up would only prolong the pause. */
     void decide() {
-        change.slots().forEach(this::propose);
+        decide(change.slots());
+    }
+
+    private void decide(List<Slot> ready) {
+        ready.forEach(this::propose);
         if (proposals.isEmpty()) {
             end();
             return;
@@ -104,14 +108,15 @@ final class ChangeRun {
 
     private void warmedUp(CallResult result) {
         Duration now = context.loop().uptime();
-        if (result instanceof CallResult.Answered(Response.Warm(var warm), _) && warm.size() > warmSlots) {
+        List<Slot> warm = result instanceof CallResult.Answered(Response.Warm(var slots), _) ? slots : List.of();
+        if (warm.size() > warmSlots) {
             warmSlots = warm.size();
             lastProgress = now;
         }
         if (warmSlots == change.slots().size()) {
             decide();
         } else if (now.minus(lastProgress).compareTo(WARM_UP_PATIENCE) > 0) {
-            end();
+            decide(change.slots().stream().filter(warm::contains).toList());
         } else {
             context.loop().schedule(pause, this::warmUp);
             pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
