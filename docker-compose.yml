@@ -50,24 +50,18 @@ services:
     ports: ["${KADMOS_HOST:-127.0.0.1}:8082:8080"]
     volumes: [data-3:/data, secret:/secret:ro]
 
-  # The others join it, one after the other.
+  # The others join it. They must not wait for the health of the first three: once they hold slots, that depends on them.
   kadmos-4:
     <<: *node
     hostname: kadmos-4
     ports: ["${KADMOS_HOST:-127.0.0.1}:8083:8080"]
     volumes: [data-4:/data, secret:/secret:ro]
-    depends_on:
-      kadmos-1: { condition: service_healthy }
-      kadmos-2: { condition: service_healthy }
-      kadmos-3: { condition: service_healthy }
 
   kadmos-5:
     <<: *node
     hostname: kadmos-5
     ports: ["${KADMOS_HOST:-127.0.0.1}:8084:8080"]
     volumes: [data-5:/data, secret:/secret:ro]
-    depends_on:
-      kadmos-4: { condition: service_healthy }
 
   # Writes down the secret before the nodes start: what the environment says, else what was written the first time.
   secret:

@@ -1,5 +1,7 @@
 package io.kadmos.container;
 
+import tools.jackson.databind.json.JsonMapper;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -76,6 +78,7 @@ final class ComposeIT {
     @Test
     void keepsTheGeneratedSecretAndTheDataWhenItGoesDown() throws Exception {
         assertThat(put(1, "kept", "value")).isIn(201, 204);
+        awaitHandOver();
         assertThat(run("down").succeeded()).isTrue();
         Run up = run("up", "--no-build", "--detach", "--wait");
         assertThat(up.succeeded()).as(up.output()).isTrue();
@@ -87,6 +90,16 @@ final class ComposeIT {
         Run config = run("--profile", "observability", "config");
         assertThat(config.output()).contains("/charts/kadmos/files/prometheus.yml",
                 "/charts/kadmos/files/alerts.yml", "/charts/kadmos/files/dashboard.json");
+    }
+
+    /** Waits until the first three nodes alone have too few slots to be ready: with these names, half of them. */
+    private static void awaitHandOver() {
+        HttpRequest nodes = HttpRequest.newBuilder(URI.create("http://localhost:" + FIRST_PORT + "/cluster/nodes"))
+                .build();
+        await().atMost(ContainerNode.PATIENCE).pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(JsonMapper.shared().readTree(send(nodes).body()).get("nodes")
+                        .valueStream().map(node -> node.get("name").asString() + " " + node.get("slots")))
+                        .contains("kadmos-4 2048", "kadmos-5 2048"));
     }
 
     private static int put(int node, String key, String value) throws IOException, InterruptedException {
