@@ -16,7 +16,7 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.RangePage.Found;
 
 /** A follower that keeps what it hears. */
-final class RecordingFollower implements Follower {
+public final class RecordingFollower implements Follower {
 
     private final List<KeyChange> changes = new ArrayList<>();
     private final Map<Key, KeyChange> last = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ final class RecordingFollower implements Follower {
     }
 
     /** From now on it takes changes, or none. */
-    void takeChanges(boolean takes) {
+    public void takeChanges(boolean takes) {
         isReady = takes;
     }
 
@@ -50,22 +50,22 @@ final class RecordingFollower implements Follower {
         end = Optional.of(why);
     }
 
-    boolean isLive() {
+    public boolean isLive() {
         return isLive;
     }
 
-    Optional<End> end() {
+    public Optional<End> end() {
         return end;
     }
 
     /** All changes, as "put a", in the order in which they were told. */
-    List<String> told() {
+    public List<String> told() {
         return changes.stream().map(change -> change.kind().name().toLowerCase(Locale.ROOT) + " "
                 + change.key().text()).toList();
     }
 
     /** The versions of all values that were told, in the order in which they were. */
-    List<Version> versions() {
+    public List<Version> versions() {
         return changes.stream().map(KeyChange::value).filter(Objects::nonNull).map(Found::version).toList();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,21 @@ class HybridClockTest {
     void anInstantBeyondAllClocksIsTheNearestReading() {
         assertThat(HybridClock.at(Instant.MIN)).isZero();
         assertThat(HybridClock.at(Instant.MAX)).isEqualTo(HybridClock.MAX_ADOPTED);
+    }
+
+    @Test
+    void aReadingHasSixtyTwoBits() {
+        assertThat(List.of(0L, (1L << 62) - 1)).allMatch(HybridClock::isReading);
+        assertThat(List.of(-1L, 1L << 62)).noneMatch(HybridClock::isReading);
+    }
+
+    @Test
+    void outrunsAnotherClockOnlyIfItIsTooFarAheadOfTheTimeToo() {
+        clock.heed(new Evidence(Optional.of(NOW), 0));
+        clock.resume(HybridClock.at(NOW.plus(HybridClock.MAX_LEAD)));
+        assertThat(clock.outruns(0)).isFalse();
+        clock.tick(NOW);
+        assertThat(clock.outruns(0)).isTrue();
     }
 
     private record Evidence(Optional<Instant> time, long shown) implements HybridClock.Evidence {}

@@ -106,6 +106,19 @@ class RecordCodecTest {
                 .isInstanceOf(BufferUnderflowException.class);
     }
 
+    @Test
+    void readsHowManyWritesARoundHasMade() {
+        Lineage joint = LINEAGE.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
+        StoredRecord stored = new StoredRecord(new Outline(BALLOT, VERSION, false, 9, joint), Body.NONE);
+        assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
+    }
+
+    @Test
+    void readsAnEncodingWithoutAContentType() {
+        Body untyped = new Body("", "br", Bytes.EMPTY);
+        assertThat(RecordCodec.readBody(ByteBuffer.wrap(written(untyped)))).isEqualTo(untyped);
+    }
+
     private static byte[] written(Body body) {
         byte[] bytes = new byte[RecordCodec.size(body)];
         ByteBuffer buffer = ByteBuffer.wrap(bytes);

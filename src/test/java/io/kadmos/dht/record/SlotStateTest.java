@@ -32,4 +32,13 @@ class SlotStateTest {
         assertThat(sealed.isSealedFor(THIRD)).isFalse();
         assertThat(sealed.isSealedFor(new Succession(null, FIRST))).isFalse();
     }
+
+    @Test
+    void aNodeThatARecoveryDoesNotChooseKeepsTheDecreeAndHandsNothingOver() {
+        Member other = new Member(new Id(6, 7, 8), new DiskId(9, 9));
+        Decree decree = new Decree(Decree.recoveryBallot(1, 1), List.of(SELF));
+        SlotState state = SlotState.first(FIRST, other).recovering(decree, other);
+        assertThat(state.accepted()).isEqualTo(decree);
+        assertThat(state.replica()).isEqualTo(ReplicaState.INACTIVE);
+    }
 }

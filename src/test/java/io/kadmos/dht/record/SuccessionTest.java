@@ -45,6 +45,13 @@ class SuccessionTest {
         assertThat(Decree.isOfRecovery(change)).isFalse();
     }
 
+    @Test
+    void whereAllMembersAreNewTheFirstIsTheSenior() {
+        Configuration next = new Configuration(2, List.of(new Member(new Id(2, 0, 0), new DiskId(2, 2)),
+                new Member(new Id(3, 0, 0), new DiskId(3, 3))));
+        assertThat(new Succession(in(1).current(), next).senior()).isEqualTo(next.members().getFirst());
+    }
+
     private static Succession in(int epoch) {
         Member member = new Member(Id.ofKey(new byte[]{1}), new DiskId(1, 1));
         return new Succession(null, new Configuration(epoch, List.of(member)));

@@ -49,4 +49,10 @@ final class TraceContextTest {
     void takesWhatIsMalformedForAbsent(String header) {
         assertThat(TraceContext.parse(header)).isEmpty();
     }
+
+    @Test
+    void onlyTheLowestFlagAsksForRecording() {
+        assertThat(new TraceContext(1, 2, 3, (byte) 3).isSampled()).isTrue();
+        assertThat(new TraceContext(1, 2, 3, (byte) 2).isSampled()).isFalse();
+    }
 }

@@ -1,0 +1,35 @@
+package io.kadmos.dht.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.Version;
+
+class RangePageTest {
+
+    @Test
+    void itsFootprintCoversTheCharactersOfLongNames() {
+        String name = "k".repeat(Key.MAX_BYTES);
+        RangePage page = new RangePage(List.of(new RangePage.Folder(name)), null);
+        assertThat(page.footprintBytes()).isGreaterThan(Character.BYTES * name.length());
+    }
+
+    @Test
+    void aKeyIsListedWithItsEndIfItHasOne() {
+        assertThat(endingAt(9).expiresAt()).isEqualTo(Instant.ofEpochMilli(9));
+        assertThat(endingAt(Outline.NEVER).expiresAt()).isNull();
+    }
+
+    private static RangePage.Found endingAt(long millis) {
+        Outline outline = new Outline(new Ballot(1, 2, 3), new Version(2, 3), false, millis, Lineage.beginningIn(1));
+        return RangePage.Found.of(Key.of("a"), new Summary(outline, "", 0));
+    }
+}

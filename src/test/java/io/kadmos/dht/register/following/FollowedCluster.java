@@ -1,0 +1,200 @@
+package io.kadmos.dht.register.following;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.channel.Channel;
+import io.kadmos.dht.channel.ChannelSettings;
+import io.kadmos.dht.channel.Credentials;
+import io.kadmos.dht.channel.Keyring;
+import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.membership.Hermit;
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Followed;
+import io.kadmos.dht.register.Follower;
+import io.kadmos.dht.register.Following;
+import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.gateway.PreferredMembers;
+import io.kadmos.dht.register.gateway.RangeClient;
+import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.rpc.Rpc;
+import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.SlotLocator;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+
+/** A gateway with followers, in virtual time, and the three played members of both slots of its cluster. */
+final class FollowedCluster {
+
+    static final Duration FORGET_AFTER = ofSeconds(30);
+    static final List<SlotEpoch> BOTH_SLOTS = List.of(new SlotEpoch(new Slot(0), 1), new SlotEpoch(new Slot(1), 1));
+    private static final Duration ROUND_TRIP = ofMillis(40);
+
+    final PlayedMember first = new PlayedMember(1);
+    final PlayedMember second = new PlayedMember(2);
+    final PlayedMember third = new PlayedMember(3);
+    final PlayedMember newcomer = new PlayedMember(4);
+    final List<PlayedMember> members = List.of(first, second, third);
+    final Followers followers;
+    private final Stage stage = new Stage(1);
+    private final HybridClock clock = new HybridClock(0);
+    private final SlotContext node = new LoneReplica(_ -> new Response.Busy()).context;
+    private final List<Request> asked = new ArrayList<>();
+    private final Set<Class<? extends Request>> slow = new HashSet<>();
+
+    FollowedCluster() {
+        node.table().adopt(new Formation(members.stream().map(each -> each.member).toList(), 3, new SlotSpace(1)));
+        Id self = node.self().node();
+        Endpoint anywhere = LoneReplica.OTHER_CONTACT.endpoint();
+        MemberCalls calls = new MemberCalls((to, request, _, done) -> ask(to.id(), request, done), stage,
+                id -> Optional.of(new Contact(id, anywhere)));
+        Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), stage,
+                stage.wire(anywhere), stage.random(), _ -> {});
+        RegisterClient registers = new RegisterClient(
+                new SlotContext(node.table(), node.rows(), calls, stage, node.random(), clock, node.settings(),
+                        node.events()),
+                new SlotLocator(node.table(), Hermit.membership()),
+                new PreferredMembers(self, calls, new Rpc(idle, stage, stage.random(), clock, _ -> {}), _ -> false),
+                RegisterSettings.DEFAULT, () -> TrustedTime.UNKNOWN);
+        RangeClient ranges = new RangeClient(registers, RegisterSettings.DEFAULT, _ -> {});
+        followers = new Followers(registers, ranges, FORGET_AFTER);
+    }
+
+    static Followed one(String key) {
+        return new Followed.One(Key.of(key));
+    }
+
+    static Followed under(String prefix) {
+        return new Followed.Many(new KeyRanges(List.of(KeyRange.of(prefix, ""))));
+    }
+
+    /** A follower comes, and no time passes. */
+    Following join(Followed keys, long since, Follower follower) {
+        Subscription subscription = new Subscription(keys, since, follower, stage);
+        followers.follow(subscription);
+        return subscription;
+    }
+
+    /** A follower comes for what happens from now on, and the members answer. */
+    Following follow(Followed keys, Follower follower) {
+        Following following = join(keys, Following.NOW, follower);
+        hear();
+        return following;
+    }
+
+    long now() {
+        return clock.tick(stage.wallTime());
+    }
+
+    /** A value that is newer than all before. */
+    StoredRecord value() {
+        long now = now();
+        return new StoredRecord(new Outline(new Ballot(1, now, 7), new Version(now, 7), false, Outline.NEVER,
+                Lineage.beginningIn(1)), Body.NONE);
+    }
+
+    /** All members accept a new value, and the gateway hears them. */
+    Version put(String key) {
+        return put(key, value());
+    }
+
+    Version put(String key, StoredRecord value) {
+        members.forEach(each -> each.accept(key, value));
+        hear();
+        return value.outline().version();
+    }
+
+    /** All members have a new value that is in no log. */
+    Version putUntold(String key) {
+        StoredRecord value = value();
+        members.forEach(each -> each.hold(key, value));
+        return value.outline().version();
+    }
+
+    /** The gateway learns that the newcomer alone serves both slots in the second epoch. */
+    void moveSlots() {
+        Succession moved = new Succession(null, new Configuration(2, List.of(newcomer.member)));
+        BOTH_SLOTS.forEach(where -> node.table().learn(where.slot(), moved));
+    }
+
+    void refuse(Class<? extends Request> kind) {
+        members.forEach(each -> each.refused.add(kind));
+    }
+
+    void refuseNothing() {
+        members.forEach(each -> each.refused.clear());
+    }
+
+    /** Answers to such requests are on their way for a second. */
+    void delay(Class<? extends Request> kind) {
+        slow.add(kind);
+    }
+
+    /** As much time passes as the gateway needs to hear what is in the logs. */
+    void hear() {
+        pass(ROUND_TRIP.multipliedBy(2));
+    }
+
+    void pass(Duration time) {
+        stage.run(time);
+    }
+
+    /** Time passes until the members have been asked such a thing. */
+    void untilAsked(Class<? extends Request> kind) {
+        while (asked(kind).isEmpty()) {
+            assertThat(stage.uptime()).isLessThan(FORGET_AFTER);
+            hear();
+        }
+    }
+
+    /** All such requests so far. */
+    <R extends Request> List<R> asked(Class<R> kind) {
+        return asked.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /** Lets time pass, and returns the requests of that time. */
+    List<Request> askedWithin(Duration time) {
+        int before = asked.size();
+        pass(time);
+        return List.copyOf(asked.subList(before, asked.size()));
+    }
+
+    private void ask(Id to, Request request, Consumer<CallResult> done) {
+        asked.add(request);
+        Response answer = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElse(newcomer)
+                .answer(request, now());
+        Duration delay = slow.contains(request.getClass()) ? ofSeconds(1) : ROUND_TRIP;
+        stage.schedule(delay, () -> done.accept(new CallResult.Answered(answer, delay)));
+    }
+}

@@ -1,0 +1,113 @@
+package io.kadmos.dht.register.following;
+
+import static io.kadmos.dht.register.following.FollowedCluster.under;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Follower.End;
+import io.kadmos.dht.register.Following;
+import io.kadmos.simulation.RecordingFollower;
+
+/** What followers hear when members have forgotten changes (protocol.md R22). */
+class GapsTest {
+
+    private final FollowedCluster cluster = new FollowedCluster();
+    private final RecordingFollower follower = new RecordingFollower();
+    private final Following following = cluster.follow(under("a"), follower);
+
+    @Test
+    void oneListingClosesAGap() {
+        Version forgotten = putAndForget("a");
+        untilAPageIsOnItsWay();
+        assertThat(following.position()).isLessThan(forgotten.hlc());
+        cluster.pass(ofSeconds(8));
+        assertThat(follower.versions()).containsExactly(forgotten);
+        assertThat(following.position()).isGreaterThan(forgotten.hlc());
+    }
+
+    @Test
+    void whatIsToldLiveIsNotFollowedByAnOlderPage() {
+        putAndForget("a");
+        untilAPageIsOnItsWay();
+        Version live = cluster.put("a");
+        cluster.pass(ofSeconds(2));
+        assertThat(follower.versions()).containsExactly(live);
+    }
+
+    @Test
+    void aPageIsNewerThanWhatWasToldLiveBeforeItWasAskedFor() {
+        Version onFirstPage = putAndForget("a1");
+        putAndForget("a2");
+        untilAPageIsOnItsWay();
+        Version live = cluster.put("a2");
+        Version last = putAndForget("a2");
+        cluster.pass(ofSeconds(3));
+        assertThat(follower.versions()).containsExactly(live, onFirstPage, last);
+    }
+
+    @Test
+    void aGapThatOpensDuringAListingIsClosedByAnotherOne() {
+        putAndForget("a");
+        untilAPageIsOnItsWay();
+        Version last = putAndForget("a");
+        cluster.pass(ofSeconds(9));
+        assertThat(follower.versions()).endsWith(last);
+    }
+
+    @Test
+    void aMemberThatBeganAnewCountsAgainBehindAListing() {
+        cluster.second.states = false;
+        cluster.third.states = false;
+        cluster.first.restart();
+        untilAPageIsOnItsWay();
+        cluster.pass(ofSeconds(1));
+        long listed = cluster.now();
+        cluster.second.states = true;
+        cluster.pass(ofSeconds(1));
+        assertThat(following.position()).isGreaterThan(listed);
+    }
+
+    @Test
+    void nothingIsListedBeforeAQuorumSaysFromWhenItTellsAll() {
+        cluster.members.forEach(each -> each.states = false);
+        Version forgotten = putAndForget("a");
+        cluster.pass(ofSeconds(7));
+        assertThat(cluster.asked(ListKeys.class)).isEmpty();
+        cluster.members.forEach(each -> each.states = true);
+        cluster.pass(ofSeconds(1));
+        assertThat(follower.versions()).containsExactly(forgotten);
+    }
+
+    @Test
+    void aChangeIsListedWhileNoQuorumTellsMore() {
+        cluster.refuse(FollowKeys.class);
+        Version untold = cluster.put("a");
+        cluster.pass(ofSeconds(7));
+        assertThat(follower.versions()).containsExactly(untold);
+    }
+
+    @Test
+    void aBreakInWhichDeletedKeysMayBeForgottenEndsAllFollowers() {
+        cluster.refuse(FollowKeys.class);
+        cluster.refuse(ListKeys.class);
+        cluster.pass(FollowedCluster.FORGET_AFTER);
+        cluster.refuseNothing();
+        cluster.pass(ofSeconds(3));
+        assertThat(follower.end()).contains(End.TOO_OLD);
+    }
+
+    private Version putAndForget(String key) {
+        cluster.members.forEach(PlayedMember::restart);
+        return cluster.putUntold(key);
+    }
+
+    private void untilAPageIsOnItsWay() {
+        cluster.delay(ListKeys.class);
+        cluster.untilAsked(ListKeys.class);
+    }
+}
