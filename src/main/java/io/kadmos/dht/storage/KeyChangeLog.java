@@ -76,7 +76,7 @@ public final class KeyChangeLog {
         listener = key -> {};
         latest.clear();
         bytes = 0;
-        forgotten = newest;
+        forgotten = ++newest; // what changes from now on is missing, also for a gateway that has heard all
     }
 
     /** Whether a record that comes from another replica may be news to gateways. */

@@ -1,5 +1,6 @@
 package io.kadmos.dht.storage;
 
+import io.kadmos.dht.register.replica.KeyChangeServer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -170,6 +171,16 @@ class KeyChangeLogTest {
         assertThat(log.isTooLate(record(before(ChangePoint.LATENESS) - 1))).isTrue();
         log.close();
         assertThat(log.isTooLate(record(before(ChangePoint.LATENESS) - 1))).isTrue();
+    }
+
+    @Test
+    void aLogThatWasClosedDoesNotContinue() {
+        open();
+        ChangePoint end = log.end();
+        log.close();
+        store("a");
+        open();
+        assertThat(log.behind(end, ALL)).isEmpty();
     }
 
     private long before(Duration span) {
