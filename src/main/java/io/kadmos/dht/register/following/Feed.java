@@ -33,13 +33,16 @@ final class Feed {
 
     /** Takes an answer to a question that stood for an interest of the followers. */
     void take(KeyChanges changes, Duty asked, int asking) {
+        if (asking < interest) {
+            return; // it is late, and passes over changes of keys that are followed by now
+        }
         if (!changes.continues()) {
             from = NEVER;
             beginnings++;
         }
         boolean isOlder = changes.upTo().log() == heard.log() && changes.upTo().number() < heard.number();
         heard = isOlder ? heard : changes.upTo();
-        interest = Math.max(interest, asking);
+        interest = asking;
         if (changes.until() > 0) {
             from = Math.min(from, changes.until());
             until = Math.max(until, changes.until());
@@ -72,11 +75,6 @@ final class Feed {
     boolean speaksFor(Slot slot, int epoch) {
         Integer served = epochs.get(slot);
         return served != null && served == epoch;
-    }
-
-    /** Up to where the node has told all changes since it began to tell. */
-    long until() {
-        return until;
     }
 
     /** Up to where the node has told all changes since a clock reading; 0 if some may be missing. */

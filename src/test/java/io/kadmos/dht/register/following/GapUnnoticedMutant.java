@@ -6,6 +6,6 @@ final class GapUnnoticedMutant {
     private GapUnnoticedMutant() {}
 
     static long told(Feed feed, long since) {
-        return feed.until();
+        return feed.told(Long.MAX_VALUE);
     }
 }
