@@ -43,7 +43,7 @@ public final class Subscription implements Following {
     @Override
     public long position() {
         Position reached = common;
-        return reached == null ? since : reached.now();
+        return reached == null ? since : Math.max(since, reached.now());
     }
 
     @Override

@@ -210,6 +210,16 @@ class FollowersTest {
         assertThat(follower.told()).containsExactly("put a");
     }
 
+    @Test
+    void aPositionNeverFalls() {
+        cluster.follow(one("a"), new RecordingFollower());
+        long ofAnotherGateway = cluster.now();
+        Following following = cluster.join(one("a"), ofAnotherGateway, follower);
+        long before = following.position();
+        cluster.hear();
+        assertThat(following.position()).isGreaterThanOrEqualTo(before);
+    }
+
     private boolean isAskedFor(String key) {
         return cluster.asked(FollowKeys.class).getLast().followed().cover(Key.of(key));
     }
