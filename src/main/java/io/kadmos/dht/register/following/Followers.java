@@ -201,6 +201,7 @@ public final class Followers {
         if (now > 0) {
             List<KeyRange> ranges = feeds.followed().prefixes().stream()
                     .map(prefix -> new KeyRange(prefix, prefix, Bytes.EMPTY, 0)).toList();
+            heard.doubt();
             catchUps.catchUpAll(ranges, told, this::tell, () -> {
                 completion.accept(now);
                 reach(now);

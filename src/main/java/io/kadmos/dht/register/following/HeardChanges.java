@@ -112,6 +112,11 @@ final class HeardChanges {
         latest.clear();
     }
 
+    /** Changes were missed: what nodes said before may be outdated, so it counts for no quorum any more. */
+    void doubt() {
+        open.values().forEach(each -> each.said.replaceAll((_, said) -> new Said(said.summary(), false)));
+    }
+
     /** A node tells what has changed, while all changes up to a position are known. */
     void heard(Id node, KeyChanges changes, long position) {
         Set<SlotEpoch> served = changes.served() == null ? null : Set.copyOf(changes.served());

@@ -1,5 +1,8 @@
 package io.kadmos.dht.register.following;
 
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.message.Request.Prepare;
+import java.util.List;
 import static io.kadmos.dht.register.following.FollowedCluster.under;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -99,6 +102,29 @@ class GapsTest {
         cluster.refuseNothing();
         cluster.pass(ofSeconds(3));
         assertThat(follower.end()).contains(End.TOO_OLD);
+    }
+
+    @Test
+    void aListedStateIsNotFollowedForGoodByAnOlderOne() {
+        cluster.follow(under("a"), follower);
+        cluster.refuse(Prepare.class);
+        StoredRecord older = cluster.value();
+        cluster.third.refused.add(FollowKeys.class);
+        cluster.first.accept("a", older);
+        cluster.third.accept("a", older);
+        cluster.hear();
+        StoredRecord newer = cluster.value();
+        List.of(cluster.first, cluster.second).forEach(each -> {
+            each.hold("a", newer);
+            each.restart();
+        });
+        cluster.third.refused.add(ListKeys.class);
+        cluster.pass(ofSeconds(7));
+        cluster.third.refused.remove(FollowKeys.class);
+        cluster.pass(ofSeconds(6));
+        cluster.refuseNothing();
+        cluster.pass(ofSeconds(20));
+        assertThat(follower.versions()).endsWith(newer.outline().version());
     }
 
     private Version putAndForget(String key) {
