@@ -15,6 +15,7 @@ public final class ManualDisk implements Disk {
 
     private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
     private final Queue<Runnable> syncing = new ArrayDeque<>();
+    private boolean isBehind;
     private boolean unreadable;
     private boolean keepsNextAnswer;
     private Runnable keptAnswer = () -> {};
@@ -71,7 +72,12 @@ public final class ManualDisk implements Disk {
 
     @Override
     public boolean isBehind() {
-        return false;
+        return isBehind;
+    }
+
+    /** Says from now on that it is behind. */
+    public void fallBehind() {
+        isBehind = true;
     }
 
     @Override
@@ -87,7 +93,7 @@ public final class ManualDisk implements Disk {
     }
 
     /** Fails every read from now on, or does not any more. */
-    void unreadable(boolean now) {
+    public void unreadable(boolean now) {
         unreadable = now;
     }
 
@@ -102,7 +108,7 @@ public final class ManualDisk implements Disk {
     }
 
     /** Flips one bit in every value whose key begins with a byte. */
-    void damage(char table) {
+    public void damage(char table) {
         for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
             if (entry.getKey()[0] == table) {
                 entry.getValue()[entry.getValue().length / 2] ^= 1;

@@ -12,16 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.kadmos.dht.channel.Channel;
-import io.kadmos.dht.channel.ChannelSettings;
-import io.kadmos.dht.channel.Credentials;
-import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.membership.Hermit;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.MemberCalls;
@@ -45,13 +40,11 @@ import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.RegisterSettings;
-import io.kadmos.dht.register.gateway.PreferredMembers;
+import io.kadmos.dht.register.WiredGateway;
 import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.rpc.Rpc;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.SlotLocator;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
 /** A gateway with followers, in virtual time, and the three played members of both slots of its cluster. */
@@ -75,18 +68,11 @@ final class FollowedCluster {
 
     FollowedCluster() {
         node.table().adopt(new Formation(members.stream().map(each -> each.member).toList(), 3, new SlotSpace(1)));
-        Id self = node.self().node();
         Endpoint anywhere = LoneReplica.OTHER_CONTACT.endpoint();
         MemberCalls calls = new MemberCalls((to, request, _, done) -> ask(to.id(), request, done), stage,
                 id -> Optional.of(new Contact(id, anywhere)));
-        Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), stage,
-                stage.wire(anywhere), stage.random(), _ -> {});
-        RegisterClient registers = new RegisterClient(
-                new SlotContext(node.table(), node.rows(), calls, stage, node.random(), clock, node.settings(),
-                        node.events()),
-                new SlotLocator(node.table(), Hermit.membership()),
-                new PreferredMembers(self, calls, new Rpc(idle, stage, stage.random(), clock, _ -> {}), _ -> false),
-                RegisterSettings.DEFAULT, () -> TrustedTime.UNKNOWN);
+        RegisterClient registers = WiredGateway.of(new SlotContext(node.table(), node.rows(), calls, stage,
+                node.random(), clock, node.settings(), node.events()), _ -> false, () -> TrustedTime.UNKNOWN);
         RangeClient ranges = new RangeClient(registers, RegisterSettings.DEFAULT, _ -> {});
         followers = new Followers(registers, ranges, FORGET_AFTER);
     }

@@ -111,6 +111,7 @@ class OldTombstonesTest {
     @Test
     void keepsAKeyThatIsWrittenAnewWhileItsTombstoneIsLookedUp() {
         Rows started = new Rows(disk, new PromiseCeiling(new NodeFacts(disk), loop), 1 << 20, event -> {});
+        started.start(problem -> assertThat(problem).isEmpty());
         StoredRecord anew = tombstone(2);
         started.cover(anew, () -> {});
         disk.sync();

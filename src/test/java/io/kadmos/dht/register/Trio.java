@@ -1,0 +1,149 @@
+package io.kadmos.dht.register;
+
+import static java.time.Duration.ofMillis;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+
+/**
+ * The three members of all slots, in this order, on one loop in virtual time. They answer like nodes, and do nothing
+ * of their own accord. What a task writes is durable at its end.
+ */
+public final class Trio implements EventLoop {
+
+    public static final Slot SLOT = new Slot(0);
+    public static final SlotEpoch FIRST_EPOCH = new SlotEpoch(SLOT, 1);
+    public static final SlotEpoch SECOND_EPOCH = new SlotEpoch(SLOT, 2);
+    public static final Key KEY = keys(2).getFirst();
+    public static final Key OTHER_KEY = keys(2).getLast();
+    private static final Duration ONE_WAY = ofMillis(1);
+
+    public final TrioMember first;
+    public final TrioMember second;
+    public final TrioMember third;
+    public final List<TrioMember> members;
+    private final Stage stage = new Stage(1);
+
+    /** A cluster of two slots. */
+    public Trio() {
+        this(new SlotSpace(1));
+    }
+
+    public Trio(SlotSpace slots) {
+        MemberCalls calls = new MemberCalls((to, request, _, done) -> carry(to.id(), request, done), this,
+                id -> Optional.of(new Contact(id, LoneReplica.OTHER_CONTACT.endpoint())));
+        first = new TrioMember(1, this, calls);
+        second = new TrioMember(2, this, calls);
+        third = new TrioMember(3, this, calls);
+        members = List.of(first, second, third);
+        Formation formation = new Formation(members.stream().map(each -> each.member).toList(), 3, slots);
+        members.forEach(each -> each.adopt(formation));
+    }
+
+    /** Keys of the lower half of all slots, in the order of rows. */
+    public static List<Key> keys(int count) {
+        return Stream.iterate(0, i -> i + 1).map(i -> Key.of("key-" + i)).filter(key -> key.id().high() >= 0)
+                .limit(count).sorted(Key.BY_ID).toList();
+    }
+
+    /** A value that is newer than all before. */
+    public StoredRecord value(int epoch) {
+        return record(epoch, false, Outline.NEVER);
+    }
+
+    public StoredRecord tombstone(int epoch) {
+        return record(epoch, true, Outline.NEVER);
+    }
+
+    public StoredRecord expiringIn(Duration time) {
+        return record(1, false, wallTime().plus(time).toEpochMilli());
+    }
+
+    /** Each is that of another gateway. */
+    private StoredRecord record(int epoch, boolean isTombstone, long expiresAtMillis) {
+        long now = third.context.clock().tick(wallTime());
+        long gateway = stage.random().nextLong();
+        return new StoredRecord(new Outline(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
+                expiresAtMillis, Lineage.beginningIn(1)), Body.NONE);
+    }
+
+    public void allHold(Key key, StoredRecord record) {
+        members.forEach(each -> each.hold(key, record));
+    }
+
+    /** The same members serve {@link #SLOT} in the next epoch, each with the rows that it has. */
+    public void beginSecondEpoch() {
+        Configuration before = first.context.table().configuration(SLOT).orElseThrow();
+        Succession next = new Succession(before, new Configuration(2, before.members()));
+        for (TrioMember each : members) {
+            each.context.table().learn(SLOT, next);
+            each.context.table().activate(SLOT, next, Set.of(), () -> {});
+        }
+        pass(Duration.ZERO);
+    }
+
+    public void pass(Duration time) {
+        sync();
+        stage.run(time);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        schedule(Duration.ZERO, task);
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+        return stage.schedule(delay, () -> {
+            task.run();
+            sync();
+        });
+    }
+
+    @Override
+    public Instant wallTime() {
+        return stage.wallTime();
+    }
+
+    @Override
+    public Duration uptime() {
+        return stage.uptime();
+    }
+
+    private void sync() {
+        members.forEach(each -> each.disk.sync());
+    }
+
+    private void carry(Id to, Request request, Consumer<CallResult> done) {
+        TrioMember asked = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElseThrow();
+        schedule(ONE_WAY, () -> asked.handle(request, LoneReplica.OTHER_CONTACT, answer -> schedule(ONE_WAY,
+                () -> done.accept(new CallResult.Answered(answer, ONE_WAY.multipliedBy(2))))));
+    }
+}

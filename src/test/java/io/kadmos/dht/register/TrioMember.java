@@ -1,0 +1,138 @@
+package io.kadmos.dht.register;
+
+import static java.time.Duration.ofMillis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.replica.KeyChangeServer;
+import io.kadmos.dht.register.replica.RangeServer;
+import io.kadmos.dht.register.replica.ReplicaContext;
+import io.kadmos.dht.register.replica.ReplicaServer;
+import io.kadmos.dht.register.upkeep.RepairServer;
+import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.rpc.RequestHandler;
+import io.kadmos.dht.slot.DiskTrust;
+import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.SlotSettings;
+import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.storage.ManualDisk;
+import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.PromiseCeiling;
+import io.kadmos.dht.storage.Row;
+import io.kadmos.dht.storage.Rows;
+import io.kadmos.dht.storage.SlotStates;
+
+/** A member of a {@link Trio}: its disk, its rows and the servers that answer for them. */
+public final class TrioMember implements HandlerRegistry {
+
+    public final ManualDisk disk = new ManualDisk();
+    /** All requests that have reached it. */
+    public final List<Request> asked = new ArrayList<>();
+    /** The kinds of requests that it is too busy for. */
+    public final Set<Class<? extends Request>> refused = new HashSet<>();
+    public final Member member;
+    public final SlotContext context;
+    public final ReplicaContext replica;
+    private final Trio trio;
+    private final Map<Class<?>, RequestHandler<Request>> handlers = new HashMap<>();
+
+    TrioMember(int number, Trio trio, MemberCalls calls) {
+        this.trio = trio;
+        member = new Member(new Id(number, 0, 0), new DiskId(number, 0));
+        PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), trio);
+        Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
+        SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
+        context = new SlotContext(table, rows, calls, trio, new SplittableRandom(number),
+                new HybridClock(HybridClock.at(trio.wallTime())), SlotSettings.DEFAULT, _ -> {});
+        replica = new ReplicaContext(member, table, rows, ceiling);
+    }
+
+    void adopt(Formation formation) {
+        formation.members().forEach(each -> context.table().trust().seen(each, 0));
+        context.table().adopt(formation);
+        new ReplicaServer(replica, trio, _ -> ofMillis(10)).register(this);
+        new RangeServer(replica).register(this);
+        new KeyChangeServer(replica, trio, context.clock(), 1).register(this);
+        new RepairServer(replica).register(this);
+    }
+
+    /** A gateway on this node. */
+    public RegisterClient gateway(TrioMember... suspected) {
+        return WiredGateway.of(context, id -> Stream.of(suspected).anyMatch(each -> each.member.node().equals(id)),
+                () -> TrustedTime.of(trio.wallTime(), trio.uptime()));
+    }
+
+    /** Returns the answers to a request. No time passes; later answers join the list. */
+    public List<Response> ask(Request request) {
+        return ask(request, 0);
+    }
+
+    /** The same, for one of several gateways. */
+    public List<Response> ask(Request request, int gateway) {
+        List<Response> answers = new ArrayList<>();
+        handle(request, new Contact(new Id(0, gateway, 0), LoneReplica.OTHER_CONTACT.endpoint()), answers::add);
+        trio.pass(Duration.ZERO);
+        return answers;
+    }
+
+    public void hold(Key key, StoredRecord record) {
+        store(replica.rows(), key, record);
+    }
+
+    /** Its first row is damaged on the disk and not in memory. */
+    public void holdDamaged(Key key, StoredRecord record) {
+        store(new Rows(disk, replica.ceiling(), 1 << 20, _ -> {}), key, record);
+        disk.damage('r');
+    }
+
+    /** The record of a key. Fails if the row is damaged. */
+    public Optional<StoredRecord> held(Key key) {
+        List<Row> loaded = new ArrayList<>();
+        replica.rows().load(context.table().slotOf(key), key, loaded::add);
+        return loaded.getFirst().record();
+    }
+
+    @Override
+    public <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
+        handlers.put(type, (request, caller, answer) -> handler.handle(type.cast(request), caller, answer));
+    }
+
+    void handle(Request request, Contact caller, Consumer<Response> answer) {
+        asked.add(request);
+        RequestHandler<Request> handler = handlers.get(request.getClass());
+        if (handler == null || refused.contains(request.getClass())) {
+            answer.accept(new Response.Busy());
+        } else {
+            handler.handle(request, caller, answer);
+        }
+    }
+
+    private void store(Rows rows, Key key, StoredRecord record) {
+        rows.cover(record, () -> rows.load(context.table().slotOf(key), key, row -> rows.store(row, record, () -> {})));
+        trio.pass(Duration.ZERO);
+    }
+}

@@ -1,0 +1,36 @@
+package io.kadmos.dht.register;
+
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.kadmos.dht.channel.Channel;
+import io.kadmos.dht.channel.ChannelSettings;
+import io.kadmos.dht.channel.Credentials;
+import io.kadmos.dht.channel.Keyring;
+import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.Hermit;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.gateway.PreferredMembers;
+import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.rpc.Rpc;
+import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.SlotLocator;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+
+/** For tests that carry the calls of a gateway themselves. */
+public final class WiredGateway {
+
+    private WiredGateway() {}
+
+    /** The gateway of a node that measures no round trips and looks up no slots. */
+    public static RegisterClient of(SlotContext node, Predicate<Id> suspected, Supplier<TrustedTime> time) {
+        Id self = node.self().node();
+        Stage aside = new Stage(1);
+        Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), aside,
+                aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
+        Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});
+        return new RegisterClient(node, new SlotLocator(node.table(), Hermit.membership()),
+                new PreferredMembers(self, node.calls(), rpc, suspected), RegisterSettings.DEFAULT, time);
+    }
+}

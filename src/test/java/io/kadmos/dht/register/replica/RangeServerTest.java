@@ -1,0 +1,82 @@
+package io.kadmos.dht.register.replica;
+
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.slot.OpenSlots;
+
+class RangeServerTest {
+
+    private static final KeyRange ALL = KeyRange.of("", "");
+
+    private final Trio trio = new Trio();
+    private final TrioMember node = trio.first;
+    private final OpenSlots served = node.context.table().open();
+    private final ListKeys question = new ListKeys(ALL, 10, served.digest(), 0);
+
+    @Test
+    void aNodeWithoutItsIndexIsNotActive() {
+        assertThat(node.ask(question)).containsExactly(new Response.NotActive());
+    }
+
+    @Test
+    void aNodeThatCannotReadItsIndexIsBusy() {
+        buildIndex();
+        node.disk.unreadable(true);
+        assertThat(node.ask(question)).containsExactly(new Response.Busy());
+    }
+
+    @Test
+    void theServedSlotsAreNamedOnlyToAGatewayThatBelievesOthers() {
+        buildIndex();
+        assertThat(listed(question).served()).isNull();
+        assertThat(listed(new ListKeys(ALL, 10, served.digest() + 1, 0)).served()).isEqualTo(served.epochs());
+    }
+
+    @Test
+    void aListingSinceAReadingBeginsWithThatReading() {
+        buildIndex();
+        node.hold(OTHER_KEY, trio.value(1));
+        StoredRecord later = trio.value(1);
+        node.hold(KEY, later);
+        assertThat(listed(new ListKeys(ALL, 10, served.digest(), later.accepted().hlc())).rows())
+                .extracting(KeyEntry::key).containsExactly(KEY);
+    }
+
+    @Test
+    void fourListingsReadAtOnceSomeWaitAndTheRestIsRefused() {
+        buildIndex();
+        for (int i = 0; i < 4; i++) {
+            node.disk.keepNextAnswer();
+            node.ask(question);
+        }
+        List<List<Response>> waiting = Stream.generate(() -> node.ask(question)).limit(64).toList();
+        assertThat(waiting).allMatch(List::isEmpty);
+        assertThat(node.ask(question)).containsExactly(new Response.Busy());
+
+        node.disk.answer();
+        assertThat(waiting).containsOnly(List.of(listed(question)));
+    }
+
+    private void buildIndex() {
+        node.replica.rows().keyOrder().start(trio, 1);
+        trio.pass(ofSeconds(1));
+    }
+
+    private Response.KeysListed listed(ListKeys request) {
+        return (Response.KeysListed) node.ask(request).getFirst();
+    }
+}

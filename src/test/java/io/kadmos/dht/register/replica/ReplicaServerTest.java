@@ -1,0 +1,95 @@
+package io.kadmos.dht.register.replica;
+
+import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
+import static io.kadmos.dht.register.Trio.KEY;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.Prepare;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+
+class ReplicaServerTest {
+
+    private final Trio trio = new Trio();
+    private final TrioMember node = trio.first;
+
+    @Test
+    void aRepeatedAcceptIsConfirmedAgain() {
+        StoredRecord value = trio.value(1);
+        accept(value);
+        assertThat(accept(value)).containsExactly(new Response.Accepted());
+    }
+
+    @Test
+    void aRecordOfAnotherEpochThanItsMessageIsRefused() {
+        assertThat(accept(trio.value(2))).containsExactly(new Response.NotActive());
+        assertThat(node.held(KEY)).isEmpty();
+    }
+
+    @Test
+    void aKeyOfAnotherSlotThanItsMessageIsRefused() {
+        assertThat(node.ask(new Accept(new SlotEpoch(new Slot(1), 1), KEY, trio.value(1))))
+                .containsExactly(new Response.NotActive());
+    }
+
+    @Test
+    void aDiskThatIsBehindTakesOnlySmallValues() {
+        node.disk.fallBehind();
+        assertThat(accept(valueOf(Bodies.SMALL_BYTES + 1))).containsExactly(new Response.Busy());
+        assertThat(accept(valueOf(Bodies.SMALL_BYTES))).containsExactly(new Response.Accepted());
+    }
+
+    @Test
+    void aQueryLearnsThatARowIsDamaged() {
+        node.holdDamaged(KEY, trio.value(1));
+        assertThat(node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS))).containsExactly(new Response.Damaged());
+    }
+
+    /** The round may count the row as lost (protocol.md R18). */
+    @Test
+    void aRowThatToldARoundOfItsDamageTakesNoEarlierRound() {
+        node.holdDamaged(KEY, trio.value(1));
+        prepare(trio.value(1));
+        trio.pass(ofMinutes(1));
+        StoredRecord earlier = trio.value(1);
+        StoredRecord later = trio.value(1);
+        assertThat(prepare(later)).containsExactly(new Response.Damaged());
+        assertThat(accept(earlier)).containsExactly(new Response.Outbid(later.accepted()));
+        assertThat(accept(later)).containsExactly(new Response.Accepted());
+    }
+
+    @Test
+    void anotherGatewayIsPromisedAsSoonAsTheRoundBeforeIsAccepted() {
+        StoredRecord earlier = trio.value(1);
+        prepare(earlier);
+        List<Response> waiting = prepare(trio.value(1));
+        assertThat(waiting).isEmpty();
+        assertThat(accept(earlier)).containsExactly(new Response.Accepted());
+        assertThat(waiting).containsExactly(new Response.Promised(earlier.outline(), earlier.body(), false));
+    }
+
+    private StoredRecord valueOf(int bytes) {
+        return new StoredRecord(trio.value(1).outline(), new Body("text/plain", Bytes.wrap(new byte[bytes])));
+    }
+
+    private List<Response> prepare(StoredRecord record) {
+        return node.ask(new Prepare(FIRST_EPOCH, KEY, record.accepted(), Bodies.ALWAYS));
+    }
+
+    private List<Response> accept(StoredRecord record) {
+        return node.ask(new Accept(FIRST_EPOCH, KEY, record));
+    }
+}

@@ -1,0 +1,51 @@
+package io.kadmos.dht.register.upkeep;
+
+import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
+import static io.kadmos.dht.register.Trio.KEY;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.message.Request.Prepare;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+
+class DamageRepairTest {
+
+    private final Trio trio = new Trio();
+    private final TrioMember node = trio.first;
+    private final StoredRecord value = trio.value(1);
+
+    @BeforeEach
+    void aQueryFindsTheRowDamaged() {
+        node.holdDamaged(KEY, value);
+        trio.second.hold(KEY, value);
+        trio.third.hold(KEY, value);
+        node.replica.rows().onDamage(new DamageRepair(node.replica, node.gateway())::found);
+        node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS));
+    }
+
+    @Test
+    void theRowIsReplacedAtOnceAndThenLeftAlone() {
+        trio.pass(ofSeconds(1));
+        StoredRecord mended = node.held(KEY).orElseThrow();
+        assertThat(mended.outline().version()).isEqualTo(value.outline().version());
+        trio.pass(ofMinutes(1));
+        assertThat(node.held(KEY)).contains(mended);
+    }
+
+    @Test
+    void aRoundThatFailsIsRepeatedUntilItSucceeds() {
+        trio.third.refused.add(Prepare.class);
+        trio.pass(ofSeconds(20));
+        trio.third.refused.clear();
+        trio.pass(ofSeconds(15));
+        assertThat(node.held(KEY).orElseThrow().outline().version()).isEqualTo(value.outline().version());
+    }
+}

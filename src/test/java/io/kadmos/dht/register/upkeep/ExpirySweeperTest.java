@@ -1,0 +1,82 @@
+package io.kadmos.dht.register.upkeep;
+
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.record.ChangePoint;
+import io.kadmos.dht.record.KeyPrefixes;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+
+class ExpirySweeperTest {
+
+    private static final Duration INTERVAL = ofSeconds(5);
+
+    private final Trio trio = new Trio();
+
+    @Test
+    void oneSweepFollowsAnother() {
+        trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
+        trio.allHold(OTHER_KEY, trio.expiringIn(ofSeconds(7)));
+        sweep(trio.first);
+        assertThat(buriedAfter(ofSeconds(6))).isOne();
+        assertThat(buriedAfter(INTERVAL)).isEqualTo(2);
+    }
+
+    @Test
+    void aDamagedRowDoesNotStopTheSweeps() {
+        trio.first.holdDamaged(KEY, trio.expiringIn(ofSeconds(1)));
+        trio.allHold(OTHER_KEY, trio.expiringIn(ofSeconds(7)));
+        sweep(trio.first);
+        assertThat(buriedAfter(ofSeconds(11))).isOne();
+    }
+
+    @Test
+    void aMemberLeavesHalfAMinuteToEachOneBeforeIt() {
+        trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
+        sweep(trio.third);
+        assertThat(buriedAfter(ofSeconds(61))).isZero();
+        assertThat(buriedAfter(ofSeconds(10))).isOne();
+    }
+
+    @Test
+    void aSuspectedMemberIsNotWaitedFor() {
+        trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
+        sweep(trio.second, trio.first);
+        assertThat(buriedAfter(ofSeconds(6))).isOne();
+    }
+
+    @Test
+    void noRoundBeginsWithoutAQuorum() {
+        trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
+        sweep(trio.first, trio.second, trio.third);
+        trio.pass(ofSeconds(11));
+        assertThat(trio.members).allMatch(each -> each.asked.isEmpty());
+    }
+
+    @Test
+    void whileKeysAreFollowedAValueEndsPromptlyEvenBehindManyOthers() {
+        Trio.keys(70).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
+        trio.allHold(Key.of("lock"), trio.expiringIn(ofSeconds(2)));
+        trio.first.ask(new FollowKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));
+        sweep(trio.first);
+        assertThat(buriedAfter(ofMillis(2_500))).isEqualTo(71);
+    }
+
+    private void sweep(TrioMember node, TrioMember... suspected) {
+        new ExpirySweeper(node.replica, node.gateway(suspected), trio, INTERVAL).start();
+    }
+
+    private long buriedAfter(Duration time) {
+        trio.pass(time);
+        return trio.second.replica.rows().tombstones();
+    }
+}

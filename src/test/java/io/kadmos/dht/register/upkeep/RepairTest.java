@@ -1,0 +1,85 @@
+package io.kadmos.dht.register.upkeep;
+
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.CompareSlots;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.gateway.RegisterClient;
+
+/** With whom a replica compares itself, and when. There are more slots than fit into one question. */
+class RepairTest {
+
+    private static final Duration INTERVAL = ofSeconds(30);
+    private static final Key IN_UPPER_HALF = Stream.iterate(0, i -> i + 1).map(i -> Key.of("upper-" + i))
+            .filter(key -> key.id().high() < 0).findFirst().orElseThrow();
+
+    private final Trio trio = new Trio(new SlotSpace(10));
+    private final TrioMember node = trio.first;
+    private final RegisterClient registers = node.gateway();
+    private final Repair repair = new Repair(node.replica, registers.gateway().members(), registers, trio,
+            node.context.random(), INTERVAL);
+
+    @Test
+    void inTimeAReplicaGetsWhatAnyOtherMemberHas() {
+        trio.second.hold(KEY, trio.value(1));
+        trio.third.hold(OTHER_KEY, trio.value(1));
+        repair.start();
+        trio.pass(INTERVAL.multipliedBy(3));
+        assertThat(List.of(KEY, OTHER_KEY)).allMatch(key -> node.held(key).isPresent());
+    }
+
+    @Test
+    void theFirstComparisonComesAfterTheIntervalGiveOrTakeHalf() {
+        repair.start();
+        trio.pass(INTERVAL.dividedBy(2));
+        assertThat(trio.members).allMatch(each -> each.asked.isEmpty());
+        trio.pass(INTERVAL);
+        assertThat(trio.members).anyMatch(each -> !each.asked.isEmpty());
+    }
+
+    @Test
+    void equalReplicasExchangeOnlyDigests() {
+        trio.allHold(KEY, trio.value(1));
+        secondEnters(NodeState.ACTIVE);
+        assertThat(trio.second.asked).isNotEmpty().hasOnlyElementsOfType(CompareSlots.class);
+    }
+
+    @Test
+    void aMemberThatIsActiveAgainIsComparedAtOnceInAllSlots() {
+        List<Key> missed = List.of(KEY, OTHER_KEY, IN_UPPER_HALF);
+        missed.forEach(key -> trio.second.hold(key, trio.value(1)));
+        secondEnters(NodeState.SUSPECT);
+        assertThat(trio.second.asked).isEmpty();
+
+        secondEnters(NodeState.ACTIVE);
+        assertThat(missed).allMatch(key -> node.held(key).isPresent());
+        assertThat(trio.third.asked).isEmpty();
+    }
+
+    @Test
+    void slotsThatAlwaysDifferDoNotUseUpEveryComparison() {
+        Trio.keys(80).forEach(key -> node.hold(key, trio.value(1)));
+        trio.second.hold(IN_UPPER_HALF, trio.value(1));
+        for (int i = 0; i < 5; i++) {
+            secondEnters(NodeState.ACTIVE);
+        }
+        assertThat(node.held(IN_UPPER_HALF)).isPresent();
+    }
+
+    private void secondEnters(NodeState state) {
+        repair.entered(trio.second.member.node(), state);
+        trio.pass(ofSeconds(3));
+    }
+}

@@ -1,0 +1,146 @@
+package io.kadmos.dht.register.upkeep;
+
+import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static io.kadmos.dht.register.Trio.SECOND_EPOCH;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.gateway.RegisterClient;
+
+/** What a replica makes of each way in which another member differs (protocol.md R16). Every pull ends, once. */
+class SlotPullTest {
+
+    private final Trio trio = new Trio();
+    private final TrioMember node = trio.first;
+    private final TrioMember source = trio.second;
+
+    @Test
+    void newerRecordsComeAtTheirOwnBallotsHoweverManyThereAre() {
+        node.hold(KEY, trio.value(1));
+        StoredRecord newer = trio.value(1);
+        List<Key> keys = Trio.keys(Response.Rows.MAX_ROWS + 1);
+        keys.forEach(key -> source.hold(key, newer));
+        pull(FIRST_EPOCH);
+        assertThat(keys).extracting(node::held).containsOnly(Optional.of(newer));
+    }
+
+    @Test
+    void olderRecordsAreNotAskedFor() {
+        source.hold(KEY, trio.value(1));
+        trio.beginSecondEpoch();
+        source.hold(OTHER_KEY, trio.value(2));
+        node.hold(KEY, trio.value(2));
+        node.hold(OTHER_KEY, trio.value(2));
+        pull(SECOND_EPOCH);
+        assertThat(source.asked).hasOnlyElementsOfType(ListRows.class);
+    }
+
+    @Test
+    void aSourceInALaterEpochGivesNothing() {
+        source.hold(KEY, trio.value(1));
+        trio.beginSecondEpoch();
+        pull(FIRST_EPOCH);
+        assertThat(node.held(KEY)).isEmpty();
+    }
+
+    @Test
+    void aSourceThatCannotListAllItsRowsCausesNoTombstoneToBeDropped() {
+        trio.allHold(KEY, trio.tombstone(1));
+        trio.beginSecondEpoch();
+        source.disk.unreadable(true);
+        pull(SECOND_EPOCH);
+        assertThat(node.held(KEY)).isPresent();
+    }
+
+    @Test
+    void aRecordThatTheSourceRefusesIsPassedOver() {
+        source.hold(KEY, trio.value(1));
+        source.refused.add(Query.class);
+        pull(FIRST_EPOCH);
+        assertThat(node.held(KEY)).isEmpty();
+    }
+
+    @Test
+    void aRowThatIsDamagedThereIsPassedOver() {
+        source.holdDamaged(KEY, trio.value(1));
+        source.hold(OTHER_KEY, trio.value(1));
+        pull(FIRST_EPOCH);
+        assertThat(node.held(KEY)).isEmpty();
+        assertThat(node.held(OTHER_KEY)).isPresent();
+    }
+
+    @Test
+    void aRowThatIsDamagedHereGetsWhatARoundFinds() {
+        StoredRecord newest = trio.value(1);
+        node.holdDamaged(KEY, newest);
+        source.hold(KEY, newest);
+        pull(FIRST_EPOCH);
+        assertThat(node.held(KEY).orElseThrow().outline().version()).isEqualTo(newest.outline().version());
+        assertAllAgreeIn(1);
+    }
+
+    @Test
+    void aRoundDecidesAboutAValueOfAnOlderEpochThatIsMissingHere() {
+        source.hold(KEY, trio.value(1));
+        trio.beginSecondEpoch();
+        pull(SECOND_EPOCH);
+        assertAllAgreeIn(2);
+    }
+
+    @Test
+    void aRoundDecidesBetweenTwoRecordsOfAnOlderEpoch() {
+        source.hold(KEY, trio.tombstone(1));
+        node.hold(KEY, trio.value(1));
+        trio.beginSecondEpoch();
+        pull(SECOND_EPOCH);
+        assertAllAgreeIn(2);
+    }
+
+    @Test
+    void aTombstoneOfAnOlderEpochIsNotBroughtBack() {
+        source.hold(KEY, trio.tombstone(1));
+        trio.beginSecondEpoch();
+        pull(SECOND_EPOCH);
+        assertThat(node.held(KEY)).isEmpty();
+    }
+
+    @Test
+    void aTombstoneThatTheSourceHasDroppedIsDropped() {
+        node.hold(KEY, trio.tombstone(1));
+        trio.beginSecondEpoch();
+        pull(SECOND_EPOCH);
+        assertThat(node.held(KEY)).isEmpty();
+    }
+
+    /** Pulls when no record is young any more. */
+    private void pull(SlotEpoch where) {
+        trio.pass(ofSeconds(3));
+        RegisterClient registers = node.gateway();
+        AtomicInteger ends = new AtomicInteger();
+        new SlotPull(node.replica, registers.gateway().members(), registers, trio, source.member, where)
+                .start(ends::incrementAndGet);
+        trio.pass(ofSeconds(1));
+        assertThat(ends).hasValue(1);
+    }
+
+    private void assertAllAgreeIn(int epoch) {
+        StoredRecord decided = node.held(KEY).orElseThrow();
+        assertThat(decided.accepted().epoch()).isEqualTo(epoch);
+        assertThat(trio.members).extracting(each -> each.held(KEY)).containsOnly(Optional.of(decided));
+    }
+}

@@ -1,0 +1,82 @@
+package io.kadmos.dht.register.upkeep;
+
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.SLOT;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.slot.SlotSettings;
+
+/** When tombstones go (protocol.md G1, G4). */
+class TombstoneCollectionTest {
+
+    private static final Duration FORGET_AFTER = SlotSettings.DEFAULT.forgetAfter();
+    private static final Duration WHILE = ofMinutes(1);
+
+    private final Trio trio = new Trio();
+    private final TrioMember node = trio.first;
+    private final TombstoneCollection collection = new TombstoneCollection(node.context);
+
+    @BeforeEach
+    void anEpochFollowsADelete() {
+        node.hold(KEY, trio.tombstone(1));
+        trio.beginSecondEpoch();
+    }
+
+    @Test
+    void theTimeOfASlotThatWasActiveBeforeCountsFromTheStart() {
+        collection.start();
+        assertDroppedAfter(FORGET_AFTER);
+    }
+
+    @Test
+    void theTimeOfASlotThatBecomesActiveLaterCountsFromThen() {
+        collection.start();
+        trio.pass(WHILE);
+        collection.activated(SLOT);
+        assertDroppedAfter(FORGET_AFTER);
+    }
+
+    @Test
+    void theTimeInWhichTheHybridClockStandsStillDoesNotCount() {
+        node.context.clock().tick(trio.wallTime().plus(WHILE));
+        collection.start();
+        assertDroppedAfter(FORGET_AFTER.plus(WHILE));
+    }
+
+    @Test
+    void moreTombstonesThanTheLimitCallForANewEpoch() {
+        collection.start();
+        trio.pass(FORGET_AFTER);
+        List<Key> keys = Trio.keys(SlotSettings.DEFAULT.tombstoneLimit() + 1);
+        keys.stream().skip(1).forEach(key -> node.hold(key, trio.tombstone(2)));
+        assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
+        node.hold(keys.getFirst(), trio.tombstone(2));
+        assertThat(collection.wantsNewEpoch(SLOT)).isTrue();
+    }
+
+    @Test
+    void anyTombstoneOfAnOldEpochCallsForANewOne() {
+        collection.start();
+        trio.pass(SlotSettings.DEFAULT.renewAfter().plus(WHILE));
+        assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
+        node.hold(KEY, trio.tombstone(2));
+        assertThat(collection.wantsNewEpoch(SLOT)).isTrue();
+    }
+
+    private void assertDroppedAfter(Duration time) {
+        trio.pass(time.minusSeconds(1));
+        assertThat(node.held(KEY)).isPresent();
+        trio.pass(ofSeconds(2));
+        assertThat(node.held(KEY)).isEmpty();
+    }
+}
