@@ -82,7 +82,8 @@ public final class TrioMember implements HandlerRegistry {
 
     /** A gateway on this node. */
     public RegisterClient gateway(TrioMember... suspected) {
-        return WiredGateway.of(context, id -> Stream.of(suspected).anyMatch(each -> each.member.node().equals(id)),
+        return WiredGateway.of(context, RegisterSettings.DEFAULT,
+                id -> Stream.of(suspected).anyMatch(each -> each.member.node().equals(id)),
                 () -> TrustedTime.of(trio.wallTime(), trio.uptime()));
     }
 

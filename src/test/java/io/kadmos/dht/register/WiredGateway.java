@@ -24,13 +24,14 @@ public final class WiredGateway {
     private WiredGateway() {}
 
     /** The gateway of a node that measures no round trips and looks up no slots. */
-    public static RegisterClient of(SlotContext node, Predicate<Id> suspected, Supplier<TrustedTime> time) {
+    public static RegisterClient of(SlotContext node, RegisterSettings settings, Predicate<Id> suspected,
+            Supplier<TrustedTime> time) {
         Id self = node.self().node();
         Stage aside = new Stage(1);
         Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), aside,
                 aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});
         return new RegisterClient(node, new SlotLocator(node.table(), Hermit.membership()),
-                new PreferredMembers(self, node.calls(), rpc, suspected), RegisterSettings.DEFAULT, time);
+                new PreferredMembers(self, node.calls(), rpc, suspected), settings, time);
     }
 }

@@ -8,18 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.channel.Stage;
-import io.kadmos.dht.id.Contact;
-import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
@@ -40,12 +36,11 @@ import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.RegisterSettings;
-import io.kadmos.dht.register.WiredGateway;
+import io.kadmos.dht.register.gateway.LoneGateway;
 import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.slot.SlotTable;
 
 /** A gateway with followers, in virtual time, and the three played members of both slots of its cluster. */
 final class FollowedCluster {
@@ -62,17 +57,15 @@ final class FollowedCluster {
     final Followers followers;
     private final Stage stage = new Stage(1);
     private final HybridClock clock = new HybridClock(0);
-    private final SlotContext node = new LoneReplica(_ -> new Response.Busy()).context;
+    private final SlotTable table;
     private final List<Request> asked = new ArrayList<>();
     private final Set<Class<? extends Request>> slow = new HashSet<>();
 
     FollowedCluster() {
-        node.table().adopt(new Formation(members.stream().map(each -> each.member).toList(), 3, new SlotSpace(1)));
-        Endpoint anywhere = LoneReplica.OTHER_CONTACT.endpoint();
-        MemberCalls calls = new MemberCalls((to, request, _, done) -> ask(to.id(), request, done), stage,
-                id -> Optional.of(new Contact(id, anywhere)));
-        RegisterClient registers = WiredGateway.of(new SlotContext(node.table(), node.rows(), calls, stage,
-                node.random(), clock, node.settings(), node.events()), _ -> false, () -> TrustedTime.UNKNOWN);
+        RegisterClient registers = new LoneGateway(stage, clock, (to, request, _, done) -> ask(to.id(), request, done),
+                RegisterSettings.DEFAULT, TrustedTime.UNKNOWN).registers;
+        table = registers.gateway().table();
+        table.adopt(new Formation(members.stream().map(each -> each.member).toList(), 3, new SlotSpace(1)));
         RangeClient ranges = new RangeClient(registers, RegisterSettings.DEFAULT, _ -> {});
         followers = new Followers(registers, ranges, FORGET_AFTER);
     }
@@ -131,7 +124,7 @@ final class FollowedCluster {
     /** The gateway learns that the newcomer alone serves both slots in the second epoch. */
     void moveSlots() {
         Succession moved = new Succession(null, new Configuration(2, List.of(newcomer.member)));
-        BOTH_SLOTS.forEach(where -> node.table().learn(where.slot(), moved));
+        BOTH_SLOTS.forEach(where -> table.learn(where.slot(), moved));
     }
 
     void refuse(Class<? extends Request> kind) {

@@ -1,6 +1,7 @@
 package io.kadmos.dht.register.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -80,6 +81,20 @@ final class PermitsTest {
         }
         enter("last");
         assertThat(ran).containsExactly("x", "x", "last refused");
+    }
+
+    @Test
+    void aLineThatABugLeftStandingGoesOnInItsOrderWhenTheNextOneComes() {
+        enter("a");
+        enter("b");
+        permits.acquire(deadline, () -> {
+            permits.release();
+            throw new IllegalStateException("a bug");
+        }, () -> {});
+        enter("c");
+        assertThatIllegalStateException().isThrownBy(permits::release);
+        enter("d");
+        assertThat(ran).containsExactly("a", "b", "c");
     }
 
     private void enter(String name) {

@@ -1,0 +1,48 @@
+package io.kadmos.dht.register.gateway;
+
+import static io.kadmos.dht.register.gateway.Samples.A;
+import static io.kadmos.dht.register.gateway.Samples.B;
+import static io.kadmos.dht.register.gateway.Samples.NEWER;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PAUSE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.NotActive;
+import io.kadmos.dht.message.Response.WrongEpoch;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.ListOutcome;
+
+class ListRunTest {
+
+    private static final Slot SLOT = new Slot(1);
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<ListOutcome> told = new ArrayList<>();
+
+    @Test
+    void aListingGoesOnInTheEpochThatAMemberTells() {
+        list();
+        gateway.answer(new WrongEpoch(NEWER), A);
+        assertThat(gateway.latest(A, ListRows.class).where().epoch()).isEqualTo(NEWER.epoch());
+    }
+
+    @Test
+    void aSlotWhoseMembersRefuseIsLookedForAndListedAgain() {
+        list();
+        gateway.answer(new NotActive(), A, B);
+        assertThat(gateway.sought).containsExactly(SLOT);
+        gateway.pass(PAUSE);
+        gateway.answer(new Response.Rows(List.of(), false), A, B);
+        assertThat(told).singleElement().isInstanceOf(KeyPage.class);
+    }
+
+    private void list() {
+        new ListRun(gateway.context, SLOT, null, gateway.deadline(), told::add).start();
+    }
+}

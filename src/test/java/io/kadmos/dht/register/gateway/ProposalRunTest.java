@@ -1,0 +1,237 @@
+package io.kadmos.dht.register.gateway;
+
+import static io.kadmos.dht.register.gateway.Samples.A;
+import static io.kadmos.dht.register.gateway.Samples.B;
+import static io.kadmos.dht.register.gateway.Samples.C;
+import static io.kadmos.dht.register.gateway.Samples.EPOCH;
+import static io.kadmos.dht.register.gateway.Samples.NEWER;
+import static io.kadmos.dht.register.gateway.Samples.OP;
+import static io.kadmos.dht.register.gateway.Samples.ballot;
+import static io.kadmos.dht.register.gateway.Samples.body;
+import static io.kadmos.dht.register.gateway.Samples.held;
+import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.put;
+import static io.kadmos.dht.register.gateway.Samples.record;
+import static io.kadmos.dht.register.gateway.Samples.version;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.KEY;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.NOTHING;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.OVERDUE;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PAUSE;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PERMITS;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PROMISE;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.current;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.promised;
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.Prepare;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.Accepted;
+import io.kadmos.dht.message.Response.NotActive;
+import io.kadmos.dht.message.Response.Outbid;
+import io.kadmos.dht.message.Response.WrongEpoch;
+import io.kadmos.dht.record.AppliedOp;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.Mutation.Next;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.gateway.ProposalRun.Ending;
+
+class ProposalRunTest {
+
+    private static final StoredRecord LARGE = record(2, "x".repeat(Bodies.SMALL_BYTES + 1));
+    private static final Held FORGETFUL = held(record(Lineage.REMEMBERED + 1, "busy"));
+    private static final Mutation PUT = put("new", Conditions.NONE);
+    private static final Mutation KEYED = new Mutation(new OpId(1, 1), Conditions.NONE, PUT.effect());
+    private static final Ballot RIVAL = ballot(1_000);
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<Ending> told = new ArrayList<>();
+
+    @Test
+    void theThirdMemberIsOnlyAskedToAccept() {
+        write(PUT);
+        gateway.grant(PROMISE);
+        assertThat(gateway.askedOf(C)).singleElement().isInstanceOf(Accept.class);
+        assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT SUCCEEDED");
+    }
+
+    @Test
+    void aMemberThatRefusedIsAskedAgainWhenTheOthersAreSilent() {
+        write(PUT);
+        gateway.answer(new NotActive(), A);
+        gateway.pass(OVERDUE.plus(PAUSE));
+        assertThat(gateway.askedOf(A)).hasSize(2);
+        assertThat(gateway.sought).containsExactly(gateway.context.table().slotOf(KEY));
+    }
+
+    @Test
+    void aWriteGoesOnInTheEpochThatAMemberTells() {
+        write(PUT);
+        gateway.answer(new WrongEpoch(NEWER), A);
+        assertThat(gateway.latest(A, Prepare.class).where().epoch()).isEqualTo(NEWER.epoch());
+        assertThat(gateway.rounds()).containsExactly("PREPARE MOVED");
+    }
+
+    @Test
+    void aRoundWithSilentMembersEndsWhenTheSlotIsFoundElsewhere() {
+        write(PUT);
+        gateway.learn(NEWER);
+        gateway.pass(CALL.timeout());
+        assertThat(gateway.rounds()).containsExactly("PREPARE MOVED", "PREPARE FAILED");
+        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+    }
+
+    @Test
+    void aWriteThatIsOutbidBeforeItIsSentGetsInLineAgainAtOnce() {
+        write(PUT);
+        gateway.answer(new Outbid(RIVAL), A, B);
+        gateway.pass(ofMillis(1));
+        assertThat(gateway.latest(A, Prepare.class).ballot()).isGreaterThan(RIVAL);
+    }
+
+    @Test
+    void aLargeValueThatIsOutbidLeavesTheRivalTime() {
+        write(new Mutation(OP, Conditions.NONE, new Effect.Put(LARGE.body(), null)));
+        outbidTheAccept();
+        gateway.answer(NOTHING, A, B);
+        gateway.pass(ofMillis(1));
+        assertThat(gateway.askedOf(A)).last().isInstanceOf(Query.class);
+        gateway.pass(PAUSE);
+        assertThat(gateway.askedOf(A)).last().isInstanceOf(Prepare.class);
+    }
+
+    @Test
+    void aWriteThatARivalHasLeftBehindIsKnownNotToBeApplied() {
+        write(PUT);
+        outbidTheAccept();
+        gateway.answer(current(held(record(1, "rival").at(RIVAL))), A, B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+    }
+
+    @Test
+    void aLargeUpdateThatARivalHasTakenOverStillTellsItsValue() {
+        write(update(_ -> new Next.Value(LARGE.body())));
+        StoredRecord taken = outbidTheAccept().at(RIVAL);
+        gateway.answer(current(outlineOnly(taken)), A, B);
+        gateway.pass(PAUSE);
+        gateway.answer(promised(outlineOnly(taken)), A, B);
+        gateway.grant(promised(held(taken)));
+        assertThat(told).singleElement().isInstanceOfSatisfying(Ending.Succeeded.class,
+                end -> assertThat(((Operation.Result.Done) end.result()).applied().value()).isEqualTo(LARGE.body()));
+    }
+
+    @Test
+    void aWriteThatTheRecordMayHaveForgottenEndsAsUncertain() {
+        write(PUT);
+        gateway.answer(PROMISE, A, B);
+        gateway.answer(new NotActive(), A, B);
+        gateway.pass(PAUSE);
+        gateway.answer(promised(FORGETFUL), A, B);
+        assertThat(told).containsExactly(new Ending.Uncertain());
+        assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT FAILED", "PREPARE SUCCEEDED");
+    }
+
+    @Test
+    void anUpdateOfALargeValueThatGetsNoPermitEndsAsOverloaded() {
+        gateway.takePermits(PERMITS);
+        write(update(_ -> new Next.Value(body("new"))));
+        gateway.answer(promised(outlineOnly(LARGE)), A, B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new Ending.NothingDone(Reason.OVERLOADED));
+        assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
+    }
+
+    @Test
+    void aFullDiskEndsTheRoundAndTheWrite() {
+        write(PUT);
+        gateway.answer(new Response.Promised(null, null, true), A, B);
+        assertThat(told).containsExactly(new Ending.NothingDone(Reason.STORAGE_FULL));
+        assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
+    }
+
+    @Test
+    void aFunctionThatThrowsEndsTheRoundAndTheWrite() {
+        write(update(_ -> {
+            throw new IllegalStateException("a bug");
+        }));
+        assertThatIllegalStateException().isThrownBy(() -> gateway.answer(PROMISE, A, B));
+        assertThat(told).containsExactly(new Ending.Uncertain());
+        assertThat(gateway.rounds()).containsExactly("PREPARE FAILED");
+    }
+
+    @Test
+    void aWriteWhoseReceiptCannotBeReadIsNotApplied() {
+        write(KEYED);
+        gateway.answer(promised(FORGETFUL), A, B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+        assertThat(gateway.rounds()).containsExactly("QUERY FAILED", "PREPARE FAILED");
+        assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Query.class);
+    }
+
+    @Test
+    void aWriteWhoseReceiptIsReadAtTheDeadlineIsNotApplied() {
+        gateway.deadline().whenPassed(() -> gateway.answer(NOTHING, A, B));
+        write(KEYED);
+        gateway.answer(promised(FORGETFUL), A, B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+        assertThat(gateway.rounds()).containsExactly("QUERY SUCCEEDED", "PREPARE FAILED");
+    }
+
+    @Test
+    void aWriteThatWasSeenChosenGetsItsReceiptThoughTheNextPromisesDiffer() {
+        write(PUT);
+        gateway.answer(promised(held(fullOfKeyedWrites())), A);
+        gateway.answer(PROMISE, B);
+        StoredRecord chosen = gateway.latest(A, Accept.class).record();
+        gateway.answer(new Accepted(), A, C);
+        assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT SUCCEEDED");
+        gateway.answer(promised(held(chosen)), A);
+        gateway.answer(PROMISE, B);
+        assertThat(gateway.latest(A, Prepare.class).key().isReceipt()).isTrue();
+        assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Accept.class);
+    }
+
+    private void write(Mutation mutation) {
+        Operation operation = Operation.apply(mutation, version(50), Optional.empty());
+        new ProposalRun(gateway.context, KEY, operation, gateway.deadline(), told::add).start();
+    }
+
+    /** Returns the record that was sent. */
+    private StoredRecord outbidTheAccept() {
+        gateway.answer(PROMISE, A, B);
+        StoredRecord sent = gateway.latest(A, Accept.class).record();
+        gateway.answer(new Outbid(RIVAL), A, B);
+        return sent;
+    }
+
+    private static Mutation update(Mutation.Function function) {
+        return new Mutation(OP, Conditions.NONE, new Effect.Update(function, null));
+    }
+
+    private static StoredRecord fullOfKeyedWrites() {
+        Lineage lineage = Lineage.beginningIn(EPOCH);
+        for (int i = 1; i <= Lineage.REMEMBERED; i++) {
+            lineage = lineage.push(new AppliedOp(new OpId(1, i), version(i), i == 1));
+        }
+        return new StoredRecord(record(Lineage.REMEMBERED, "old").outline().with(lineage), body("old"));
+    }
+}

@@ -1,0 +1,104 @@
+package io.kadmos.dht.register.gateway;
+
+import static io.kadmos.dht.register.gateway.Samples.A;
+import static io.kadmos.dht.register.gateway.Samples.B;
+import static io.kadmos.dht.register.gateway.Samples.C;
+import static io.kadmos.dht.register.gateway.Samples.EPOCH;
+import static io.kadmos.dht.register.gateway.Samples.STRANGER;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.OVERDUE;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PAUSE;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.listed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.message.Response.NotActive;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.Succession;
+
+class RangeSurveyTest {
+
+    private static final Slot SLOT = new Slot(1);
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<Optional<RangeAnswers>> told = new ArrayList<>();
+
+    @Test
+    void aTrustedNodeIsAwaitedUntilItsAnswerIsOverdue() {
+        survey("");
+        gateway.answer(listed(), A, B);
+        assertThat(told).isEmpty();
+        gateway.pass(OVERDUE);
+        assertThat(told.getFirst()).isPresent();
+    }
+
+    @Test
+    void aSuspectedNodeIsNotAwaited() {
+        gateway.suspect(C);
+        survey("");
+        gateway.answer(listed(), A, B);
+        assertThat(told.getFirst()).isPresent();
+    }
+
+    @Test
+    void aNodeThatRefusedIsAskedAgainThoughAnotherStaysSilent() {
+        survey("");
+        gateway.answer(listed(), A);
+        gateway.answer(new NotActive(), B);
+        gateway.pass(CALL.timeout().dividedBy(3));
+        assertThat(gateway.askedOf(B)).hasSize(2);
+    }
+
+    @Test
+    void onlyTheSlotsThatAreMissingAreLookedForAndAskedAboutAgain() {
+        giveASlotToTheStranger();
+        survey("");
+        gateway.answer(listed(), A, B, C);
+        gateway.answer(new NotActive(), STRANGER);
+        gateway.pass(PAUSE);
+        gateway.answer(listed(), STRANGER);
+        assertThat(told.getFirst()).isPresent();
+        assertThat(gateway.sought).containsExactly(SLOT);
+        assertThat(gateway.askedOf(A)).hasSize(1);
+    }
+
+    @Test
+    void onlyANodeThatServesALaterEpochIsAskedForItsConfigurations() {
+        survey("");
+        gateway.answer(serving(EPOCH - 1), A);
+        gateway.answer(serving(EPOCH), B);
+        gateway.answer(serving(EPOCH + 1), C);
+        assertThat(gateway.compared).containsExactly(C);
+    }
+
+    @Test
+    void aNodeWithHalfOfTheSlotsIsAskedForAmplyHalfOfTheKeysButForAllFolders() {
+        giveASlotToTheStranger();
+        survey("");
+        assertThat(gateway.latest(A, ListKeys.class).limit()).isBetween(550, 650);
+        survey("/");
+        assertThat(gateway.latest(A, ListKeys.class).limit()).isEqualTo(1_001);
+    }
+
+    private void survey(String delimiter) {
+        RangeContext context = new RangeContext(gateway.context, (_, _, _) -> {}, gateway.compared::add);
+        new RangeSurvey(context, KeyRange.of("", delimiter), 1_000, 0, gateway.deadline()).start(told::add);
+    }
+
+    private void giveASlotToTheStranger() {
+        gateway.context.table().learn(SLOT, new Succession(null, new Configuration(EPOCH + 1, List.of(STRANGER))));
+    }
+
+    private static KeysListed serving(int epoch) {
+        return new KeysListed(List.of(new SlotEpoch(SLOT, epoch)), List.of(), null);
+    }
+}

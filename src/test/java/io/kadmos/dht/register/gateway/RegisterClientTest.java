@@ -1,0 +1,110 @@
+package io.kadmos.dht.register.gateway;
+
+import static io.kadmos.dht.register.gateway.Samples.A;
+import static io.kadmos.dht.register.gateway.Samples.B;
+import static io.kadmos.dht.register.gateway.Samples.C;
+import static io.kadmos.dht.register.gateway.Samples.TIME;
+import static io.kadmos.dht.register.gateway.Samples.held;
+import static io.kadmos.dht.register.gateway.Samples.record;
+import static io.kadmos.dht.register.gateway.Samples.version;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.EXPIRED;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.KEY;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PERMITS;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.current;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Response.NotActive;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.Read;
+
+class RegisterClientTest {
+
+    private static final Held VALUE = held(record(2, "v"));
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<Object> told = new ArrayList<>();
+
+    @Test
+    void aGatewayThatKnowsNoClusterSaysSoAtOnceHoweverOftenItIsAsked() {
+        ScriptedGateway unformed = new ScriptedGateway(TIME);
+        for (int i = 0; i < 200; i++) {
+            unformed.registers.read(KEY, CALL, told::add);
+            unformed.registers.readLocal(KEY, CALL, told::add);
+            unformed.registers.list(new Slot(0), null, CALL, told::add);
+            unformed.ranges.list(new KeyRanges(List.of(KeyRange.of("", ""))), 1, CALL, told::add);
+        }
+        assertThat(told).hasSize(4 * 200).containsOnly(new NotApplied(Reason.NO_CONFIGURATION));
+    }
+
+    @Test
+    void readsBeyondAFullLineAreRefusedAtOnce() {
+        for (int i = 0; i < 2 * Permits.MAX_WAITING; i++) {
+            gateway.registers.read(KEY, CALL, told::add);
+        }
+        assertThat(told).containsOnly(new NotApplied(Reason.OVERLOADED));
+    }
+
+    @Test
+    void onlyAGatewayThatCanTellTheTimeDatesItsVersions() {
+        assertThat(gateway.context.version().isDated()).isTrue();
+        assertThat(new ScriptedGateway(TrustedTime.UNKNOWN).context.version().isDated()).isFalse();
+    }
+
+    @Test
+    void aLocalReadTellsTheValueOfTheFirstMemberThatAnswers() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.answer(new NotActive(), A);
+        gateway.pass(CALL.timeout().dividedBy(2));
+        gateway.answer(current(VALUE), C);
+        assertThat(told).containsExactly(VALUE.read());
+    }
+
+    @Test
+    void aLocalReadTellsNoExpiredValue() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.answer(current(held(EXPIRED)), A);
+        assertThat(told).containsExactly(new Read(Optional.empty()));
+    }
+
+    @Test
+    void aLocalReadFailsWhenAllMembersRefuse() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.answer(new NotActive(), A, B, C);
+        assertThat(told).containsExactly(new NotApplied(Reason.NO_QUORUM));
+    }
+
+    @Test
+    void aLocalReadThatGetsNoPermitEndsAsOverloaded() {
+        gateway.takePermits(PERMITS);
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new NotApplied(Reason.OVERLOADED));
+    }
+
+    @Test
+    void onlyAMemberThatAnswersWithALivingValueHasAVersion() {
+        gateway.registers.versions(KEY, CALL, told::add);
+        gateway.answer(current(VALUE), A);
+        gateway.answer(current(held(EXPIRED)), B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
+    }
+
+    @Test
+    void aGatewayThatKnowsNoClusterTellsNoVersions() {
+        new ScriptedGateway(TIME).registers.versions(KEY, CALL, told::add);
+        assertThat(told).containsExactly(Map.of());
+    }
+}

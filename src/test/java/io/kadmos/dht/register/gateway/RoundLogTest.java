@@ -1,0 +1,72 @@
+package io.kadmos.dht.register.gateway;
+
+import static io.kadmos.dht.register.gateway.Samples.A;
+import static io.kadmos.dht.register.gateway.Samples.B;
+import static io.kadmos.dht.register.gateway.Samples.C;
+import static io.kadmos.dht.register.gateway.Samples.EPOCH;
+import static io.kadmos.dht.register.gateway.Samples.held;
+import static io.kadmos.dht.register.gateway.Samples.record;
+import static io.kadmos.dht.register.gateway.Samples.version;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.EXPIRED;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.KEY;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.NOTHING;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.current;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.promised;
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.message.Response.WrongEpoch;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Explanation;
+import io.kadmos.dht.register.Explanation.Reply;
+
+class RoundLogTest {
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<Explanation> told = new ArrayList<>();
+
+    @Test
+    void anExplanationTellsWhoAnsweredWhatAndWhen() {
+        Held value = held(record(2, "v"));
+        gateway.registers.explain(KEY, CALL, told::add);
+        gateway.answer(NOTHING, A);
+        gateway.pass(ofMillis(3));
+        gateway.answer(current(value), B, C);
+        Optional<Version> found = Optional.of(version(2));
+        List<Reply> replies = List.of(new Reply(A, "nothing", Optional.empty(), Duration.ZERO),
+                new Reply(B, "value", found, ofMillis(3)), new Reply(C, "value", found, ofMillis(3)));
+        assertThat(told).containsExactly(new Explanation(value.read(), found, ofMillis(3),
+                List.of(new Explanation.Round(NodeEvent.Phase.QUERY, replies))));
+        assertThat(gateway.rounds()).containsExactly("QUERY SUCCEEDED");
+    }
+
+    @Test
+    void anExplanationHasTheIdentityRoundOfItsRead() {
+        gateway.registers.explain(KEY, CALL, told::add);
+        gateway.answer(current(held(EXPIRED)), A, B);
+        gateway.grant(promised(held(EXPIRED)));
+        assertThat(told.getFirst().rounds()).flatMap(Explanation.Round::replies).map(Reply::outcome)
+                .containsExactly("value", "value", "promised", "promised", "accepted", "accepted");
+    }
+
+    @Test
+    void allRoundsAreCountedAndOnlyTheFirstAreExplained() {
+        gateway.registers.explain(KEY, CALL, told::add);
+        for (int i = 1; i <= RoundLog.MAX_ROUNDS; i++) {
+            gateway.answer(new WrongEpoch(new Succession(null, new Configuration(EPOCH + i, List.of(A)))), A);
+        }
+        gateway.answer(NOTHING, A);
+        assertThat(told.getFirst().rounds()).hasSize(RoundLog.MAX_ROUNDS);
+        assertThat(gateway.rounds()).hasSize(RoundLog.MAX_ROUNDS + 1);
+    }
+}
