@@ -1,5 +1,7 @@
 package io.kadmos.dht.register.gateway;
 
+import io.kadmos.dht.runtime.EventLoop.Timer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -57,15 +59,18 @@ final class ListRun {
         private final List<Member> members;
         private final QuorumListing listing;
         private final Fanout fanout;
+        private final Whereabouts whereabouts;
+        private @Nullable Timer patience;
 
         Round(Configuration configuration) {
             this.configuration = configuration;
             this.members = gateway.members().quickestFirst(configuration);
             this.listing = new QuorumListing(configuration);
             ListRows question = new ListRows(new SlotEpoch(slot, configuration.epoch()), after);
+            this.whereabouts = new Whereabouts(gateway, question.where(), () -> end(new Step.Impossible()));
             this.fanout = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, question, deadline.call(), ended),
-                    this::ended, () -> {});
+                    this::ended, whereabouts::look);
         }
 
         void start() {
@@ -79,7 +84,20 @@ final class ListRun {
                     ? listing.answered(member, response)
                     : listing.failed(member);
             if (!(step instanceof Step.Wait)) {
-                fanout.cancel();
+                end(step);
+            } else if (patience == null && PreferredMembers.isRefusal(result)) {
+                Duration usual = gateway.members().hedgeDelay(members, deadline);
+                patience = gateway.loop().schedule(backoff.patience(usual, deadline.remaining()),
+                        () -> end(new Step.Impossible()));
+            }
+        }
+
+        /** Ends the round, maybe without a silent member: only another round can ask again one that refused. */
+        private void end(Step step) {
+            fanout.cancel();
+            whereabouts.cancel();
+            if (patience != null) {
+                patience.cancel();
             }
             switch (step) {
                 case Step.Wait() -> {}

@@ -1,5 +1,6 @@
 package io.kadmos.dht.register.gateway;
 
+import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.gateway.Samples.A;
 import static io.kadmos.dht.register.gateway.Samples.B;
 import static io.kadmos.dht.register.gateway.Samples.NEWER;
@@ -40,6 +41,15 @@ class ListRunTest {
         gateway.pass(PAUSE);
         gateway.answer(new Response.Rows(List.of(), false), A, B);
         assertThat(told).singleElement().isInstanceOf(KeyPage.class);
+    }
+
+    @Test
+    void aListingAsksAgainAMemberThatRefusedWhileAnotherIsSilent() {
+        gateway.registers.list(new Slot(0), null, CALL, told::add);
+        gateway.answer(new Response.Rows(List.of(), false), A);
+        gateway.answer(new NotActive(), B);
+        gateway.pass(CALL.timeout());
+        assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
     }
 
     private void list() {
