@@ -69,6 +69,11 @@ public final class PreferredMembers {
         calls.ask(member, request, call, done);
     }
 
+    /** Whether a member has not answered for so long that it may be gone. */
+    boolean isSuspected(Member member) {
+        return rank(member.node()) == SUSPECTED;
+    }
+
     /** Whether a member, or this node in its place, refused the question. The same question may succeed later. */
     static boolean isRefusal(CallResult result) {
         return switch (result) {

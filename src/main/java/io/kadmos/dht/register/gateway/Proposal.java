@@ -141,6 +141,12 @@ final class Proposal {
         return again();
     }
 
+    /** Takes note that a member did not take the question of the present phase, but may take that of another round. */
+    Step refused(Member member) {
+        isRefused |= votes.deny(member);
+        return again();
+    }
+
     /**
      * Takes note that the missing answers are late. If a member has refused, the round is lost, because only another
      * round can ask that member again.

@@ -189,8 +189,15 @@ final class ProposalRun {
             watch.replied(member, result);
             follow(result instanceof CallResult.Answered(var response, _)
                     ? decide(() -> proposal.promiseAnswered(member, response, gateway.trustedTime()))
-                    : proposal.failed(member));
+                    : unanswered(member, result));
             waitIfRefused(result);
+        }
+
+        /** A busy member is worth another round only if it may be needed: rounds are what makes it busy. */
+        private Step unanswered(Member member, CallResult result) {
+            boolean isNeeded = members.stream()
+                    .anyMatch(other -> !other.equals(member) && gateway.members().isSuspected(other));
+            return isNeeded && PreferredMembers.isRefusal(result) ? proposal.refused(member) : proposal.failed(member);
         }
 
         /**
@@ -246,7 +253,7 @@ final class ProposalRun {
                 watch.replied(member, result);
                 follow(result instanceof CallResult.Answered(var response, _)
                         ? proposal.acceptAnswered(member, response)
-                        : proposal.failed(member));
+                        : unanswered(member, result));
                 waitIfRefused(result);
             }
         }

@@ -90,18 +90,10 @@ public final class RegisterClient {
 
     /** Reads a key from one member, the quickest that answers. The value may be stale. */
     public void readLocal(Key key, Call call, Consumer<ReadOutcome> done) {
-        Slot slot = gateway.table().slotOf(key);
-        Optional<Configuration> configuration = gateway.table().configuration(slot);
-        if (configuration.isEmpty()) {
-            done.accept(new NotApplied(Reason.NO_CONFIGURATION));
-            return;
-        }
-        Query query = new Query(new SlotEpoch(slot, configuration.get().epoch()), key, Bodies.ALWAYS);
-        Iterator<Member> members = gateway.members().quickestFirst(configuration.get()).iterator();
         Deadline deadline = Deadline.of(call, gateway.loop());
         Permit permit = new Permit(gateway.permits());
         permit.hold(deadline,
-                () -> askOneByOne(members, query, deadline, outcome -> permit.end(done, outcome)),
+                () -> askOneByOne(key, deadline, outcome -> permit.end(done, outcome)),
                 () -> done.accept(new NotApplied(Reason.OVERLOADED)));
     }
 
@@ -248,6 +240,14 @@ public final class RegisterClient {
                 : Optional.empty();
     }
 
+    private void askOneByOne(Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+        Slot slot = gateway.table().slotOf(key);
+        gateway.table().configuration(slot).ifPresentOrElse(
+                known -> askOneByOne(gateway.members().quickestFirst(known).iterator(),
+                        new Query(new SlotEpoch(slot, known.epoch()), key, Bodies.ALWAYS), deadline, done),
+                () -> done.accept(new NotApplied(Reason.NO_CONFIGURATION)));
+    }
+
     private void askOneByOne(Iterator<Member> members, Query query, Deadline deadline, Consumer<ReadOutcome> done) {
         if (!members.hasNext() || deadline.hasPassed()) {
             done.accept(new NotApplied(Reason.NO_QUORUM));
@@ -259,6 +259,10 @@ public final class RegisterClient {
                 Held held = new Held(outline, body);
                 boolean gone = held.isExpiredAt(gateway.trustedTime());
                 done.accept(gone ? Held.NOTHING.read() : held.read());
+            } else if (result instanceof CallResult.Answered(Response.WrongEpoch(var newer), _)
+                    && newer.isAfter(query.where().epoch())) {
+                gateway.table().learn(query.where().slot(), newer);
+                askOneByOne(query.key(), deadline, done);
             } else {
                 askOneByOne(members, query, deadline, done);
             }

@@ -78,7 +78,7 @@ public final class ReplicaServer {
                     }
                     answer.accept(refusal);
                 }
-                case Verdict.Grant(), Verdict.Repeat() when turns.isTaken(row, prepare.ballot()) ->
+                case Verdict.Grant() when turns.isTaken(row, prepare.ballot()) ->
                     turns.await(row, prepare.ballot(), () -> prepare(prepare, answer));
                 case Verdict.Grant(), Verdict.Repeat() -> {
                     row.promise(prepare.ballot());

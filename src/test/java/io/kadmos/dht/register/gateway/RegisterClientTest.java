@@ -1,5 +1,12 @@
 package io.kadmos.dht.register.gateway;
 
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.register.Conditions;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PROMISE;
+import static io.kadmos.dht.register.gateway.Samples.put;
+import io.kadmos.dht.message.Response.WrongEpoch;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.NOTHING;
+import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.Samples.A;
 import static io.kadmos.dht.register.gateway.Samples.B;
 import static io.kadmos.dht.register.gateway.Samples.C;
@@ -106,5 +113,24 @@ class RegisterClientTest {
     void aGatewayThatKnowsNoClusterTellsNoVersions() {
         new ScriptedGateway(TIME).registers.versions(KEY, CALL, told::add);
         assertThat(told).containsExactly(Map.of());
+    }
+
+    @Test
+    void aLocalReadGoesOnInTheEpochThatAMemberTells() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.answer(new WrongEpoch(NEWER), A);
+        assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY))).contains(NEWER.current());
+        gateway.answer(NOTHING, A);
+        assertThat(told).containsExactly(new Read(Optional.empty()));
+    }
+
+    @Test
+    void aWriteAsksAgainAMemberThatWasBusyWhileAnotherIsSuspected() {
+        gateway.suspect(C);
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.answer(PROMISE, A);
+        gateway.end(new CallResult.Refused("busy"), B);
+        gateway.pass(CALL.timeout());
+        assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
     }
 }
