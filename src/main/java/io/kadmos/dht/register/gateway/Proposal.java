@@ -102,22 +102,23 @@ final class Proposal {
         return switch (response) {
             case Response.Promised(var outline, var body, var isFull) -> {
                 full |= isFull;
-                yield promised(member, new Held(outline, body), now);
+                yield promised(member, List.of(new Held(outline, body)), now);
             }
-            case Response.Damaged() when operation.givesUpDamage() -> promised(member, Held.NOTHING, now);
+            case Response.Damaged() when operation.givesUpDamage() -> promised(member, List.of(), now);
             default -> refusal(member, response);
         };
     }
 
-    private Step promised(Member member, Held held, TrustedTime now) {
+    /** A row that is given up tells nothing: as an absent one it would outrank sound records of earlier epochs. */
+    private Step promised(Member member, List<Held> held, TrustedTime now) {
         if (!votes.grant(member)) {
             return new Step.Wait();
         }
-        promised.add(held);
+        promised.addAll(held);
         if (!votes.isWon()) {
             return new Step.Wait();
         }
-        promises = new Promises(promised, full);
+        promises = new Promises(promised.isEmpty() ? List.of(Held.NOTHING) : promised, full);
         return propose(promises, now);
     }
 
