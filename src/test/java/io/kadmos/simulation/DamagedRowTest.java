@@ -76,6 +76,18 @@ class DamagedRowTest {
         scenario.until(() -> slotsWithOneMember().isEmpty());
     }
 
+    @Test
+    void aRowThatNoMemberCanReadBlocksOnlyItsKeyInTheNextEpoch() {
+        damage(2, 2);
+        scenario.machine(1).drain(() -> {});
+        scenario.until(() -> scenario.cluster().state(scenario.machine(0), slot())
+                .filter(state -> state.isActiveIn(2)).isPresent());
+
+        assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
+        assertThat(giveUp()).isEqualTo(new Read(Optional.empty()));
+        writesAgain();
+    }
+
     private List<Slot> slotsWithOneMember() {
         return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new)
                 .filter(slot -> scenario.cluster().configurations(slot).getFirst().members().size() == 1).toList();

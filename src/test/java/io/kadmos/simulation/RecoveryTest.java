@@ -174,6 +174,15 @@ class RecoveryTest {
         assertThat(preview.losses()).isNotEmpty();
     }
 
+    @Test
+    void anOrderThatNamesNobodyGivesUpNobody() {
+        Scenario scenario = writtenBy(3, 3);
+        scenario.cluster().present().forEach(Machine::crash);
+        scenario.cluster().boot(scenario.machine(0));
+        scenario.pass(UNTIL_SUSPECT);
+        assertThat(refusal(scenario, 0, orderToActWithout(scenario))).contains("not named as lost");
+    }
+
     private static Scenario writtenBy(int machines, int copies) {
         return writtenBy(17, machines, copies);
     }

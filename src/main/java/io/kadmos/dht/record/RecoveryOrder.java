@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * What an operator orders about disks that are lost for good (protocol.md §8).
  *
- * @param lost the members whose disks are lost; if it is empty, all missing members are meant
+ * @param lost the members whose disks are lost; a preview without any means all missing members
  * @param intent whether to act, or only to report
  */
 public record RecoveryOrder(Set<Member> lost, Intent intent) {

@@ -15,7 +15,7 @@ import io.kadmos.http.problem.Problem.Kind;
 
 /**
  * The body of {@code POST /cluster/recover}: {@code {"lost":[{"node":"<40 hex>","disk":"<32 hex>"}]}}. An empty body,
- * or an empty list, stands for all disks that are missing.
+ * or an empty list, stands for all disks that are missing in a preview, and for none in an order that is confirmed.
  */
 record LostDisks(Set<Member> members) {
 

@@ -60,9 +60,6 @@ final class RecoveryController {
         BodyRules.requireLength(request);
         LostDisks lost = lostDisks(request);
         NodeStatus status = operations.status();
-        if (confirmed.isPresent() && lost.members().isEmpty()) {
-            throw new Problem(Kind.BAD_REQUEST, "the body has to name the nodes and disks that are lost");
-        }
         return RecoveryView.of(run(lost.members(), intent(confirmed, status, Intent.ACT)), status);
     }
 

@@ -1,5 +1,7 @@
 package io.kadmos.dht.slot.recovery;
 
+import io.kadmos.dht.slot.transfer.TakeoverTrial;
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -84,6 +86,8 @@ public final class Recovery {
         private final Formation formation;
         private final Consumer<RecoveryOutcome> done;
         private final List<Member> living = new ArrayList<>();
+        /** An order to act has to name them, even if they are members of no slot. */
+        private final List<Member> silent = new ArrayList<>();
         private final Set<Member> lost = new HashSet<>();
         private final RecoveryPlan plan = new RecoveryPlan(context.table().space());
         private int recovered;
@@ -113,6 +117,8 @@ public final class Recovery {
                     refuse(peer.name() + " is silent: name it with its disk " + peer.disk().hex()
                             + " if it is lost, too, or wait until it is back");
                     return;
+                } else {
+                    silent.add(peer.asMember());
                 }
             }
             survey(0);
@@ -125,7 +131,7 @@ public final class Recovery {
 
         private void survey(int first) {
             if (first >= context.table().space().count()) {
-                surveyed();
+                findBlocked(order.intent() == Intent.GIVE_UP ? List.of() : plan.trials());
                 return;
             }
             ask(living, new SurveySlots(new Slot(first)), answers -> {
@@ -141,9 +147,22 @@ public final class Recovery {
             });
         }
 
+        private void findBlocked(List<TakeoverTrial> trials) {
+            if (trials.isEmpty()) {
+                surveyed();
+                return;
+            }
+            trials.getFirst().run(context.calls(), isBlocked -> {
+                if (isBlocked) {
+                    plan.block(trials.getFirst().taking().slot());
+                }
+                findBlocked(trials.subList(1, trials.size()));
+            });
+        }
+
         private void surveyed() {
-            List<Member> missing = plan.missing();
-            if (lost.isEmpty()) {
+            List<Member> missing = Stream.concat(plan.missing().stream(), silent.stream()).distinct().toList();
+            if (lost.isEmpty() && order.intent() == Intent.PREVIEW) {
                 lost.addAll(missing);
             }
             List<Loss> losses = plan.losses(lost);

@@ -1,5 +1,7 @@
 package io.kadmos.dht.slot.recovery;
 
+import io.kadmos.dht.slot.transfer.TakeoverTrial;
+import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -42,6 +44,7 @@ final class RecoveryPlan {
     private final SlotSpace slots;
     private final Map<Slot, Map<Member, SlotSurvey>> surveys = new LinkedHashMap<>();
     private final Set<Member> living = new TreeSet<>(BY_NODE);
+    private final Set<Slot> blocked = new HashSet<>();
 
     RecoveryPlan(SlotSpace slots) {
         this.slots = slots;
@@ -67,12 +70,39 @@ final class RecoveryPlan {
         return List.copyOf(missing);
     }
 
-    /** The slots that cannot go on without these disks. */
+    /** A trial for each slot that a living member has still to take over from living ones. */
+    List<TakeoverTrial> trials() {
+        List<TakeoverTrial> trials = new ArrayList<>();
+        surveys.forEach((slot, said) -> {
+            Succession newest = newest(slot);
+            Configuration previous = newest.previous();
+            List<Member> holders = previous == null ? List.of() : holders(slot, previous.epoch());
+            newest.current().members().stream().filter(member -> !holders.isEmpty() && said.containsKey(member)
+                    && !holders(slot, newest.epoch()).contains(member)).findFirst()
+                    .map(taker -> new TakeoverTrial(new SlotSuccession(slot, newest), taker, holders))
+                    .ifPresent(trials::add);
+        });
+        return trials;
+    }
+
+    /** The living nodes that have the rows of an epoch, or of a later one. */
+    private List<Member> holders(Slot slot, int epoch) {
+        return living.stream().filter(member -> survey(slot, member).filter(RecoveryPlan::holdsRows)
+                .filter(survey -> Integer.compareUnsigned(survey.replicaEpoch(), epoch) >= 0).isPresent()).toList();
+    }
+
+    /** A trial has shown that the takeover of a slot cannot end. */
+    void block(Slot slot) {
+        blocked.add(slot);
+    }
+
+    /** The slots that cannot go on without these disks, and the blocked ones. */
     List<Loss> losses(Set<Member> lost) {
         List<Loss> losses = new ArrayList<>();
         for (Slot slot : surveys.keySet()) {
             Succession newest = newest(slot);
-            if (Votes.cast(newest.current(), member -> !lost.contains(member)).isLost() || waits(slot, newest, lost)) {
+            if (Votes.cast(newest.current(), member -> !lost.contains(member)).isLost() || waits(slot, newest, lost)
+                    || blocked.contains(slot)) {
                 losses.add(new Loss(slot, newest.current(), survivors(slot)));
             }
         }

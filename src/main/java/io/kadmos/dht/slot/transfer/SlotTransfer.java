@@ -97,15 +97,18 @@ final class SlotTransfer {
         TakeoverMerge merge = new TakeoverMerge(context.self(), plan.previous(), plan.needed());
         listing = new Gather<>(plan.sources(),
                 (member, ended) -> context.calls().list(member, plan.question().apply(after), LIST_TIMEOUT, ended),
-                (member, result) -> listed(member, result, merge, after), this::fail);
+                (member, result) -> listed(member, result, merge, after),
+                () -> merge.keepingDamage(plan.sources()).ifPresentOrElse(merged -> take(merged, after), this::fail));
         listing.start();
     }
 
     private void listed(Member member, CallResult result, TakeoverMerge merge, @Nullable Key after) {
-        page(result).flatMap(page -> merge.add(member, page)).ifPresent(merged -> {
-            stopListing();
-            compare(merged, after, new ArrayList<>(), indexed(merged));
-        });
+        page(result).flatMap(page -> merge.add(member, page)).ifPresent(merged -> take(merged, after));
+    }
+
+    private void take(Merged merged, @Nullable Key after) {
+        stopListing();
+        compare(merged, after, new ArrayList<>(), indexed(merged));
     }
 
     private void stopListing() {
@@ -148,9 +151,9 @@ final class SlotTransfer {
                 return;
             }
             Listing own = found.get();
-            own.items().stream().filter(item -> merged.covers(item.key()))
+            own.items().stream().filter(item -> merged.decides(item.key()))
                     .forEach(item -> compare(item, unseen.remove(item.key()), stale));
-            own.damaged().stream().filter(key -> merged.covers(key) && !unseen.containsKey(key))
+            own.damaged().stream().filter(key -> merged.decides(key) && !unseen.containsKey(key))
                     .forEach(obsolete::add);
             if (own.more() && merged.covers(own.last())) {
                 compare(merged, own.last(), stale, unseen);

@@ -1,5 +1,8 @@
 package io.kadmos.dht.slot.transfer;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.kadmos.dht.record.Succession;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +33,7 @@ import io.kadmos.dht.record.Member;
  *
  * <p>A key that is damaged on some sealed pages needs so many readable ones that every quorum has one of their members;
  * behind a recovery one is enough. A key that is damaged at an active member is taken from the page of another one
- * (protocol.md T4). Pure.
+ * (protocol.md T4). One that nobody can read stays damaged, if no member is new. Pure.
  */
 final class TakeoverMerge {
 
@@ -56,6 +59,12 @@ final class TakeoverMerge {
         this.readable = areAllNeeded ? 1 : previous.half();
     }
 
+    /** How many members of the previous epoch must hand over their pages. */
+    static int sourcesOf(Succession taking) {
+        Configuration previous = Objects.requireNonNull(taking.previous());
+        return taking.isOfRecovery() ? previous.members().size() : previous.half();
+    }
+
     /** A row that survives, and the member that has it. */
     record Winner(RowDigest row, Member holder) {}
 
@@ -63,11 +72,22 @@ final class TakeoverMerge {
      * All rows of a range that survive.
      *
      * @param upTo the last key of the range; null if it reaches to the end of the slot
+     * @param damaged the keys whose damaged rows stay as they are
      */
-    record Merged(List<Winner> winners, @Nullable Key upTo) {
+    record Merged(List<Winner> winners, @Nullable Key upTo, Set<Key> damaged) {
 
         Merged {
             winners = List.copyOf(winners);
+            damaged = Set.copyOf(damaged);
+        }
+
+        Merged(List<Winner> winners, @Nullable Key upTo) {
+            this(winners, upTo, Set.of());
+        }
+
+        /** Whether the row of a key has to go unless it is among the winners. */
+        boolean decides(Key key) {
+            return covers(key) && !damaged.contains(key);
         }
 
         boolean covers(Key key) {
@@ -91,21 +111,41 @@ final class TakeoverMerge {
     }
 
     /**
+     * When no page is to come: the merge without the keys that are damaged at every member. Each keeps its damaged row,
+     * so such a key stays blocked and the others go on. A newcomer has no such row and would take the key for absent.
+     */
+    Optional<Merged> keepingDamage(List<Member> next) {
+        Map<Member, TakeoverPage> all = new HashMap<>(sealed);
+        all.putAll(active);
+        TakeoverPage own = sealed.get(self);
+        if (own == null || !previous.members().containsAll(next) || !all.keySet().containsAll(previous.members())) {
+            return Optional.empty();
+        }
+        Set<Key> everywhere = own.damaged().stream()
+                .filter(key -> all.values().stream().allMatch(page -> page.damaged().contains(key)))
+                .collect(Collectors.toSet());
+        Merged range = new Merged(List.of(), end(all), everywhere);
+        return active.isEmpty() ? within(range, sealed, readable, previous.epoch()) : within(range, active, 1, 0);
+    }
+
+    /**
      * Merges pages.
      *
      * @param needed how many of them must be able to read a key
      * @param floor the epoch for which absence counts: a record that a page lacks survives only if it is not older
      */
     Optional<Merged> merged(Map<Member, TakeoverPage> pages, int needed, int floor) {
-        Key upTo = pages.values().stream().map(TakeoverMerge::end).filter(Objects::nonNull).min(Key.BY_ID).orElse(null);
-        Merged range = new Merged(List.of(), upTo);
+        return within(new Merged(List.of(), end(pages)), pages, needed, floor);
+    }
+
+    private Optional<Merged> within(Merged range, Map<Member, TakeoverPage> pages, int needed, int floor) {
         Map<Key, List<Winner>> candidates = new TreeMap<>(Key.BY_ID);
         List<Member> members = List.copyOf(pages.keySet());
         Map<Key, Votes> readers = new HashMap<>();
         pages.forEach((member, page) -> {
             page.rows().stream().filter(row -> range.covers(row.key())).forEach(row -> candidates
                     .computeIfAbsent(row.key(), _ -> new ArrayList<>()).add(new Winner(row, member)));
-            page.damaged().stream().filter(range::covers)
+            page.damaged().stream().filter(range::decides)
                     .forEach(key -> readers.computeIfAbsent(key, _ -> Votes.of(members, needed)).deny(member));
         });
         if (readers.values().stream().anyMatch(Votes::isLost)) {
@@ -120,7 +160,7 @@ final class TakeoverMerge {
                 winners.add(best);
             }
         });
-        return Optional.of(new Merged(winners, upTo));
+        return Optional.of(new Merged(winners, range.upTo(), range.damaged()));
     }
 
     private Winner best(List<Winner> held) {
@@ -128,9 +168,9 @@ final class TakeoverMerge {
         return held.stream().max(byBallot.thenComparing(winner -> winner.holder().equals(self))).orElseThrow();
     }
 
-    /** The last key that a page covers; null if it reaches to the end of the slot. */
-    private static @Nullable Key end(TakeoverPage page) {
-        return page.more() ? last(page) : null;
+    /** The last key that all pages cover; null if they reach to the end of the slot. */
+    private static @Nullable Key end(Map<Member, TakeoverPage> pages) {
+        return pages.values().stream().filter(TakeoverPage::more).map(TakeoverMerge::last).min(Key.BY_ID).orElse(null);
     }
 
     private static Key last(TakeoverPage page) {

@@ -1,5 +1,7 @@
 package io.kadmos.dht.slot.transfer;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -30,6 +32,7 @@ import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
  */
 public final class Takeovers {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
     private static final int MAX_RUNNING = 32;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final int MAX_PAUSES = 20;
@@ -100,7 +103,7 @@ public final class Takeovers {
         List<Member> members = Stream.concat(previous.members().stream(), taking.current().members().stream())
                 .distinct().toList();
         SlotSuccession told = new SlotSuccession(slot, taking);
-        int needed = taking.isOfRecovery() ? previous.members().size() : previous.half();
+        int needed = TakeoverMerge.sourcesOf(taking);
         TransferPlan plan = new TransferPlan(members, previous, needed, after -> new ListTakeover(told, after),
                 () -> isNeeded(slot) && isStill(slot, taking));
         new SlotTransfer(context, slot, plan, Pace.AT_ONCE, progress::moved, complete -> {
@@ -122,6 +125,10 @@ public final class Takeovers {
     private void ended(Slot slot) {
         running--;
         int failed = attempts.merge(slot, 1, Integer::sum);
+        if (failed == MAX_PAUSES && isNeeded(slot)) {
+            LOG.warn("a takeover does not end slot={}: start the nodes that are down; if they are lost, or rows are"
+                    + " damaged, POST /cluster/recover tells what can be done", slot.index());
+        }
         context.loop().schedule(PAUSE.multipliedBy(Math.min(failed, MAX_PAUSES)), () -> again(slot));
         next();
     }

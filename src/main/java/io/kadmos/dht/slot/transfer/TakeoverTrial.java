@@ -1,0 +1,69 @@
+package io.kadmos.dht.slot.transfer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListTakeover;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.quorum.RollCall;
+import io.kadmos.dht.quorum.RollCall.Heard;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
+
+/**
+ * Tries the merges of a takeover, page by page and without fetching a record, to tell one that damaged rows block for
+ * good from one that is under way (protocol.md T4, V4). Event loop only.
+ *
+ * @param taker a next member that is not active yet
+ * @param holders all living nodes that have rows to hand over; at least one
+ */
+public record TakeoverTrial(SlotSuccession taking, Member taker, List<Member> holders) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** Keeps a copy of the holders. */
+    public TakeoverTrial {
+        holders = List.copyOf(holders);
+    }
+
+    /** Tells once whether the takeover is blocked. That is proven only if every holder lists its rows. */
+    public void run(MemberCalls calls, Consumer<Boolean> isBlocked) {
+        tryBehind(null, calls, isBlocked);
+    }
+
+    private void tryBehind(@Nullable Key after, MemberCalls calls, Consumer<Boolean> isBlocked) {
+        RollCall.ask(calls, holders, new ListTakeover(taking, after), TIMEOUT, heard -> {
+            if (heard instanceof Heard.All(var pages)
+                    && pages.values().stream().allMatch(TakeoverPage.class::isInstance)) {
+                Optional<Merged> merged = merge(pages);
+                merged.map(Merged::upTo).ifPresentOrElse(last -> tryBehind(last, calls, isBlocked),
+                        () -> isBlocked.accept(merged.isEmpty()));
+            } else {
+                isBlocked.accept(false);
+            }
+        });
+    }
+
+    private Optional<Merged> merge(Map<Member, Response> pages) {
+        Succession succession = taking.succession();
+        TakeoverMerge merge = new TakeoverMerge(taker, Objects.requireNonNull(succession.previous()),
+                TakeoverMerge.sourcesOf(succession));
+        for (Map.Entry<Member, Response> page : pages.entrySet()) {
+            Optional<Merged> merged = merge.add(page.getKey(), (TakeoverPage) page.getValue());
+            if (merged.isPresent()) {
+                return merged;
+            }
+        }
+        return merge.keepingDamage(succession.current().members());
+    }
+}

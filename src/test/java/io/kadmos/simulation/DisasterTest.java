@@ -1,0 +1,149 @@
+package io.kadmos.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.RecoveryOrder;
+import io.kadmos.dht.record.RecoveryOrder.Intent;
+import io.kadmos.dht.record.RecoveryOutcome;
+import io.kadmos.dht.record.ReplicaState;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.Written;
+import io.kadmos.dht.storage.DurableRows;
+
+/**
+ * Random runs beyond what the protocol survives by itself, while slots move. An operator does what operations.md says;
+ * then every value of which a replica was left is there, and every key can be written (protocol.md §8, R18).
+ */
+@ParameterizedClass
+@MethodSource("seeds")
+class DisasterTest {
+
+    private static final List<String> KEYS = IntStream.range(0, 24).mapToObj(i -> "key-" + i).toList();
+    private static final Duration UNTIL_NOTICED = Duration.ofSeconds(15);
+
+    private final RandomGenerator random;
+    private final Scenario scenario;
+    private final Cluster cluster;
+
+    DisasterTest(long seed) {
+        random = new SplittableRandom(seed);
+        int machines = random.nextInt(1, 7);
+        scenario = new Scenario(SimulationOptions.calm(seed, machines)
+                .withSpares(random.nextInt(1, 3), random.nextInt(1, machines + 1)).withTinyCache());
+        cluster = scenario.cluster();
+        writeEveryKey();
+        scenario.network().weather(new NetworkWeather(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
+        cluster.machines().forEach(cluster::boot);
+        scenario.untilReady();
+        scenario.pass(Duration.ofMillis(random.nextInt(4_000)));
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("simulation.disasters", 40));
+    }
+
+    @Test
+    void anyMachinesButOneAreLost() {
+        for (Machine lost : some(cluster.present(), random.nextInt(1, cluster.present().size()))) {
+            lost.crash();
+            lost.depart();
+        }
+        List<String> left = calmDown();
+
+        recover();
+
+        expectWholeWith(left);
+    }
+
+    @Test
+    void anyCopiesOfARowAreDamaged() {
+        Key key = Key.of(KEYS.getFirst());
+        some(cluster.present(), 1 + random.nextInt(cluster.present().size())).stream()
+                .filter(machine -> cluster.durable(machine, key).isPresent())
+                .forEach(machine -> machine.disk().damage(new RowName(DurableRows.nameOf(slot(key), key))));
+        List<String> left = calmDown();
+
+        recover();
+        if (scenario.get(anyMachine(), key.text()) instanceof NotApplied) {
+            scenario.join(anyNode().giveUpDamage(key, Call.within(Scenario.TIMEOUT)));
+        }
+
+        expectWholeWith(left);
+    }
+
+    /** Returns the keys of which a replica has a sound row then. */
+    private List<String> calmDown() {
+        scenario.network().calm();
+        scenario.pass(UNTIL_NOTICED);
+        return KEYS.stream().filter(key -> cluster.present().stream().anyMatch(each -> holds(each, Key.of(key))))
+                .toList();
+    }
+
+    private boolean holds(Machine machine, Key key) {
+        return cluster.durable(machine, key).isPresent() && cluster.state(machine, slot(key))
+                .map(state -> state.replica() != ReplicaState.INACTIVE)
+                .orElseGet(() -> cluster.formation().configuration(slot(key)).contains(machine.member()));
+    }
+
+    private void recover() {
+        Node through = anyNode();
+        RecoveryOutcome.Report preview = report(through, new RecoveryOrder(Set.of(), Intent.PREVIEW));
+        report(through, new RecoveryOrder(Set.copyOf(preview.missing()), Intent.ACT));
+    }
+
+    private RecoveryOutcome.Report report(Node through, RecoveryOrder order) {
+        RecoveryOutcome outcome = scenario.join(through.recover(order));
+        assertThat(outcome).isInstanceOf(RecoveryOutcome.Report.class);
+        return (RecoveryOutcome.Report) outcome;
+    }
+
+    private void expectWholeWith(List<String> left) {
+        scenario.pass(Simulation.LIVENESS_BOUND);
+        assertThat(cluster.unsettled()).isEmpty();
+        for (String key : KEYS) {
+            assertThat(RecoveryTest.text(scenario.get(anyMachine(), key))).as(key)
+                    .isIn(left.contains(key) ? List.of(key) : List.of(key, "nothing"));
+        }
+        writeEveryKey();
+        assertThat(scenario.world().findings().all()).isEmpty();
+    }
+
+    private void writeEveryKey() {
+        KEYS.forEach(key -> assertThat(scenario.put(anyMachine(), key, key)).as(key).isInstanceOf(Written.class));
+    }
+
+    private List<Machine> some(List<Machine> machines, int count) {
+        List<Machine> shuffled = new ArrayList<>(machines);
+        Collections.shuffle(shuffled, random);
+        return shuffled.subList(0, count);
+    }
+
+    private int anyMachine() {
+        return some(cluster.present(), 1).getFirst().index();
+    }
+
+    private Node anyNode() {
+        return scenario.machine(anyMachine()).node().orElseThrow();
+    }
+
+    private static Slot slot(Key key) {
+        return SimulationOptions.FEW_SLOTS.slotOf(key.id());
+    }
+}
