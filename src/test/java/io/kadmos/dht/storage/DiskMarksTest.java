@@ -79,6 +79,15 @@ class DiskMarksTest {
         assertThat(load().of(ONE)).isZero();
     }
 
+    @Test
+    void aDiskThatIsGivenUpStaysSoAndItsMarkIsCountedLikeAnyOther() {
+        DiskMarks marks = load();
+        marks.giveUp(List.of(ONE), () -> {});
+        disk.sync();
+        assertThat(marks.writtenEdits()).isEqualTo(disk.durableEdits());
+        assertThat(load().isGivenUp(ONE)).isTrue();
+    }
+
     private DiskMarks load() {
         DiskMarks marks = new DiskMarks(disk, loop);
         List<Optional<StorageException>> loaded = new ArrayList<>();

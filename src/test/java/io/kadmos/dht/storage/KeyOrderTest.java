@@ -226,6 +226,28 @@ class KeyOrderTest {
                 .containsExactly("another true", "key-0 false", "key-1 true");
     }
 
+    @Test
+    void aBuildThatCannotReadGoesOnLater() {
+        store("key", 1, "value");
+        restartWithoutIndex();
+        rows = start(1 << 20);
+        disk.unreadable(true);
+        disk.sync();
+        assertThat(rows.keyOrder().built()).isLessThan(1);
+        disk.unreadable(false);
+        loop.pass();
+        disk.sync();
+        assertThat(texts(list(ALL, 10))).containsExactly("key");
+    }
+
+    @Test
+    void anIndexThatCannotBeReadIsNotTakenForAnEmptyOne() {
+        disk.unreadable(true);
+        List<Optional<KeyListing>> listed = new ArrayList<>();
+        rows.keyOrder().list(ALL, 10, KeyOrderTest::slot, listed::add);
+        assertThat(listed).containsExactly(Optional.empty());
+    }
+
     /** As a release does that knows no index: only the number of starts rises. */
     private void restartWithoutIndex() {
         new NodeFacts(disk).load(problem -> assertThat(problem).isEmpty());

@@ -15,8 +15,10 @@ public final class ManualDisk implements Disk {
 
     private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
     private final Queue<Runnable> syncing = new ArrayDeque<>();
+    private boolean isFull;
     private boolean isBehind;
     private boolean unreadable;
+    private char wornTable = Character.MAX_VALUE;
     private boolean keepsNextAnswer;
     private Runnable keptAnswer = () -> {};
     private long durableEdits;
@@ -48,7 +50,7 @@ public final class ManualDisk implements Disk {
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
-        if (unreadable) {
+        if (unreadable || from[0] == wornTable) {
             answer.accept(new Scanned.Unreadable("for now"));
             return;
         }
@@ -67,7 +69,12 @@ public final class ManualDisk implements Disk {
 
     @Override
     public boolean isFull() {
-        return false;
+        return isFull;
+    }
+
+    /** Says from now on that it is full. */
+    void fillUp() {
+        isFull = true;
     }
 
     @Override
@@ -95,6 +102,11 @@ public final class ManualDisk implements Disk {
     /** Fails every read from now on, or does not any more. */
     public void unreadable(boolean now) {
         unreadable = now;
+    }
+
+    /** Fails from now on every scan of the keys that begin with a byte. */
+    void wearOut(char table) {
+        wornTable = table;
     }
 
     /** Keeps the answer to the next read until {@link #answer()}. */

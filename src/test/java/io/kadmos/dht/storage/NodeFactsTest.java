@@ -90,6 +90,22 @@ class NodeFactsTest {
         assertThat(load().peers()).isEmpty();
     }
 
+    @Test
+    void aFormationIsConfirmedOnlyWhenItIsToldAndStaysSo() {
+        load().rememberFormation(FORMATION, () -> {});
+        assertThat(load().isFormationConfirmed()).isFalse();
+        load().rememberFormationConfirmed();
+        assertThat(load().isFormationConfirmed()).isTrue();
+    }
+
+    @Test
+    void aFactOfAnotherFormatStopsTheStartAndIsNamed() {
+        disk.write(List.of(new Edit(DurableRows.nameOfPromiseCeiling(), Checksum.append(new byte[1]))), () -> {});
+        AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
+        new NodeFacts(disk).load(problem::set);
+        assertThat(problem.get()).get().asString().contains("damaged", "promise-ceiling");
+    }
+
     private NodeFacts load() {
         NodeFacts facts = new NodeFacts(disk);
         facts.load(problem -> assertThat(problem).isEmpty());

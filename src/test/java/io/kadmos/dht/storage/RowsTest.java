@@ -6,8 +6,8 @@ import static io.kadmos.dht.storage.SampleRows.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,32 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.storage.SlotStates.Loaded;
 
-class RowsTest {
+class RowsTest extends RowsFixture {
 
-    private static final Key KEY = Key.of("a key");
-    private static final Slot SLOT = SlotSpace.DEFAULT.slotOf(KEY.id());
     private static final long CLOCK = HybridClock.at(ManualLoop.NOW);
-    private static final Member SELF = new Member(KEY.id(), new DiskId(1, 2));
-    private static final SlotState STATE = SlotState.first(new Configuration(1, List.of(SELF)), SELF);
-
-    private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
-    private final List<NodeEvent> events = new ArrayList<>();
-    private Rows rows = restart(1 << 20);
 
     @Test
     void anAbsentRowHoldsNothingAndPromisesNothing() {
@@ -107,16 +90,6 @@ class RowsTest {
     }
 
     @Test
-    void aPromiseOfADamagedRowOutlivesItsTimeInMemoryToo() {
-        store(record(1, "value"));
-        disk.damage('r');
-        rows = restart(1);
-        Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
-        rows.load(SLOT, KEY, row -> row.promiseAtLeast(above));
-        assertThat(row().promised(1)).isEqualTo(above);
-    }
-
-    @Test
     void whenTooManyPromisesHaveLeftTheMemoryTheOldestBindsEveryRow() {
         rows = restart(1);
         IntStream.rangeClosed(1, DepartedRows.MAX_ROWS).forEach(this::promise);
@@ -131,34 +104,6 @@ class RowsTest {
     }
 
     @Test
-    void aPromiseOutlivesReadsThatFailForAWhile() {
-        store(record(1, "value"));
-        Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
-        PromiseCeiling ceiling = ceiling();
-        rows = new Rows(disk, ceiling, 1, events::add);
-        ceiling.cover(above.hlc(), () -> rows.load(SLOT, KEY, row -> row.promise(above)));
-        disk.sync();
-        loop.run();
-        assertThat(row().promised(1)).isEqualTo(above);
-        disk.unreadable(true);
-        rows.load(SLOT, KEY, row -> assertThat(row.isDamaged()).isTrue());
-        disk.unreadable(false);
-        for (int i = 0; i < 3; i++) {
-            assertThat(row().record()).contains(record(1, "value"));
-            assertThat(row().promised(1)).isGreaterThanOrEqualTo(above);
-        }
-    }
-
-    @Test
-    void aReadThatFailedIsTriedAgainThoughTheMemoryHasRoom() {
-        rows = restart(1 << 20);
-        disk.unreadable(true);
-        assertThat(row().isDamaged()).isTrue();
-        disk.unreadable(false);
-        assertThat(row().isDamaged()).isFalse();
-    }
-
-    @Test
     void afterARestartEverythingCountsAsPromisedUpToTheCeilingInEveryEpoch() {
         PromiseCeiling ceiling = ceiling();
         ceiling.cover(CLOCK, () -> {});
@@ -166,66 +111,6 @@ class RowsTest {
         rows = restart(1 << 20);
         assertThat(row().promised(1)).isEqualTo(Ballot.ceiling(1, ceiling.durable()));
         assertThat(row().promised(2)).isEqualTo(Ballot.ceiling(2, ceiling.durable()));
-    }
-
-    @Test
-    void aDamagedRecordIsReportedAndIsNeitherPresentNorAbsent() {
-        store(record(1, "value"));
-        disk.damage('r');
-        rows = restart(1 << 20);
-        List<Key> damaged = new ArrayList<>();
-        rows.onDamage(damaged::add);
-        Row row = row();
-        assertThat(row.isDamaged()).isTrue();
-        assertThatThrownBy(row::record).isInstanceOf(IllegalStateException.class);
-        assertThat(damaged).containsExactly(KEY);
-        assertThat(events).contains(new NodeEvent.RecordDamaged(SLOT.index()));
-    }
-
-    @Test
-    void aDamagedRowIsMendedByTheNextRecordAndItsSlotCountedAfresh() {
-        store(record(1, "value"));
-        long expected = digestOf(record(2, "mended"));
-        disk.damage('r');
-        rows = restart(1 << 20);
-        row();
-        store(record(2, "mended"));
-        assertThat(row().isDamaged()).isFalse();
-        assertThat(rows.digest(SLOT)).isEqualTo(expected);
-        assertThat(restart(1).digest(SLOT)).isEqualTo(expected);
-    }
-
-    @Test
-    void aSlotIsCountedAfreshHoweverManyRowsItHasAndWhateverChangesMeanwhile() {
-        List<Key> keys = keys(600).stream().sorted(Key.BY_ID).toList();
-        keys.subList(1, 600).forEach(key -> store(SLOT, key, record(1, "value")));
-        store(record(1, "value"));
-        long expected = rows.digest(SLOT);
-        Key erased = keys.getFirst();
-        store(SLOT, erased, record(1, "value"));
-        disk.write(List.of(new Disk.Edit(Layout.row(SLOT, KEY), new byte[1])), () -> {});
-        rows = restart(1 << 20);
-        assertThat(row().isDamaged()).isTrue();
-        rows.load(SLOT, erased, row -> assertThat(row.record()).isPresent());
-        disk.keepNextAnswer();
-        rows.store(row(), record(1, "value"), () -> {});
-        rows.load(SLOT, erased, rows::erase);
-        disk.answer();
-        assertThat(rows.digest(SLOT)).isEqualTo(expected);
-        assertThat(rows.values()).isEqualTo(600);
-    }
-
-    @Test
-    void aRowOfAnotherFormatCountsAsDamaged() {
-        byte[] row = RowFormat.write(record(1, "value"));
-        byte[] longer = Arrays.copyOf(row, row.length + 1);
-        row[0]++;
-        for (byte[] another : List.of(row, longer)) {
-            Checksum.seal(another);
-            disk.write(List.of(new Disk.Edit(Layout.row(SLOT, KEY), another)), () -> {});
-            rows = restart(1 << 20);
-            assertThat(row().isDamaged()).isTrue();
-        }
     }
 
     @Test
@@ -260,17 +145,6 @@ class RowsTest {
     }
 
     @Test
-    void aDamagedRowThatIsErasedDoesNotCountAnyMore() {
-        Key other = Key.of("another key");
-        store(SLOT, other, record(1, "value"));
-        disk.damage('r');
-        store(record(1, "value"));
-        rows = restart(1 << 20);
-        rows.replaceState(SLOT, STATE, Set.of(other), () -> {});
-        assertThat(rows.digest(SLOT)).isEqualTo(digestOf(record(1, "value")));
-    }
-
-    @Test
     void digestsDependOnTheRecordsAndNotOnTheirHistory() {
         store(record(1, "first"));
         store(record(2, "second"));
@@ -289,25 +163,6 @@ class RowsTest {
         assertThat(rows.tombstones(SLOT)).isEqualTo(1);
         rows.erase(row());
         assertThat(rows.tombstones(SLOT)).isZero();
-    }
-
-    @Test
-    void aTombstoneThatMendsADamagedRowIsCountedOnce() {
-        store(tombstone(1));
-        disk.damage('r');
-        rows = restart(1 << 20);
-        row();
-        store(tombstone(2));
-        assertThat(rows.tombstones(SLOT)).isEqualTo(1);
-    }
-
-    @Test
-    void digestsOfAnotherFormatAreARefusalToStart() {
-        disk.write(List.of(new Disk.Edit(Layout.digest(SLOT), new byte[Long.BYTES])), () -> {});
-        disk.sync();
-        List<Optional<StorageException>> problems = new ArrayList<>();
-        new Rows(disk, ceiling(), 1 << 20, events::add).start(problems::add);
-        assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).isPresent());
     }
 
     @Test
@@ -355,48 +210,36 @@ class RowsTest {
         assertThat(rows.usedBytes()).as("others make room").isBetween(8_000L, 10_000L);
     }
 
-    private static List<Key> keys(int count) {
-        return IntStream.range(0, count).mapToObj(i -> Key.of("key " + i)).toList();
+    @Test
+    void valuesAndTombstonesAreCountedApart() {
+        keys(3).forEach(key -> store(key, record(1, "value")));
+        store(tombstone(1));
+        assertThat(rows.values()).isEqualTo(3);
+        assertThat(rows.tombstones()).isEqualTo(1);
+    }
+
+    @Test
+    void rowsThatAreErasedWithAStateLeaveNothingInMemory() {
+        keys(3).forEach(key -> store(SLOT, key, record(1, "value")));
+        rows = restart(1);
+        rows.replaceState(SLOT, STATE, Set.copyOf(keys(3)), () -> {});
+        disk.sync();
+        row();
+        assertThat(rows.usedBytes()).isZero();
+    }
+
+    @Test
+    void theRowsAreFullOrBehindWhenTheirWatchedDiskIs() {
+        rows = new Rows(new WatchedDisk(disk, loop, Duration.ofMinutes(1)), ceiling(), 1, events::add);
+        assertThat(rows.isFull()).isFalse();
+        disk.fillUp();
+        assertThat(rows.isFull()).isTrue();
+        assertThat(rows.isBehind()).isFalse();
+        disk.fallBehind();
+        assertThat(rows.isBehind()).isTrue();
     }
 
     private void promise(int counter) {
         rows.load(SLOT, Key.of("key " + counter), row -> row.promise(ballot(counter)));
-    }
-
-    private Row row() {
-        AtomicReference<Row> loaded = new AtomicReference<>();
-        rows.load(SLOT, KEY, loaded::set);
-        return loaded.get();
-    }
-
-    private void store(StoredRecord record) {
-        store(KEY, record);
-    }
-
-    private void store(Key key, StoredRecord record) {
-        store(SlotSpace.DEFAULT.slotOf(key.id()), key, record);
-    }
-
-    private void store(Slot slot, Key key, StoredRecord record) {
-        rows.cover(record, () -> rows.load(slot, key, row -> rows.store(row, record, () -> {})));
-        disk.sync();
-        loop.run();
-        disk.sync();
-    }
-
-    private Rows restart(long cacheBytes) {
-        Rows started = new Rows(disk, ceiling(), cacheBytes, events::add);
-        started.start(problem -> assertThat(problem).isEmpty());
-        return started;
-    }
-
-    private PromiseCeiling ceiling() {
-        NodeFacts facts = new NodeFacts(disk);
-        facts.load(problem -> assertThat(problem).isEmpty());
-        return new PromiseCeiling(facts, loop);
-    }
-
-    private static long digestOf(StoredRecord record) {
-        return SlotDigests.hash(KEY, record);
     }
 }

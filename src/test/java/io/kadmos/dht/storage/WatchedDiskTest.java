@@ -99,6 +99,30 @@ class WatchedDiskTest {
         assertThat(told).isEmpty();
     }
 
+    @Test
+    void aRangeThatFailsOftenAndRecoversHidesNoOtherThatStaysUnreadable() {
+        disk.wearOut('r');
+        disk.unreadable(true);
+        for (int i = 0; i < 100; i++) {
+            scan();
+        }
+        watched.scan(new byte[]{'r'}, new byte[]{'s'}, Bounds.of(1), _ -> {});
+        disk.unreadable(false);
+        pass(600);
+        assertThat(told).containsExactly(Health.WORN);
+    }
+
+    @Test
+    void aRangeIsReadOnceMoreEvenIfTheDiskHasOnlySecondsToRecover() {
+        WatchedDisk impatient = new WatchedDisk(disk, loop, Duration.ofSeconds(5));
+        impatient.watch(told::add);
+        disk.unreadable(true);
+        impatient.scan(new byte[]{1}, new byte[]{2}, Bounds.of(1), _ -> {});
+        disk.unreadable(false);
+        pass(10);
+        assertThat(told).isEmpty();
+    }
+
     private void scan() {
         watched.scan(new byte[]{1}, new byte[]{2}, Bounds.of(1), _ -> {});
     }

@@ -1,0 +1,218 @@
+package io.kadmos.dht.storage;
+
+import static io.kadmos.dht.storage.SampleRows.ballot;
+import static io.kadmos.dht.storage.SampleRows.record;
+import static io.kadmos.dht.storage.SampleRows.tombstone;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.runtime.Disk;
+
+/** Rows that the disk has spoilt or cannot read (protocol.md R14). */
+class RowDamageTest extends RowsFixture {
+
+    @Test
+    void aPromiseOfADamagedRowOutlivesItsTimeInMemoryToo() {
+        store(record(1, "value"));
+        disk.damage('r');
+        rows = restart(1);
+        Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
+        rows.load(SLOT, KEY, row -> row.promiseAtLeast(above));
+        assertThat(row().promised(1)).isEqualTo(above);
+    }
+
+    @Test
+    void aPromiseOutlivesReadsThatFailForAWhile() {
+        store(record(1, "value"));
+        Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
+        PromiseCeiling ceiling = ceiling();
+        rows = new Rows(disk, ceiling, 1, events::add);
+        ceiling.cover(above.hlc(), () -> rows.load(SLOT, KEY, row -> row.promise(above)));
+        disk.sync();
+        loop.run();
+        assertThat(row().promised(1)).isEqualTo(above);
+        disk.unreadable(true);
+        rows.load(SLOT, KEY, row -> assertThat(row.isDamaged()).isTrue());
+        disk.unreadable(false);
+        for (int i = 0; i < 3; i++) {
+            assertThat(row().record()).contains(record(1, "value"));
+            assertThat(row().promised(1)).isGreaterThanOrEqualTo(above);
+        }
+    }
+
+    @Test
+    void aReadThatFailedIsTriedAgainThoughTheMemoryHasRoom() {
+        rows = restart(1 << 20);
+        disk.unreadable(true);
+        assertThat(row().isDamaged()).isTrue();
+        disk.unreadable(false);
+        assertThat(row().isDamaged()).isFalse();
+    }
+
+    @Test
+    void aDamagedRecordIsReportedAndIsNeitherPresentNorAbsent() {
+        store(record(1, "value"));
+        disk.damage('r');
+        rows = restart(1 << 20);
+        List<Key> damaged = new ArrayList<>();
+        rows.onDamage(damaged::add);
+        Row row = row();
+        assertThat(row.isDamaged()).isTrue();
+        assertThatThrownBy(row::record).isInstanceOf(IllegalStateException.class);
+        assertThat(damaged).containsExactly(KEY);
+        assertThat(events).contains(new NodeEvent.RecordDamaged(SLOT.index()));
+    }
+
+    @Test
+    void aDamagedRowIsMendedByTheNextRecordAndItsSlotCountedAfresh() {
+        store(record(1, "value"));
+        long expected = digestOf(record(2, "mended"));
+        disk.damage('r');
+        rows = restart(1 << 20);
+        row();
+        store(record(2, "mended"));
+        assertThat(row().isDamaged()).isFalse();
+        assertThat(rows.digest(SLOT)).isEqualTo(expected);
+        assertThat(restart(1).digest(SLOT)).isEqualTo(expected);
+    }
+
+    @Test
+    void aSlotIsCountedAfreshHoweverManyRowsItHasAndWhateverChangesMeanwhile() {
+        List<Key> keys = keys(600).stream().sorted(Key.BY_ID).toList();
+        keys.subList(1, 600).forEach(key -> store(SLOT, key, record(1, "value")));
+        store(record(1, "value"));
+        long expected = rows.digest(SLOT);
+        Key erased = keys.getFirst();
+        store(SLOT, erased, record(1, "value"));
+        disk.write(List.of(new Disk.Edit(Layout.row(SLOT, KEY), new byte[1])), () -> {});
+        rows = restart(1 << 20);
+        assertThat(row().isDamaged()).isTrue();
+        rows.load(SLOT, erased, row -> assertThat(row.record()).isPresent());
+        disk.keepNextAnswer();
+        rows.store(row(), record(1, "value"), () -> {});
+        rows.load(SLOT, erased, rows::erase);
+        disk.answer();
+        assertThat(rows.digest(SLOT)).isEqualTo(expected);
+        assertThat(rows.values()).isEqualTo(600);
+    }
+
+    @Test
+    void aRowOfAnotherFormatCountsAsDamaged() {
+        byte[] row = RowFormat.write(record(1, "value"));
+        byte[] longer = Arrays.copyOf(row, row.length + 1);
+        row[0]++;
+        for (byte[] another : List.of(row, longer)) {
+            Checksum.seal(another);
+            disk.write(List.of(new Disk.Edit(Layout.row(SLOT, KEY), another)), () -> {});
+            rows = restart(1 << 20);
+            assertThat(row().isDamaged()).isTrue();
+        }
+    }
+
+    @Test
+    void aDamagedRowThatIsErasedDoesNotCountAnyMore() {
+        Key other = Key.of("another key");
+        store(SLOT, other, record(1, "value"));
+        disk.damage('r');
+        store(record(1, "value"));
+        rows = restart(1 << 20);
+        rows.replaceState(SLOT, STATE, Set.of(other), () -> {});
+        assertThat(rows.digest(SLOT)).isEqualTo(digestOf(record(1, "value")));
+    }
+
+    @Test
+    void aTombstoneThatMendsADamagedRowIsCountedOnce() {
+        store(tombstone(1));
+        disk.damage('r');
+        rows = restart(1 << 20);
+        row();
+        store(tombstone(2));
+        assertThat(rows.tombstones(SLOT)).isEqualTo(1);
+    }
+
+    @Test
+    void digestsOfAnotherFormatAreARefusalToStart() {
+        disk.write(List.of(new Disk.Edit(Layout.digest(SLOT), new byte[Long.BYTES])), () -> {});
+        disk.sync();
+        List<Optional<StorageException>> problems = new ArrayList<>();
+        new Rows(disk, ceiling(), 1 << 20, events::add).start(problems::add);
+        assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).isPresent());
+    }
+
+    @Test
+    void digestsThatCannotBeReadAreARefusalToStart() {
+        Rows starting = new Rows(disk, ceiling(), 1 << 20, events::add);
+        disk.unreadable(true);
+        List<StorageException> problems = new ArrayList<>();
+        starting.start(problem -> problem.ifPresent(problems::add));
+        assertThat(problems).singleElement().asString().contains("slot digests");
+    }
+
+    @Test
+    void aListingMendsTheDiskFromACopyInMemory() {
+        store(record(1, "value"));
+        disk.damage('r');
+        assertThat(list().items()).containsExactly(new Listing.Item(KEY, record(1, "value")));
+        assertThat(events).containsExactly(new NodeEvent.RecordDamaged(SLOT.index()));
+        rows = restart(1 << 20);
+        assertThat(row().record()).contains(record(1, "value"));
+    }
+
+    @Test
+    void aListingReportsDamageThatItCannotMend() {
+        store(record(1, "value"));
+        disk.damage('r');
+        rows = restart(1 << 20);
+        List<Key> reported = new ArrayList<>();
+        rows.onDamage(reported::add);
+        assertThat(list().damaged()).containsExactly(KEY);
+        assertThat(reported).containsExactly(KEY);
+        assertThat(list().damaged()).as("also when that is known").containsExactly(KEY);
+    }
+
+    @Test
+    void aSalvageLeavesOutRowsWhoseKeysAreGarbled() {
+        store(record(1, "value"));
+        byte[] name = Layout.row(SLOT, KEY);
+        for (int lost : List.of(1, KEY.length())) {
+            disk.write(List.of(new Disk.Edit(Arrays.copyOf(name, name.length - lost), new byte[0])), () -> {});
+        }
+        List<Listing> pages = new ArrayList<>();
+        rows.salvage(SLOT, null, 10, pages::add);
+        assertThat(pages).containsExactly(
+                new Listing(List.of(new Listing.Item(KEY, record(1, "value"))), List.of(), false));
+    }
+
+    @Test
+    void theExpiryOfADamagedRowStaysUntilASoundRowContradictsIt() {
+        Expiries.Expiry expiry = new Expiries.Expiry(SLOT, KEY, 1_000);
+        List<Boolean> confirmed = new ArrayList<>();
+        store(record(1, "short-lived", 1_000));
+        rows.expiries().confirm(expiry, confirmed::add);
+        disk.damage('r');
+        rows = restart(1 << 20);
+        rows.expiries().confirm(expiry, confirmed::add);
+        assertThat(disk.count('e')).isEqualTo(1);
+        store(record(2, "for ever"));
+        rows.expiries().confirm(expiry, confirmed::add);
+        assertThat(disk.count('e')).isZero();
+        assertThat(confirmed).containsExactly(true, false, false);
+    }
+
+    private Listing list() {
+        List<Listing> pages = new ArrayList<>();
+        rows.list(SLOT, null, 10, page -> page.ifPresent(pages::add));
+        return pages.getFirst();
+    }
+}

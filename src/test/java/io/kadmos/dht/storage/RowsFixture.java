@@ -1,0 +1,73 @@
+package io.kadmos.dht.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.SlotState;
+import io.kadmos.dht.record.StoredRecord;
+
+/** Rows on a disk that outlives them. */
+abstract class RowsFixture {
+
+    static final Key KEY = Key.of("a key");
+    static final Slot SLOT = SlotSpace.DEFAULT.slotOf(KEY.id());
+    static final Member SELF = new Member(KEY.id(), new DiskId(1, 2));
+    static final SlotState STATE = SlotState.first(new Configuration(1, List.of(SELF)), SELF);
+
+    final ManualDisk disk = new ManualDisk();
+    final ManualLoop loop = new ManualLoop();
+    final List<NodeEvent> events = new ArrayList<>();
+    Rows rows = restart(1 << 20);
+
+    static List<Key> keys(int count) {
+        return IntStream.range(0, count).mapToObj(i -> Key.of("key " + i)).toList();
+    }
+
+    Row row() {
+        AtomicReference<Row> loaded = new AtomicReference<>();
+        rows.load(SLOT, KEY, loaded::set);
+        return loaded.get();
+    }
+
+    void store(StoredRecord record) {
+        store(KEY, record);
+    }
+
+    void store(Key key, StoredRecord record) {
+        store(SlotSpace.DEFAULT.slotOf(key.id()), key, record);
+    }
+
+    void store(Slot slot, Key key, StoredRecord record) {
+        rows.cover(record, () -> rows.load(slot, key, row -> rows.store(row, record, () -> {})));
+        disk.sync();
+        loop.run();
+        disk.sync();
+    }
+
+    final Rows restart(long cacheBytes) {
+        Rows started = new Rows(disk, ceiling(), cacheBytes, events::add);
+        started.start(problem -> assertThat(problem).isEmpty());
+        return started;
+    }
+
+    final PromiseCeiling ceiling() {
+        NodeFacts facts = new NodeFacts(disk);
+        facts.load(problem -> assertThat(problem).isEmpty());
+        return new PromiseCeiling(facts, loop);
+    }
+
+    static long digestOf(StoredRecord record) {
+        return SlotDigests.hash(KEY, record);
+    }
+}
