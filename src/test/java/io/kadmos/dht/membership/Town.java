@@ -16,6 +16,7 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
+import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.Patience;
 import io.kadmos.dht.storage.NodeFacts;
 
@@ -73,6 +74,10 @@ final class Town {
 
         Membership membership() {
             return membership;
+        }
+
+        HandlerRegistry server() {
+            return plug::on;
         }
 
         LocalNode local() {

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
@@ -54,6 +55,7 @@ public final class TrioMember implements HandlerRegistry {
     public final List<Request> asked = new ArrayList<>();
     /** The kinds of requests that it is too busy for. */
     public final Set<Class<? extends Request>> refused = new HashSet<>();
+    public final List<NodeEvent> events = new ArrayList<>();
     public final Member member;
     public final SlotContext context;
     public final ReplicaContext replica;
@@ -67,7 +69,7 @@ public final class TrioMember implements HandlerRegistry {
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
         context = new SlotContext(table, rows, calls, trio, new SplittableRandom(number),
-                new HybridClock(HybridClock.at(trio.wallTime())), SlotSettings.DEFAULT, _ -> {});
+                new HybridClock(HybridClock.at(trio.wallTime())), SlotSettings.DEFAULT, events::add);
         replica = new ReplicaContext(member, table, rows, ceiling);
     }
 

@@ -1,0 +1,68 @@
+package io.kadmos.dht.membership;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.runtime.EventLoop;
+
+/** The real memberships of a few nodes that have formed a cluster, for tests of parts that watch other nodes. */
+public final class Village {
+
+    private final Town town = new Town(1);
+    private final List<Town.Resident> residents = new ArrayList<>();
+
+    /** Nodes that know each other, and are all still joining. */
+    public Village(String... names) {
+        for (String name : names) {
+            residents.add(town.settle(name, residents.size(), List.of(names), List.of(Town.endpoint(0))));
+        }
+        residents.forEach(Town.Resident::start);
+        pass(ofSeconds(10));
+    }
+
+    public EventLoop loop() {
+        return town.loop;
+    }
+
+    public void pass(Duration time) {
+        town.loop.runFor(time);
+    }
+
+    public Member member(String name) {
+        return resident(Id.ofNode(Town.CLUSTER, name)).local().asMember();
+    }
+
+    public Membership membership(Member member) {
+        return resident(member.node()).membership();
+    }
+
+    public HandlerRegistry server(Member member) {
+        return resident(member.node()).server();
+    }
+
+    /** A node enters a state, and the others hear of it. */
+    public void enter(Member member, NodeState state) {
+        membership(member).enter(state);
+        pass(ofMillis(100));
+    }
+
+    public void crash(Member member) {
+        resident(member.node()).crash();
+    }
+
+    public void start(Member member) {
+        resident(member.node()).start();
+    }
+
+    private Town.Resident resident(Id node) {
+        return residents.stream().filter(each -> each.local().id().equals(node)).findFirst().orElseThrow();
+    }
+}

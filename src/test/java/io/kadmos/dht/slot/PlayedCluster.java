@@ -1,0 +1,191 @@
+package io.kadmos.dht.slot;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.Membership;
+import io.kadmos.dht.membership.Village;
+import io.kadmos.dht.message.ChangeVerdict;
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Request.AcceptChange;
+import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.message.Request.TellSuccessions;
+import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.SlotStanding;
+import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.SlotState;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.storage.ManualDisk;
+import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.PromiseCeiling;
+import io.kadmos.dht.storage.Rows;
+import io.kadmos.dht.storage.SlotStates;
+
+/**
+ * The slots and rows of one node of a {@link Village}, in virtual time. All answers about slots are played, its own
+ * too: unless a test says otherwise, every node is warm, grants everything, is active and has no rows.
+ */
+public final class PlayedCluster {
+
+    public static final Duration TICK = ofSeconds(1);
+    public static final Duration REPLACE_AFTER = ofSeconds(20);
+    public static final Duration RETIRE_AFTER = ofSeconds(10);
+    /** Long enough for a few calls, and shorter than every pause and timeout. */
+    public static final Duration MOMENT = ofMillis(30);
+    /** A member that no node has ever met. */
+    public static final Member STRANGER = LoneReplica.OTHER;
+    public static final Slot SLOT = new Slot(0);
+    private static final Duration SYNC = ofMillis(5);
+
+    public final Village village = new Village("self", "second", "third", "newcomer");
+    public final Member self = village.member("self");
+    public final Member second = village.member("second");
+    public final Member third = village.member("third");
+    /** The only node that is still joining. */
+    public final Member newcomer = village.member("newcomer");
+    public final List<Member> present = List.of(self, second, third);
+    public final List<Member> successors = List.of(second, third, newcomer);
+    public final Membership membership = village.membership(self);
+    public final ManualDisk disk = new ManualDisk();
+    public final NodeFacts facts = new NodeFacts(disk);
+    public final List<NodeEvent> events = new ArrayList<>();
+    public final SlotContext context;
+    private final List<Asked> asked = new ArrayList<>();
+    private final Set<Id> silent = new HashSet<>();
+    private final Map<Class<?>, Function<Request, Response>> answers = new HashMap<>();
+    private Duration roundTrip = ofMillis(1);
+
+    private record Asked(Id node, Request request) {}
+
+    /** A node that is a member of none of the 256 slots. */
+    public PlayedCluster() {
+        EventLoop loop = village.loop();
+        Rows rows = new Rows(disk, new PromiseCeiling(facts, loop), 1 << 20, _ -> {});
+        SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
+        table.adopt(new Formation(List.of(second), 1, new SlotSpace(8)));
+        MemberCalls calls = new MemberCalls((to, request, call, done) -> ask(to.id(), request, call.timeout(), done),
+                loop, membership::contactOrOwn);
+        context = new SlotContext(table, rows, calls, loop, new SplittableRandom(1), new HybridClock(0),
+                new SlotSettings(TICK, REPLACE_AFTER, RETIRE_AFTER, TICK, 1, TICK), events::add);
+        present.forEach(member -> village.enter(member, NodeState.ACTIVE));
+    }
+
+    /** The first slots have these members in the first epoch. */
+    public List<Slot> place(int count, List<Member> members) {
+        List<Slot> slots = IntStream.range(0, count).mapToObj(Slot::new).toList();
+        slots.forEach(slot -> change(slot, _ -> SlotState.first(new Configuration(1, members), self)));
+        return slots;
+    }
+
+    /** The node learns the members of the next epoch. */
+    public void move(Slot slot, List<Member> members) {
+        Configuration before = state(slot).current();
+        context.table().learn(slot, new Succession(before, new Configuration(before.epoch() + 1, members)));
+    }
+
+    public void change(Slot slot, UnaryOperator<SlotState> step) {
+        context.table().replace(Map.of(slot, step.apply(state(slot))), () -> {});
+    }
+
+    public SlotState state(Slot slot) {
+        return context.table().state(slot).orElseThrow();
+    }
+
+    public <R extends Request> void answer(Class<R> kind, Function<R, Response> answer) {
+        answers.put(kind, request -> answer.apply(kind.cast(request)));
+    }
+
+    public void refuse(Class<? extends Request> kind) {
+        answers.put(kind, _ -> new Response.NotActive());
+    }
+
+    /** Questions about slots to this member time out. */
+    public void silence(Member member) {
+        silent.add(member.node());
+    }
+
+    public void delayAnswers(Duration time) {
+        roundTrip = time;
+    }
+
+    /** All such requests to a member so far. */
+    public <R extends Request> List<R> asked(Member member, Class<R> kind) {
+        return asked.stream().filter(each -> each.node().equals(member.node())).map(Asked::request)
+                .filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /** Time passes until a member has been asked such a thing; returns how much. */
+    public Duration untilAsked(Member member, Class<? extends Request> kind) {
+        Duration waited = Duration.ZERO;
+        while (asked(member, kind).isEmpty()) {
+            assertThat(waited).isLessThan(REPLACE_AFTER);
+            pass(SYNC);
+            waited = waited.plus(SYNC);
+        }
+        return waited;
+    }
+
+    public void pass(Duration time) {
+        for (long left = time.dividedBy(SYNC); left > 0; left--) {
+            village.pass(SYNC);
+            disk.sync();
+        }
+    }
+
+    private void ask(Id node, Request request, Duration timeout, Consumer<CallResult> done) {
+        asked.add(new Asked(node, request));
+        if (silent.contains(node)) {
+            village.loop().schedule(timeout, () -> done.accept(new CallResult.TimedOut()));
+        } else {
+            Response answer = answers.getOrDefault(request.getClass(), PlayedCluster::agree).apply(request);
+            village.loop().schedule(roundTrip, () -> done.accept(new CallResult.Answered(answer, roundTrip)));
+        }
+    }
+
+    private static Response agree(Request request) {
+        return switch (request) {
+            case WarmUp(var slots, _) -> new Response.Warm(slots.stream().map(SlotEpoch::slot).toList());
+            case PrepareChange(var slots, _) -> grant(slots);
+            case AcceptChange(var slots, _) -> grant(slots);
+            case TellSuccessions(var told) -> new Response.Standings(told.stream()
+                    .map(each -> new SlotStanding(new SlotEpoch(each.slot(), each.succession().epoch()), true))
+                    .toList());
+            case ListRows _ -> new Response.Rows(List.of(), false);
+            default -> new Response.Unsupported();
+        };
+    }
+
+    private static Response grant(List<SlotEpoch> slots) {
+        return new Response.ChangeVerdicts(
+                slots.stream().<ChangeVerdict>map(where -> new ChangeVerdict.Granted(where.slot(), null)).toList());
+    }
+}

@@ -1,0 +1,104 @@
+package io.kadmos.dht.slot.recovery;
+
+import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
+import static io.kadmos.dht.register.Trio.SLOT;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.AcceptChange;
+import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Decree;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.RecoveryOutcome;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.slot.change.ChangeAcceptor;
+import io.kadmos.dht.slot.recovery.RecoveryDecision.Ended;
+
+/** Two nodes are left to decide about two slots. By the plan the first one goes on with both. */
+class RecoveryDecisionTest {
+
+    private final Trio trio = new Trio();
+    private final TrioMember proposer = trio.first;
+    private final TrioMember other = trio.second;
+    private final Configuration present = proposer.context.table().configuration(SLOT).orElseThrow();
+    private final List<Member> planned = List.of(proposer.member);
+    private final List<Member> rival = List.of(other.member);
+    private final List<Member> living = List.of(proposer.member, other.member);
+
+    @BeforeEach
+    void register() {
+        trio.members.forEach(each -> new ChangeAcceptor(each.context.table()).register(each));
+    }
+
+    @Test
+    void theLatestDecreeOfAnotherRecoveryIsDecidedAgainForItsSlotAlone() {
+        proposer.ask(new AcceptChange(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(1, 7), living)));
+        other.ask(new AcceptChange(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(2, 7), rival)));
+        assertThat(successors()).containsExactly(rival, planned);
+    }
+
+    @Test
+    void theDecreeOfAnOrdinaryChangeDoesNotBind() {
+        other.ask(new AcceptChange(List.of(FIRST_EPOCH), new Decree(Decree.ballot(1, 7), rival)));
+        assertThat(successors()).containsExactly(planned, planned);
+    }
+
+    @Test
+    void aPromiseToALaterRecoveryStopsItAndTheNextAttemptOutbidsThat() {
+        long later = HybridClock.at(trio.wallTime().plusSeconds(10));
+        other.ask(new PrepareChange(List.of(FIRST_EPOCH), Decree.recoveryBallot(later, 7)));
+        assertThat(objection()).contains("another recovery");
+        assertThat(successors()).containsExactly(planned, planned);
+    }
+
+    @Test
+    void aSlotThatHasMovedOnStopsItAndIsLearned() {
+        Configuration next = new Configuration(2, rival);
+        other.context.table().learn(SLOT, new Succession(present, next));
+        assertThat(objection()).contains("moved on to epoch 2");
+        assertThat(proposer.context.table().configuration(SLOT)).contains(next);
+    }
+
+    @Test
+    void aNodeWhoseDiskWasPutBackStopsIt() {
+        other.context.table().trust().seen(proposer.member, 1);
+        assertThat(objection()).contains(other.member.node().toString(), "no say about slot 0");
+    }
+
+    @Test
+    void anAnswerWithoutVerdictsStopsIt() {
+        other.refused.add(AcceptChange.class);
+        assertThat(objection()).contains(other.member.node().toString(), "no say");
+    }
+
+    private List<List<Member>> successors() {
+        return decide(Ended.Decided.class).successions().stream().map(each -> each.succession().current().members())
+                .toList();
+    }
+
+    private String objection() {
+        return decide(Ended.Stopped.class).reason();
+    }
+
+    private <E extends Ended> E decide(Class<E> expected) {
+        List<Ended> ends = new ArrayList<>();
+        List<RecoveryOutcome.Loss> losses = Stream.of(SLOT, new Slot(1))
+                .map(slot -> new RecoveryOutcome.Loss(slot, present, planned)).toList();
+        new RecoveryDecision(proposer.context, living, new RecoveryPlan(proposer.context.table().space()), 1)
+                .start(losses, ends::add);
+        trio.pass(ofSeconds(1));
+        assertThat(ends).singleElement().isInstanceOf(expected);
+        return expected.cast(ends.getFirst());
+    }
+}

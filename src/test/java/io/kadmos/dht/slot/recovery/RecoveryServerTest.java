@@ -1,0 +1,53 @@
+package io.kadmos.dht.slot.recovery;
+
+import static io.kadmos.dht.register.Trio.SLOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.GiveUpDisks;
+import io.kadmos.dht.message.Request.SurveySlots;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.SlotSurvey;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.storage.DiskMarks;
+
+class RecoveryServerTest {
+
+    private final Trio trio = new Trio();
+    private final TrioMember node = trio.first;
+    private final DiskMarks marks = new DiskMarks(node.disk, trio);
+
+    @BeforeEach
+    void register() {
+        new RecoveryServer(node.context.table(), marks).register(node);
+    }
+
+    @Test
+    void givesUpEveryNamedDiskButItsOwn() {
+        assertThat(node.ask(new GiveUpDisks(List.of(node.member, trio.second.member))))
+                .containsExactly(new Response.DisksGivenUp());
+        assertThat(marks.isGivenUp(trio.second.member)).isTrue();
+        assertThat(marks.isGivenUp(node.member)).isFalse();
+    }
+
+    @Test
+    void tellsNothingFromADiskThatWasPutBack() {
+        node.context.table().trust().seen(trio.second.member, 1);
+        assertThat(node.ask(new SurveySlots(SLOT))).singleElement().isInstanceOf(Response.Disagrees.class);
+    }
+
+    @Test
+    void aSurveyEndsWithTheLastSlotThatCanExist() {
+        node.context.table().adopt(new Formation(List.of(node.member), 1, new SlotSpace(16)));
+        Slot last = new Slot(SlotSpace.MAX_COUNT - 1);
+        assertThat(node.ask(new SurveySlots(last))).singleElement().isInstanceOfSatisfying(Response.Surveyed.class,
+                answer -> assertThat(answer.slots()).extracting(SlotSurvey::slot).containsExactly(last));
+    }
+}

@@ -1,0 +1,85 @@
+package io.kadmos.dht.slot.rollback;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.slot.ConfigurationGossip;
+import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.storage.NodeFacts;
+
+class SolitudeTest {
+
+    private static final Contact PEER = LoneReplica.OTHER_CONTACT;
+
+    private final Trio trio = new Trio();
+    private final SlotContext context = trio.first.context;
+    private final NodeFacts facts = new NodeFacts(trio.first.disk);
+    private final List<Consumer<CallResult>> questions = new ArrayList<>();
+    private final Solitude solitude = new Solitude(context, facts,
+            new ConfigurationGossip(context, List::of, (_, _, _, done) -> questions.add(done)));
+
+    @Test
+    void aDiskThatKnowsOfNoOtherNodeIsBelievedAtOnce() {
+        solitude.start();
+        assertThat(isBelievedAlone()).isTrue();
+    }
+
+    @Test
+    void aDiskThatKnowsOfOthersIsBelievedAfterASecondOfSilence() {
+        startAmongOthers();
+        trio.pass(ofMillis(999));
+        assertThat(isBelievedAlone()).isFalse();
+        trio.pass(ofMillis(1));
+        assertThat(isBelievedAlone()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACTIVE", "DRAINING"})
+    void theAnswerOfANodeThatTakesPartEndsTheWait(NodeState state) {
+        startAmongOthers();
+        solitude.entered(PEER, state);
+        assertThat(isBelievedAlone()).isFalse();
+        questions.getFirst().accept(new CallResult.Answered(new Response.Successions(List.of(), false), ofMillis(1)));
+        assertThat(isBelievedAlone()).isTrue();
+    }
+
+    @Test
+    void aNodeThatIsJoiningIsNotAsked() {
+        startAmongOthers();
+        solitude.entered(PEER, NodeState.JOINING);
+        assertThat(questions).isEmpty();
+    }
+
+    @Test
+    void onlyThreeNodesAreAsked() {
+        startAmongOthers();
+        for (int i = 0; i < 10; i++) {
+            solitude.entered(new Contact(new Id(0, i, 0), PEER.endpoint()), NodeState.ACTIVE);
+        }
+        assertThat(questions).hasSize(3);
+    }
+
+    private void startAmongOthers() {
+        facts.rememberPeers(List.of(PEER));
+        solitude.start();
+    }
+
+    private boolean isBelievedAlone() {
+        return context.table().trust().covers(new Configuration(1, List.of(context.self())));
+    }
+}

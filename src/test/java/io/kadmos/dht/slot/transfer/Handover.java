@@ -1,0 +1,72 @@
+package io.kadmos.dht.slot.transfer;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.FetchRecords;
+import io.kadmos.dht.message.Request.ListSlots;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.gateway.Samples;
+
+/** Two nodes of a {@link Trio}: the giver is the only member of all slots, and hands their rows to a newcomer. */
+final class Handover {
+
+    final Trio trio;
+    final TrioMember giver;
+    final TrioMember newcomer;
+    final List<Slot> slots;
+
+    Handover(SlotSpace space) {
+        trio = new Trio(space);
+        giver = trio.first;
+        newcomer = trio.second;
+        slots = IntStream.range(0, space.count()).mapToObj(Slot::new).toList();
+        for (TrioMember each : List.of(giver, newcomer)) {
+            each.context.table().adopt(new Formation(List.of(giver.member), 1, space));
+            each.context.table().trust().believeAlone();
+            new TransferServer(each.context, new TransferProgress()).register(each);
+            // An answer without room has each question asked alone.
+            each.on(ListSlots.class, (_, _, answer) -> answer.accept(new Response.SlotsListed(List.of())));
+        }
+    }
+
+    /** Has the giver hold a value of so many bytes in a slot, and returns its key. */
+    Key offer(Slot slot, int bytes) {
+        Key key = Stream.iterate(0, i -> i + 1).map(i -> Key.of("key-" + i))
+                .filter(each -> giver.context.table().slotOf(each).equals(slot)).findFirst().orElseThrow();
+        giver.hold(key, Samples.record(1, "x".repeat(bytes)));
+        return key;
+    }
+
+    /** The newcomer learns that it follows the giver in an epoch. */
+    void appoint(Slot slot, int epoch) {
+        newcomer.context.table().learn(slot, new Succession(new Configuration(epoch - 1, List.of(giver.member)),
+                new Configuration(epoch, List.of(newcomer.member))));
+    }
+
+    /** Lets time pass until the giver is asked for records; its answer has not arrived then. */
+    void untilRecordsAreOnTheirWay() {
+        for (int i = 0; i < 100 && giver.asked.stream().noneMatch(FetchRecords.class::isInstance); i++) {
+            trio.pass(ofMillis(1));
+        }
+        assertThat(giver.asked).hasAtLeastOneElementOfType(FetchRecords.class);
+    }
+
+    /** The most slots whose rows the giver was asked for at one time. */
+    int mostSlotsAtOnce() {
+        return giver.asked.stream().mapToInt(each -> each instanceof ListSlots(var questions) ? questions.size() : 1)
+                .max().orElse(0);
+    }
+}

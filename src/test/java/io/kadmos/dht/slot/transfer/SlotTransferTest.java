@@ -1,0 +1,121 @@
+package io.kadmos.dht.slot.transfer;
+
+import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static io.kadmos.dht.register.Trio.SLOT;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
+
+class SlotTransferTest {
+
+    private final Trio trio = new Trio();
+    private final TrioMember giver = trio.first;
+    private final TrioMember taker = trio.third;
+    private final Configuration withoutTaker = new Configuration(1, List.of(giver.member));
+    private final Configuration withTaker = new Configuration(1, List.of(giver.member, taker.member));
+    private final StoredRecord older = trio.value(1);
+    private final StoredRecord newer = trio.value(1);
+    private final TransferProgress received = new TransferProgress();
+    private boolean isWanted = true;
+
+    @BeforeEach
+    void theGiverOffersItsRecords() {
+        new TransferServer(giver.context, new TransferProgress()).register(giver);
+    }
+
+    /** One page of the giver spans several of the taker. */
+    @Test
+    void overManyPagesOnlyWhatIsMissingIsFetchedAndOnlyWhatTheGiverLacksIsObsolete() {
+        List<Key> keys = Trio.keys(4 * Response.Rows.MAX_ROWS);
+        List<Key> given = IntStream.range(0, keys.size()).filter(i -> i % 3 == 0).mapToObj(keys::get).toList();
+        List<Key> missing = List.of(given.getFirst(), given.getLast());
+        given.forEach(key -> giver.hold(key, older));
+        keys.stream().filter(key -> !missing.contains(key)).forEach(key -> taker.hold(key, older));
+
+        assertThat(transfer(withoutTaker))
+                .contains(Set.copyOf(keys.stream().filter(key -> !given.contains(key)).toList()));
+        assertThat(missing).allSatisfy(key -> assertThat(taker.held(key)).contains(older));
+        assertThat(received.status(0).keys()).isEqualTo(missing.size());
+    }
+
+    @Test
+    void aNewcomerTakesTheRecordsOfTheGiverEvenInPlaceOfNewerOnes() {
+        eachIsAheadInOneKey();
+        assertThat(transfer(withoutTaker)).contains(Set.of());
+        assertThat(taker.held(KEY)).contains(newer);
+        assertThat(taker.held(OTHER_KEY)).contains(older);
+    }
+
+    /** Others may be taking over from it (protocol.md T8). */
+    @Test
+    void theRowsOfAPreviousMemberOnlyRise() {
+        eachIsAheadInOneKey();
+        assertThat(transfer(withTaker)).contains(Set.of());
+        assertThat(taker.held(KEY)).contains(newer);
+        assertThat(taker.held(OTHER_KEY)).contains(newer);
+    }
+
+    @Test
+    void aDamagedRowThatTheGiverLacksIsObsolete() {
+        taker.holdDamaged(KEY, older);
+        assertThat(transfer(withoutTaker)).contains(Set.of(KEY));
+    }
+
+    @Test
+    void aRowThatTheOnlyGiverCannotReadFailsTheTransfer() {
+        giver.holdDamaged(KEY, older);
+        assertThat(transfer(withoutTaker)).isEmpty();
+    }
+
+    @Test
+    void theTakerLearnsOfANewerEpochFromTheGiver() {
+        Configuration next = new Configuration(2, withoutTaker.members());
+        giver.context.table().learn(SLOT, new Succession(withoutTaker, next));
+        assertThat(transfer(withoutTaker)).isEmpty();
+        assertThat(taker.context.table().configuration(SLOT)).contains(next);
+    }
+
+    @Test
+    void aTransferThatIsNotWantedFailsWithoutAQuestion() {
+        isWanted = false;
+        assertThat(transfer(withoutTaker)).isEmpty();
+        assertThat(giver.asked).isEmpty();
+    }
+
+    private void eachIsAheadInOneKey() {
+        giver.hold(KEY, newer);
+        taker.hold(KEY, older);
+        giver.hold(OTHER_KEY, older);
+        taker.hold(OTHER_KEY, newer);
+    }
+
+    /** Returns the obsolete keys, or nothing if it fails. */
+    private Optional<Set<Key>> transfer(Configuration previous) {
+        List<Optional<Set<Key>>> outcomes = new ArrayList<>();
+        TransferPlan plan = new TransferPlan(List.of(giver.member), previous, 1,
+                after -> new ListRows(FIRST_EPOCH, after), () -> isWanted);
+        new SlotTransfer(taker.context, SLOT, plan, Pace.AT_ONCE, received::moved, outcomes::add).start();
+        trio.pass(ofSeconds(1));
+        assertThat(outcomes).hasSize(1);
+        return outcomes.getFirst();
+    }
+}

@@ -1,0 +1,58 @@
+package io.kadmos.dht.slot.transfer;
+
+import static io.kadmos.dht.register.Trio.SLOT;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.event.NodeEvent.SlotActivated;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.TrioMember;
+
+class TakeoversTest {
+
+    private static final Duration LESS_THAN_A_PAUSE = ofMillis(50);
+
+    private final Handover handover = new Handover(new SlotSpace(6));
+    private final TrioMember newcomer = handover.newcomer;
+    private final Takeovers takeovers = new Takeovers(newcomer.context, new TransferProgress(), _ -> {});
+
+    @BeforeEach
+    void followTheTable() {
+        newcomer.context.table().onChange(takeovers::changed);
+    }
+
+    @Test
+    void aSlotIsCountedWhileItIsTakenOverAndReportedWhenItIsActive() {
+        Key key = handover.offer(SLOT, 1);
+        handover.appoint(SLOT, 2);
+        assertThat(takeovers.count()).isOne();
+        handover.trio.pass(ofSeconds(1));
+        assertThat(takeovers.count()).isZero();
+        assertThat(newcomer.held(key)).isPresent();
+        assertThat(newcomer.events).containsOnlyOnce(new SlotActivated(SLOT.index()));
+    }
+
+    @Test
+    void thirtyTwoSlotsAreTakenOverAtOnceAndTheOthersFollowWithoutAPause() {
+        handover.slots.forEach(slot -> handover.appoint(slot, 2));
+        handover.trio.pass(LESS_THAN_A_PAUSE);
+        assertThat(handover.mostSlotsAtOnce()).isEqualTo(32);
+        assertThat(newcomer.context.table().served()).isEqualTo(handover.slots);
+    }
+
+    @Test
+    void aRecordThatComesAfterTheSlotHasMovedOnIsNotStored() {
+        Key key = handover.offer(SLOT, 1);
+        handover.appoint(SLOT, 2);
+        handover.untilRecordsAreOnTheirWay();
+        handover.appoint(SLOT, 4);
+        handover.trio.pass(LESS_THAN_A_PAUSE);
+        assertThat(newcomer.held(key)).isEmpty();
+    }
+}

@@ -1,0 +1,97 @@
+package io.kadmos.dht.slot.transfer;
+
+import static io.kadmos.dht.register.Trio.SLOT;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.Trio;
+
+/** How warm-ups go on in time, with a member that has rows. */
+class WarmUpCourseTest {
+
+    private final Handover handover = new Handover(new SlotSpace(2));
+    private final Trio trio = handover.trio;
+    private final TransferProgress progress = new TransferProgress();
+    private final WarmUps warmUps = new WarmUps(handover.newcomer.context, progress);
+
+    @BeforeEach
+    void start() {
+        warmUps.register(handover.newcomer);
+        warmUps.start();
+    }
+
+    @Test
+    void slotsArePendingUntilTheirRowsHaveCome() {
+        warmUpSlotsOf(1);
+        assertThat(warmUps.pending()).isEqualTo(handover.slots.size());
+        trio.pass(ofSeconds(1));
+        assertThat(warmUps.pending()).isZero();
+        assertThat(progress.status(0).keys()).isEqualTo(handover.slots.size());
+    }
+
+    @Test
+    void smallSlotsWarmUpTogether() {
+        warmUpSlotsOf(1);
+        trio.pass(ofSeconds(1));
+        assertThat(handover.mostSlotsAtOnce()).isGreaterThan(1);
+    }
+
+    @Test
+    void largeSlotsWarmUpOneAfterTheOther() {
+        warmUpSlotsOf(100_000);
+        trio.pass(ofSeconds(1));
+        assertThat(warmUps.expected()).isEqualTo(handover.slots.size());
+        assertThat(handover.mostSlotsAtOnce()).isOne();
+    }
+
+    /** The takeover may have compared the rows already, so that nothing would confirm or erase this one. */
+    @Test
+    void aRecordThatComesAfterTheNodeHasBecomeAMemberIsNotStored() {
+        Key key = handover.offer(SLOT, 1);
+        warmUp(List.of(SLOT));
+        handover.untilRecordsAreOnTheirWay();
+        handover.appoint(SLOT, 2);
+        trio.pass(ofSeconds(1));
+        assertThat(handover.newcomer.held(key)).isEmpty();
+    }
+
+    @Test
+    void aSlotIsForgottenOnlyWhenNobodyHasAskedForAMinute() {
+        trio.pass(ofSeconds(30));
+        warmUp(List.of(SLOT));
+        trio.pass(ofSeconds(59));
+        assertThat(warmUps.isWarmingUp(SLOT)).isTrue();
+        trio.pass(ofMinutes(1));
+        assertThat(warmUps.isWarmingUp(SLOT)).isFalse();
+    }
+
+    @Test
+    void aNodeThatDrainsFetchesNothing() {
+        assertThat(warmUps.isDraining()).isFalse();
+        warmUps.drain();
+        warmUpSlotsOf(1);
+        trio.pass(ofSeconds(1));
+        assertThat(warmUps.isDraining()).isTrue();
+        assertThat(handover.giver.asked).isEmpty();
+    }
+
+    private void warmUpSlotsOf(int bytes) {
+        handover.slots.forEach(slot -> handover.offer(slot, bytes));
+        warmUp(handover.slots);
+    }
+
+    private void warmUp(List<Slot> slots) {
+        handover.newcomer.ask(new WarmUp(slots.stream().map(slot -> new SlotEpoch(slot, 1)).toList(),
+                List.of(handover.giver.member)));
+    }
+}
