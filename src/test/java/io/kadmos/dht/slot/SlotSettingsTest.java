@@ -1,5 +1,6 @@
 package io.kadmos.dht.slot;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -7,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +22,14 @@ class SlotSettingsTest {
         assertThatNoException().isThrownBy(() -> settings(intervals));
         intervals.set(which, Duration.ZERO);
         assertThatIllegalArgumentException().isThrownBy(() -> settings(intervals));
+    }
+
+    @Test
+    void replaceAfterIsSetAlone() {
+        List<Duration> intervals = new ArrayList<>(Stream.of(1, 2, 3, 4, 5).map(Duration::ofSeconds).toList());
+        SlotSettings before = settings(intervals);
+        intervals.set(1, Duration.ofHours(1));
+        assertThat(before.replacingAfter(Duration.ofHours(1))).isEqualTo(settings(intervals));
     }
 
     private static SlotSettings settings(List<Duration> intervals) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Id;
@@ -190,6 +191,56 @@ class SlotTableTest {
         disk.sync();
         assertThat(active).hasValue(1);
         assertThat(table.isActivating(SLOT)).isFalse();
+    }
+
+    @Test
+    void doesNotTakeItselfForAloneBeforeTheClusterHasFormed() {
+        assertThat(table.otherMembers()).isEmpty();
+        table.adopt(new Formation(List.of(SELF), 1, new SlotSpace(3)));
+        assertThat(table.otherMembers()).hasValue(0);
+    }
+
+    @Test
+    void aSlotThatItHandsOverIsForeignAndMoving() {
+        table.adopt(new Formation(List.of(SELF, OTHER), 2, new SlotSpace(3)));
+        table.learn(SLOT, succession(2, OTHER));
+        assertThat(table.foreign()).containsExactly(SLOT);
+        assertThat(table.moving()).containsExactly(SLOT);
+        assertThat(table.count(configuration -> configuration.contains(SELF))).isEqualTo(7);
+    }
+
+    @Test
+    void aSlotThatItTakesOverIsMoving() {
+        table.adopt(new Formation(List.of(OTHER), 1, new SlotSpace(3)));
+        table.learn(SLOT, succession(3, SELF));
+        assertThat(table.moving()).containsExactly(SLOT);
+    }
+
+    @Test
+    void theOpenSlotsHaveTheDigestThatTheRosterExpects() {
+        table.adopt(new Formation(List.of(SELF), 1, new SlotSpace(3)));
+        assertThat(table.roster().duties()).extracting(Roster.Duty::digest).containsExactly(table.open().digest());
+    }
+
+    @Test
+    void aNodeWithTwoDisksInTheRosterStandsForTheOneWithMoreSlots() {
+        table.adopt(new Formation(List.of(OTHER), 1, new SlotSpace(3)));
+        table.learn(SLOT, succession(2, new Member(OTHER.node(), new DiskId(9, 9))));
+        assertThat(table.roster().ofNodes().values()).extracting(Roster.Duty::member).containsExactly(OTHER);
+    }
+
+    @Test
+    void noChangeOfTrustHidesAnotherFromTheOpenSlots() {
+        List<Consumer<DiskTrust>> changes = List.of(DiskTrust::believeAlone, trust -> trust.excuse(OTHER),
+                trust -> trust.seen(OTHER, 0));
+        assertThat(changes).allSatisfy(change -> {
+            SlotTable fresh = tableOn(disk);
+            fresh.adopt(new Formation(List.of(SELF, OTHER), 2, new SlotSpace(3)));
+            OpenSlots before = fresh.open();
+            change.accept(fresh.trust());
+            fresh.trust().contested("10.0.0.9:7400");
+            assertThat(fresh.stillOpen(before).epochs()).isEmpty();
+        });
     }
 
     private SlotTable reloaded() {

@@ -1,0 +1,112 @@
+package io.kadmos.dht.slot;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Request.CompareConfigurations;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+
+class ConfigurationGossipTest {
+
+    private static final Succession MOVED = new Succession(new Configuration(1, List.of(LoneReplica.SELF)),
+            new Configuration(2, List.of(LoneReplica.OTHER)));
+
+    private final LoneReplica asker = new LoneReplica(_ -> new Response.Busy());
+    private final LoneReplica other = new LoneReplica(_ -> new Response.Busy());
+    private final List<Response.Successions> answers = new ArrayList<>();
+    private final AtomicInteger compared = new AtomicInteger();
+    private final ConfigurationGossip gossip = new ConfigurationGossip(asker.context,
+            () -> List.of(LoneReplica.OTHER_CONTACT), (_, request, _, done) -> askOther(request, done));
+
+    @BeforeEach
+    void form() {
+        form(new SlotSpace(10));
+    }
+
+    private void form(SlotSpace space) {
+        Formation formation = new Formation(List.of(LoneReplica.SELF), 1, space);
+        asker.context.table().adopt(formation);
+        other.context.table().adopt(formation);
+    }
+
+    @Test
+    void aNodeKeepsAskingForWhatHasChanged() {
+        gossip.start();
+        asker.pass();
+        move(other, 100, 101);
+        asker.pass();
+        assertThat(asker.context.table().configuration(new Slot(100))).contains(MOVED.current());
+    }
+
+    @Test
+    void theAnswerHasOnlyTheMovedSlotsOfGroupsThatDiffer() {
+        move(asker, 32, 48);
+        move(other, 31, 48);
+        compare();
+        assertThat(answers)
+                .containsExactly(new Response.Successions(List.of(new SlotSuccession(new Slot(31), MOVED)), false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, 1", "257, 2", "1024, 4"})
+    void oneComparisonTakesAllNewsInAsFewBatchesAsHoldThem(int moved, int batches) {
+        move(other, 0, moved);
+        compare();
+        assertThat(asker.context.table().configurations()).isEqualTo(other.context.table().configurations());
+        assertThat(answers).hasSize(batches);
+        assertThat(compared).hasValue(1);
+    }
+
+    @Test
+    void aComparisonWithANodeThatIsFarBehindEnds() {
+        move(other, 0, 1024);
+        Succession later = new Succession(MOVED.current(), new Configuration(3, List.of(LoneReplica.OTHER)));
+        IntStream.range(0, 1024).forEach(index -> asker.context.table().learn(new Slot(index), later));
+        compare();
+        assertThat(compared).hasValue(1);
+    }
+
+    /** Nodes of different releases compare digests. */
+    @Test
+    void theDigestOfAGroupOfOneSlotIsItsEpoch() {
+        form(new SlotSpace(1));
+        move(other, 0, 1);
+        askOther(new CompareConfigurations(List.of(2L, 1L)), _ -> {});
+        assertThat(answers).containsExactly(new Response.Successions(List.of(), false));
+    }
+
+    private void compare() {
+        gossip.ask(LoneReplica.OTHER_CONTACT, compared::incrementAndGet);
+        asker.pass();
+    }
+
+    private void askOther(Request request, Consumer<CallResult> done) {
+        other.ask(new ConfigurationGossip(other.context, List::of, (_, _, _, _) -> {})::register, request, answer -> {
+            answers.add((Response.Successions) answer);
+            asker.context.loop().schedule(ofMillis(1), () -> done.accept(new CallResult.Answered(answer, ofMillis(1))));
+        });
+    }
+
+    private static void move(LoneReplica node, int from, int to) {
+        IntStream.range(from, to).forEach(index -> node.context.table().learn(new Slot(index), MOVED));
+    }
+}

@@ -1,0 +1,60 @@
+package io.kadmos.dht.slot;
+
+import static io.kadmos.dht.slot.PlayedCluster.SLOT;
+import static io.kadmos.dht.slot.PlayedCluster.TICK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.message.Request.FindSlot;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.slot.transfer.LoneReplica;
+
+class SlotLocatorTest {
+
+    private final PlayedCluster cluster = new PlayedCluster();
+    private final LoneReplica others = new LoneReplica(_ -> new Response.Busy());
+
+    @BeforeEach
+    void form() {
+        others.context.table().adopt(new Formation(List.of(cluster.second), 1, cluster.context.table().space()));
+    }
+
+    @Test
+    void everyLookupBringsTheSuccessionThatOtherNodesKnow() {
+        cluster.successors.forEach(member -> locatorOf(member).register(cluster.village.server(member)));
+        SlotLocator locator = new SlotLocator(cluster.context.table(), cluster.membership);
+        for (int epoch = 2; epoch <= 3; epoch++) {
+            Succession next = new Succession(cluster.state(SLOT).current(), new Configuration(epoch, cluster.present));
+            others.context.table().learn(SLOT, next);
+            locator.locate(SLOT);
+            cluster.pass(TICK);
+            assertThat(cluster.state(SLOT).succession()).isEqualTo(next);
+        }
+    }
+
+    @Test
+    void aNodeNamesOthersToAskOnlyForASlotThatExists() {
+        assertThat(find(SLOT).closest()).extracting(Contact::id).contains(cluster.third.node());
+        assertThat(find(new Slot(256))).isEqualTo(new Response.SlotFound(null, List.of()));
+    }
+
+    private Response.SlotFound find(Slot slot) {
+        List<Response> answers = new ArrayList<>();
+        others.ask(locatorOf(cluster.second)::register, new FindSlot(slot), answers::add);
+        return (Response.SlotFound) answers.getFirst();
+    }
+
+    private SlotLocator locatorOf(Member member) {
+        return new SlotLocator(others.context.table(), cluster.village.membership(member));
+    }
+}

@@ -1,0 +1,98 @@
+package io.kadmos.dht.slot.change;
+
+import static io.kadmos.dht.slot.PlayedCluster.MOMENT;
+import static io.kadmos.dht.slot.PlayedCluster.SLOT;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.ChangeVerdict;
+import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.message.Request.TellSuccessions;
+import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Decree;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.slot.PlayedCluster;
+
+class ChangeRunTest {
+
+    private final PlayedCluster cluster = new PlayedCluster();
+    private final List<Slot> slots = cluster.place(1, cluster.present);
+    private final Succession moved = new Succession(new Configuration(1, cluster.present),
+            new Configuration(2, cluster.successors));
+    private final List<SlotSuccession> decision = List.of(new SlotSuccession(SLOT, moved));
+    private final List<List<SlotSuccession>> ended = new ArrayList<>();
+
+    @Test
+    void theProposerLearnsTheDecisionAndTellsItOnceToTheMembersOfBothEpochs() {
+        propose(cluster.successors);
+        assertThat(ended).containsExactly(decision);
+        assertThat(cluster.state(SLOT).succession()).isEqualTo(moved);
+        assertThat(List.of(cluster.self, cluster.second, cluster.third, cluster.newcomer))
+                .allSatisfy(member -> assertThat(told(member)).containsExactly(new TellSuccessions(decision)));
+    }
+
+    @Test
+    void aSilentMemberIsToldFiveTimes() {
+        cluster.silence(cluster.third);
+        propose(cluster.successors);
+        cluster.pass(ofSeconds(10));
+        assertThat(told(cluster.third)).hasSize(5);
+    }
+
+    @Test
+    void theNewcomerOfAnEarlierDecreeIsToldThatItWon() {
+        answerPrepares(new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), cluster.successors)));
+        propose(cluster.present);
+        assertThat(told(cluster.newcomer)).containsExactly(new TellSuccessions(decision));
+    }
+
+    @Test
+    void aProposerThatIsBehindLearnsItAndEndsAtOnce() {
+        answerPrepares(new ChangeVerdict.Moved(SLOT, moved));
+        propose(cluster.present);
+        assertThat(cluster.state(SLOT).succession()).isEqualTo(moved);
+        assertThat(ended).containsExactly(List.of());
+        assertThat(told(cluster.second)).isEmpty();
+    }
+
+    @Test
+    void nothingIsProposedForASlotThatHasOtherMembersByNow() {
+        cluster.move(SLOT, List.of(cluster.self, cluster.second));
+        propose(cluster.successors);
+        assertThat(ended).containsExactly(List.of());
+        assertThat(cluster.asked(cluster.second, PrepareChange.class)).isEmpty();
+    }
+
+    @Test
+    void aNewcomerThatAnswersButStaysColdIsGivenHalfAMinute() {
+        cluster.answer(WarmUp.class, _ -> new Response.Warm(List.of()));
+        propose(cluster.successors);
+        cluster.pass(ofSeconds(29));
+        assertThat(ended).isEmpty();
+        cluster.pass(ofSeconds(2));
+        assertThat(ended).containsExactly(List.of());
+    }
+
+    private void propose(List<Member> next) {
+        new ChangeRun(cluster.context, new SlotChange(slots, cluster.present, next, Set.of()), 7, ended::add).start();
+        cluster.pass(MOMENT);
+    }
+
+    private void answerPrepares(ChangeVerdict verdict) {
+        cluster.answer(PrepareChange.class, _ -> new Response.ChangeVerdicts(List.of(verdict)));
+    }
+
+    private List<TellSuccessions> told(Member member) {
+        return cluster.asked(member, TellSuccessions.class);
+    }
+}

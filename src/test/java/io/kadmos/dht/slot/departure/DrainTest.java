@@ -1,0 +1,82 @@
+package io.kadmos.dht.slot.departure;
+
+import static io.kadmos.dht.slot.PlayedCluster.SLOT;
+import static io.kadmos.dht.slot.PlayedCluster.STRANGER;
+import static io.kadmos.dht.slot.PlayedCluster.TICK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import io.kadmos.dht.membership.Hermit;
+import io.kadmos.dht.membership.Membership;
+import io.kadmos.dht.record.DrainStatus;
+import io.kadmos.dht.slot.PlayedCluster;
+import io.kadmos.dht.slot.transfer.TransferProgress;
+import io.kadmos.dht.slot.transfer.WarmUps;
+
+class DrainTest {
+
+    private static final Duration BEYOND_PATIENCE = TICK.multipliedBy(13);
+
+    private final PlayedCluster cluster = new PlayedCluster();
+    private final HandedRows rows = new HandedRows(cluster);
+    private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
+    private final Retirement retirement = new Retirement(cluster.context, cluster.facts, warmUps, _ -> {});
+    private final AtomicInteger begun = new AtomicInteger();
+    private final Drain drain = drainOf(cluster.membership);
+
+    @Test
+    void beginsOnce() {
+        drain.begin();
+        drain.begin();
+        assertThat(begun).hasValue(1);
+    }
+
+    @Test
+    void tellsHowManyValuesWereReadBackAndHowManyStay() {
+        cluster.place(1, cluster.present);
+        rows.storeValues(SLOT, 5);
+        rows.successorsHave(3);
+        retirement.start();
+        drain.begin();
+        cluster.move(SLOT, cluster.successors);
+        cluster.pass(TICK);
+        assertThat(drain.status().state()).isEqualTo(DrainStatus.State.DRAINED);
+        assertThat(drain.status().readBack()).isEqualTo(new DrainStatus.ReadBack(3, 2));
+        assertThat(drain.status().detail()).contains("3 values were read back, 2 that were never acknowledged stay");
+    }
+
+    @Test
+    void namesAMemberThatItHasNeverMetByItsId() {
+        cluster.place(2, List.of(cluster.self, STRANGER));
+        drain.begin();
+        cluster.pass(BEYOND_PATIENCE);
+        assertThat(drain.status().state()).isEqualTo(DrainStatus.State.FAILED);
+        assertThat(drain.status().detail()).contains("2 slots wait for " + STRANGER.node().shortHex());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, '18, 19'", "21, '18, 19, …'"})
+    void namesTwentyEndangeredSlotsAtMost(int slots, String end) {
+        cluster.place(slots, List.of(cluster.self));
+        drain.begin();
+        assertThat(drain.status().detail()).endsWith(end);
+    }
+
+    @Test
+    void neitherEndsNorFailsBeforeTheNodeKnowsItsCluster() {
+        Drain early = drainOf(Hermit.membership());
+        early.begin();
+        cluster.pass(BEYOND_PATIENCE);
+        assertThat(early.status().state()).isEqualTo(DrainStatus.State.DRAINING);
+    }
+
+    private Drain drainOf(Membership membership) {
+        return new Drain(cluster.context, membership, warmUps, retirement, begun::incrementAndGet);
+    }
+}

@@ -1,0 +1,120 @@
+package io.kadmos.dht.slot.departure;
+
+import static io.kadmos.dht.slot.PlayedCluster.MOMENT;
+import static io.kadmos.dht.slot.PlayedCluster.RETIRE_AFTER;
+import static io.kadmos.dht.slot.PlayedCluster.SLOT;
+import static io.kadmos.dht.slot.PlayedCluster.TICK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.TellSuccessions;
+import io.kadmos.dht.record.ReplicaState;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotState;
+import io.kadmos.dht.slot.PlayedCluster;
+import io.kadmos.dht.slot.transfer.TransferProgress;
+import io.kadmos.dht.slot.transfer.WarmUps;
+
+class RetirementTest {
+
+    private static final Duration ONE_LOOK = TICK.dividedBy(5).plus(MOMENT);
+
+    private final PlayedCluster cluster = new PlayedCluster();
+    private final HandedRows rows = new HandedRows(cluster);
+    private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
+    private final List<Integer> toGo = new ArrayList<>();
+    private final Retirement retirement = new Retirement(cluster.context, cluster.facts, warmUps, toGo::add);
+
+    @BeforeEach
+    void start() {
+        retirement.start();
+    }
+
+    @Test
+    void replicasAreErasedAsSoonAsAllSuccessorsAreActive() {
+        handOver(2);
+        cluster.pass(ONE_LOOK);
+        assertThat(cluster.state(SLOT).replica()).isEqualTo(ReplicaState.INACTIVE);
+        assertThat(cluster.context.rows().values()).isZero();
+        assertThat(toGo).containsExactly(1, 0);
+    }
+
+    @Test
+    void aQuorumOfSuccessorsIsEnoughOnlyAfterRetireAfter() {
+        cluster.silence(cluster.newcomer);
+        handOver(1);
+        cluster.pass(RETIRE_AFTER);
+        assertThat(rows.onDisk(SLOT)).isOne();
+        cluster.pass(TICK);
+        assertThat(rows.onDisk(SLOT)).isZero();
+    }
+
+    @Test
+    void aMinorityOfSuccessorsIsNeverEnough() {
+        cluster.silence(cluster.newcomer);
+        cluster.silence(cluster.third);
+        handOver(1);
+        cluster.pass(RETIRE_AFTER.multipliedBy(2));
+        assertThat(rows.onDisk(SLOT)).isOne();
+        assertThat(retirement.toGo()).isOne();
+    }
+
+    @Test
+    void aMemberOfTheNextEpochDoesNotRetire() {
+        cluster.place(1, cluster.present);
+        cluster.move(SLOT, cluster.present);
+        cluster.pass(ONE_LOOK);
+        assertThat(cluster.state(SLOT).replica()).isEqualTo(ReplicaState.SEALED);
+        assertThat(retirement.toGo()).isZero();
+    }
+
+    @Test
+    void leftoversAreErasedHoweverManyReplicasWaitForTheirSuccessors() {
+        Slot foreign = new Slot(100);
+        cluster.refuse(TellSuccessions.class);
+        handOver(20);
+        rows.storeValues(foreign, 1);
+        cluster.pass(ONE_LOOK);
+        assertThat(rows.onDisk(foreign)).isZero();
+        assertThat(cluster.context.rows().values()).isEqualTo(20);
+    }
+
+    @Test
+    void aNodeThatDrainsErasesWhatItHasReadBack() {
+        warmUps.drain();
+        rows.successorsHave(1);
+        handOver(1);
+        cluster.pass(ONE_LOOK);
+        assertThat(retirement.valuesConfirmed()).isOne();
+        assertThat(rows.onDisk(SLOT)).isZero();
+    }
+
+    @Test
+    void aValueThatIsNotReadBackStaysUntilTheNodeHasServedItsSlotAgain() {
+        warmUps.drain();
+        handOver(1);
+        cluster.pass(TICK);
+        assertThat(rows.onDisk(SLOT)).isOne();
+
+        cluster.move(SLOT, cluster.present);
+        cluster.change(SLOT, SlotState::activated);
+        cluster.pass(TICK);
+        rows.successorsHave(1);
+        cluster.move(SLOT, cluster.successors);
+        cluster.pass(TICK);
+        assertThat(rows.onDisk(SLOT)).isZero();
+    }
+
+    /** The node is replaced in slots with one value each. */
+    private void handOver(int slots) {
+        for (Slot slot : cluster.place(slots, cluster.present)) {
+            rows.storeValues(slot, 1);
+            cluster.move(slot, cluster.successors);
+        }
+    }
+}
