@@ -25,6 +25,8 @@ final class SimulatedDisk {
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
     private static final long LONGEST_READ_NANOS = 300_000;
+    /** A slow sync or a transfer lets more than these wait. */
+    private static final int QUEUED_BATCHES = 32;
 
     private final int machine;
     private final Scheduler scheduler;
@@ -332,7 +334,7 @@ final class SimulatedDisk {
 
         @Override
         public boolean isBehind() {
-            return false;
+            return unsynced.size() > QUEUED_BATCHES;
         }
 
         @Override

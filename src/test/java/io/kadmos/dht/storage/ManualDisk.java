@@ -87,6 +87,11 @@ public final class ManualDisk implements Disk {
         isBehind = true;
     }
 
+    /** Is behind no longer. */
+    public void catchUp() {
+        isBehind = false;
+    }
+
     @Override
     public long durableEdits() {
         return durableEdits;

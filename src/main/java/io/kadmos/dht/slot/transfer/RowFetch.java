@@ -86,7 +86,7 @@ final class RowFetch {
         } else if (!missing.isEmpty()) {
             missing.keySet().stream().findFirst().ifPresent(this::ask);
         } else if (storing == 0) {
-            done.accept(true);
+            end(true);
         }
     }
 
@@ -99,7 +99,7 @@ final class RowFetch {
                     ? found.stream().filter(keyed -> isWanted(keyed, wanted)).toList()
                     : List.of();
             if (records.isEmpty()) {
-                done.accept(false);
+                end(false);
                 return;
             }
             count.moved(records.size(), bytes(records));
@@ -110,6 +110,13 @@ final class RowFetch {
             records.forEach(this::store);
             rest(pace.rest(context.loop().uptime().minus(began)));
         });
+    }
+
+    /** The last record may be stored while the fetch rests, and then both come here. */
+    private void end(boolean isComplete) {
+        Consumer<Boolean> once = done;
+        done = _ -> {};
+        once.accept(isComplete);
     }
 
     private void rest(Duration rest) {
@@ -133,7 +140,7 @@ final class RowFetch {
         storage.store(keyed.key(), keyed.record(), () -> {
             storing--;
             if (storing == 0 && missing.isEmpty()) {
-                done.accept(true);
+                end(true);
             }
         });
     }

@@ -69,6 +69,18 @@ class RowFetchTest {
         assertThat(outcomes).containsExactly(true);
     }
 
+    @Test
+    void aFetchEndsOnceIfItsLastRecordIsStoredWhileTheDiskIsBehind() {
+        Winner winner = new Winner(new RowDigest(KEY, held.accepted()), trio.first.member);
+        new RowFetch(trio.third.context, FIRST_EPOCH, List.of(winner), Pace.AT_ONCE,
+                (_, _, done) -> trio.execute(done), (_, _) -> {}).start(outcomes::add);
+        trio.third.disk.fallBehind();
+        trio.pass(ofMillis(50));
+        trio.third.disk.catchUp();
+        trio.pass(ofSeconds(1));
+        assertThat(outcomes).containsExactly(true);
+    }
+
     private void fetch(StoredRecord listed, Pace pace) {
         Winner winner = new Winner(new RowDigest(KEY, listed.accepted()), trio.first.member);
         new RowFetch(trio.third.context, FIRST_EPOCH, List.of(winner), pace, (_, record, done) -> {
