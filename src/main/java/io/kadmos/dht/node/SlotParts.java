@@ -84,7 +84,7 @@ final class SlotParts {
     }
 
     private void activated(Slot slot) {
-        int others = takeovers.count() - 1;
+        int others = takeovers.count();
         incoming.slotDone(others > 0 ? others : warmUps.pending());
         tombstones.activated(slot);
     }

@@ -73,7 +73,8 @@ public final class Takeovers {
 
     /** How many slots this node is taking over or waits to take over. */
     public int count() {
-        return attempts.size();
+        return (int) attempts.keySet().stream().filter(slot -> isNeeded(slot) || context.table().isActivating(slot))
+                .count();
     }
 
     private boolean isNeeded(Slot slot) {
@@ -110,6 +111,7 @@ public final class Takeovers {
             complete.ifPresent(
                     obsolete -> context.table().activate(slot, taking, obsolete, () -> activated(slot)));
             ended(slot);
+            next();
         }).start();
     }
 
@@ -130,7 +132,6 @@ public final class Takeovers {
                     + " damaged, POST /cluster/recover tells what can be done", slot.index());
         }
         context.loop().schedule(PAUSE.multipliedBy(Math.min(failed, MAX_PAUSES)), () -> again(slot));
-        next();
     }
 
     /** Whether a slot needs another takeover shows only when its activation is durable. */

@@ -44,6 +44,7 @@ class TakeoversTest {
         handover.trio.pass(LESS_THAN_A_PAUSE);
         assertThat(handover.mostSlotsAtOnce()).isEqualTo(32);
         assertThat(newcomer.context.table().served()).isEqualTo(handover.slots);
+        assertThat(takeovers.count()).isZero();
     }
 
     @Test
@@ -54,5 +55,16 @@ class TakeoversTest {
         handover.appoint(SLOT, 4);
         handover.trio.pass(LESS_THAN_A_PAUSE);
         assertThat(newcomer.held(key)).isEmpty();
+    }
+
+    @Test
+    void thousandsOfWaitingTakeoversThatCannotBeginDoNotFillTheStack() {
+        Handover large = new Handover(SlotSpace.DEFAULT);
+        Takeovers many = new Takeovers(large.newcomer.context, new TransferProgress(), _ -> {});
+        large.newcomer.context.table().onChange(many::changed);
+        large.slots.forEach(slot -> large.appoint(slot, 2));
+        large.newcomer.context.table().trust().contested("a copy");
+        large.trio.pass(LESS_THAN_A_PAUSE);
+        assertThat(many.count()).isGreaterThan(4_000);
     }
 }
