@@ -21,6 +21,7 @@ final class DigestRecount {
     private final Rows rows;
     private final Counted counted;
     private final Map<Key, Part> parts = new HashMap<>();
+    private boolean isStalled;
 
     /** What one row adds to the sums of its slot. */
     private record Part(long hash, int rows, int tombstones) {
@@ -48,13 +49,25 @@ final class DigestRecount {
         countBehind(null);
     }
 
+    /** The slot can be listed: a count that a read error has stopped begins again. */
+    void resume() {
+        if (isStalled) {
+            isStalled = false;
+            start();
+        }
+    }
+
     void changed(Key key, @Nullable StoredRecord record) {
         parts.put(key, Part.of(key, record));
     }
 
     private void countBehind(@Nullable Key after) {
         rows.list(slot, after, PAGE, found -> {
-            Listing listing = found.orElse(Listing.NOTHING);
+            if (found.isEmpty()) {
+                isStalled = true;
+                return;
+            }
+            Listing listing = found.get();
             for (Listing.Item item : listing.items()) {
                 parts.putIfAbsent(item.key(), Part.of(item.key(), item.record()));
             }

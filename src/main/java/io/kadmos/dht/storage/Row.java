@@ -141,7 +141,7 @@ public final class Row {
      */
     Optional<Departed> unwritten(long bound) {
         Ballot known = record == null ? Ballot.absentIn(0) : record.accepted();
-        boolean isBoundItself = forgottenUpTo > bound && forgottenUpTo > known.hlc();
+        boolean isBoundItself = forgottenUpTo > bound && forgottenUpTo >= known.hlc();
         return damaged || isBoundItself || known.isBelow(promised)
                 ? Optional.of(new Departed(promised, damaged, forgottenUpTo))
                 : Optional.empty();

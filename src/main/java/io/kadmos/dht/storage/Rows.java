@@ -155,7 +155,7 @@ public final class Rows {
     private void eraseWith(Edit edit, List<Row> erased, Runnable durable) {
         List<Edit> batch = new ArrayList<>();
         batch.add(edit);
-        boolean mended = erased.stream().anyMatch(Row::isDamaged);
+        boolean mended = erased.stream().map(this::inMemory).anyMatch(Row::isDamaged);
         List<Row.PendingWrite> writes = erased.stream().map(row -> replace(inMemory(row), null, batch)).toList();
         disk.write(batch, () -> {
             writes.forEach(Row.PendingWrite::durable);
@@ -283,15 +283,15 @@ public final class Rows {
     private void arrived(Slot slot, Key key, Reading reading) {
         Row row = switch (reading) {
             case Reading.Absent() -> row(slot, key, null);
-            case Reading.Unreadable _ -> damaged(slot, key);
+            case Reading.Unreadable _ -> damaged(slot, key, true);
             case Reading.Found(var bytes) -> RowFormat.read(bytes).map(record -> row(slot, key, record))
-                    .orElseGet(() -> damaged(slot, key));
+                    .orElseGet(() -> damaged(slot, key, false));
         };
         cached.put(key, row);
         usedBytes += row.footprintBytes();
         List<Consumer<Row>> waiting = loading.remove(key);
         if (waiting != null) {
-            waiting.forEach(consumer -> consumer.accept(row));
+            waiting.forEach(consumer -> load(slot, key, consumer)); // one of them may push the row out
         }
         if (reading instanceof Reading.Unreadable && row.isDamaged() && cached.remove(key, row)) {
             left(row); // the error may pass, so the next use asks the disk again
@@ -308,10 +308,12 @@ public final class Rows {
     }
 
     /** A row that is found damaged again has promised nothing since, but what it noted (protocol.md R15). */
-    private Row damaged(Slot slot, Key key) {
-        events.accept(new RecordDamaged(slot.index()));
-        damageListener.accept(key);
+    private Row damaged(Slot slot, Key key, boolean isReadError) {
         Optional<Departed> left = departed.remove(key).filter(Departed::damaged);
+        if (left.isEmpty() || !isReadError) { // else the read of one repair would begin the next
+            events.accept(new RecordDamaged(slot.index()));
+            damageListener.accept(key);
+        }
         Row row = Row.damaged(slot, key,
                 left.map(Departed::bound).orElseGet(() -> Math.max(ceiling.durable(), forgottenUpTo())));
         left.map(Departed::promised).ifPresent(row::promiseAtLeast);
@@ -333,6 +335,7 @@ public final class Rows {
                         load(slot, key, row -> {});
                     });
         }
+        Optional.ofNullable(recounts.get(slot)).ifPresent(DigestRecount::resume);
         return new Listing(items, damaged, more);
     }
 

@@ -1,5 +1,6 @@
 package io.kadmos.dht.storage;
 
+import io.kadmos.dht.record.StoredRecord;
 import static io.kadmos.dht.storage.SampleRows.ballot;
 import static io.kadmos.dht.storage.SampleRows.record;
 import static io.kadmos.dht.storage.SampleRows.tombstone;
@@ -208,6 +209,47 @@ class RowDamageTest extends RowsFixture {
         rows.expiries().confirm(expiry, confirmed::add);
         assertThat(disk.count('e')).isZero();
         assertThat(confirmed).containsExactly(true, false, false);
+    }
+
+    @Test
+    void aRecountThatCannotReadDoesNotForgetTheOtherRows() {
+        keys(5).forEach(key -> store(SLOT, key, record(1, "value")));
+        store(record(1, "value"));
+        rows = restart(1 << 20);
+        disk.unreadable(true);
+        store(record(2, "mended"));
+        disk.unreadable(false);
+        loop.pass();
+        rows.list(SLOT, null, 100, _ -> {});
+        assertThat(restart(1).values()).isEqualTo(6);
+    }
+
+    @Test
+    void aPromiseAtTheClockReadingOfTheRecordAndTheCeilingOutlivesAFailedRead() {
+        PromiseCeiling ceiling = ceiling();
+        rows = new Rows(disk, ceiling, 1, events::add);
+        store(record(1, "value"));
+        StoredRecord atCeiling = record((int) (ceiling.durable() - ballot(0).hlc()), "value");
+        rows.load(SLOT, KEY, row -> rows.store(row, atCeiling, () -> {}));
+        disk.sync();
+        Ballot rival = new Ballot(1, ceiling.durable(), 43);
+        rows.load(SLOT, KEY, row -> row.promise(rival));
+        rows.load(SLOT, Key.of("other"), _ -> {});
+        disk.unreadable(true);
+        row();
+        disk.unreadable(false);
+        row();
+        assertThat(row().promised(1)).isGreaterThanOrEqualTo(rival);
+    }
+
+    /** Each report begins a repair, whose own read would fail, too. */
+    @Test
+    void readsThatKeepFailingAreReportedOnce() {
+        List<Key> reported = new ArrayList<>();
+        rows.onDamage(reported::add);
+        disk.unreadable(true);
+        assertThat(List.of(row(), row(), row())).allMatch(Row::isDamaged);
+        assertThat(reported).containsExactly(KEY);
     }
 
     private Listing list() {

@@ -239,6 +239,20 @@ class RowsTest extends RowsFixture {
         assertThat(rows.isBehind()).isTrue();
     }
 
+    @Test
+    void aPromiseHoldsThoughAnEarlierWaiterPushedTheRowOut() {
+        store(record(1, "value"));
+        rows = restart(1);
+        Key other = Key.of("other");
+        Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
+        rows.load(SLOT, other, rows::erase); // in memory until it is durable
+        disk.keepNextAnswer();
+        rows.load(SLOT, KEY, _ -> rows.load(SLOT, other, rows::erase));
+        rows.load(SLOT, KEY, row -> row.promise(above));
+        disk.answer();
+        assertThat(row().promised(1)).isEqualTo(above);
+    }
+
     private void promise(int counter) {
         rows.load(SLOT, Key.of("key " + counter), row -> row.promise(ballot(counter)));
     }
