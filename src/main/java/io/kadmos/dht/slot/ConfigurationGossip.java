@@ -57,26 +57,20 @@ public final class ConfigurationGossip {
 
     /**
      * Asks one node for newer configurations. Runs {@code compared} once, when this node has taken everything that the
-     * other one knows better; never if the other node does not answer.
+     * other one knows better, or a whole batch had no news; never if the other node does not answer.
      */
     public void ask(Contact contact, Runnable compared) {
         CompareConfigurations question = new CompareConfigurations(digests());
         rpc.call(contact, question, Call.within(CALL_TIMEOUT), result -> {
             if (result instanceof CallResult.Answered(Response.Successions(var successions, var more), _)) {
-                boolean isNews = successions.stream().anyMatch(this::isNews);
                 context.table().learn(successions, () -> {});
-                if (isNews && more) {
+                if (more && !digests().equals(question.digests())) { // news, also if another answer brought it first
                     ask(contact, compared);
                 } else {
                     compared.run();
                 }
             }
         });
-    }
-
-    private boolean isNews(SlotSuccession told) {
-        return context.table().state(told.slot())
-                .filter(state -> told.succession().isNewerThan(state.succession())).isPresent();
     }
 
     private Response compare(CompareConfigurations request) {

@@ -94,6 +94,17 @@ class ConfigurationGossipTest {
         assertThat(answers).containsExactly(new Response.Successions(List.of(), false));
     }
 
+    @Test
+    void aComparisonDoesNotEndEarlyBecauseAnotherBroughtTheSameBatch() {
+        move(other, 0, 257);
+        List<Integer> known = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            gossip.ask(LoneReplica.OTHER_CONTACT, () -> known.add(asker.context.table().foreign().size()));
+        }
+        asker.pass();
+        assertThat(known).containsOnly(257);
+    }
+
     private void compare() {
         gossip.ask(LoneReplica.OTHER_CONTACT, compared::incrementAndGet);
         asker.pass();
