@@ -120,9 +120,7 @@ final class ReadBack {
                 return;
             }
             rows.forEach(row -> count(member, row));
-            boolean isPast = !own.more() || rows.isEmpty()
-                    || Key.BY_ID.compare(rows.getLast().key(), own.last()) >= 0;
-            if (more && (!isPast || !own.more())) {
+            if (more && !rows.isEmpty() && Key.BY_ID.compare(rows.getLast().key(), own.last()) < 0) {
                 list(member, rows.getLast().key(), listed);
             } else {
                 listed.accept(true);

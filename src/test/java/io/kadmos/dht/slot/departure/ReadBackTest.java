@@ -1,5 +1,6 @@
 package io.kadmos.dht.slot.departure;
 
+import io.kadmos.dht.message.Response;
 import static io.kadmos.dht.slot.PlayedCluster.SLOT;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +57,13 @@ class ReadBackTest {
     void nothingIsCountedWhileTheOwnRowsCannotBeRead() {
         cluster.disk.unreadable(true);
         assertThat(readBack()).containsExactly(new ReadBack.Outcome.Unanswered());
+    }
+
+    @Test
+    void anEmptyPageThatPromisesMoreEndsTheListing() {
+        rows.storeValues(SLOT, 1);
+        cluster.answer(ListRows.class, _ -> new Response.Rows(List.of(), true));
+        assertThat(readBack()).hasSize(1);
     }
 
     private List<ReadBack.Outcome> readBack() {
