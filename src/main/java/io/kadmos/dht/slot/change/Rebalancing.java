@@ -209,14 +209,16 @@ public final class Rebalancing {
         if (change.next().equals(change.present())) {
             return ChangeReason.TOMBSTONES;
         }
-        List<Condition> going = change.present().stream().filter(member -> !change.next().contains(member))
-                .map(member -> conditions.getOrDefault(member, Condition.SUSPECT)).toList();
-        if (going.contains(Condition.LOST)) {
+        if (change.present().stream()
+                .anyMatch(member -> conditions.get(member) == Condition.LOST && !change.next().contains(member))) {
             return ChangeReason.LOSS;
         }
-        return going.contains(Condition.LEAVING) || going.contains(Condition.GONE)
-                ? ChangeReason.DRAIN
-                : ChangeReason.JOIN;
+        return isAnyLeaving(change.present(), conditions) ? ChangeReason.DRAIN : ChangeReason.JOIN;
+    }
+
+    private static boolean isAnyLeaving(List<Member> members, Map<Member, Condition> conditions) {
+        return members.stream().map(member -> conditions.getOrDefault(member, Condition.SUSPECT))
+                .anyMatch(condition -> condition == Condition.LEAVING || condition == Condition.GONE);
     }
 
     private static List<List<Slot>> batches(List<Slot> slots) {
@@ -231,8 +233,7 @@ public final class Rebalancing {
     private boolean isDue(Slot slot, Configuration current, List<Member> next, Map<Member, Condition> conditions) {
         Wish wish = wishes.computeIfAbsent(slot, _ -> new Wish(context.settings().tick()));
         Duration now = context.loop().uptime();
-        boolean isUrgent = current.members().stream().map(member -> conditions.getOrDefault(member, Condition.SUSPECT))
-                .anyMatch(condition -> condition == Condition.LEAVING || condition == Condition.GONE);
+        boolean isUrgent = isAnyLeaving(current.members(), conditions);
         if (wish.change(next, now) && isUrgent) {
             lookSoon();
         }

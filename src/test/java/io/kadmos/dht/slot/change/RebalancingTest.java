@@ -81,12 +81,12 @@ class RebalancingTest {
     }
 
     @Test
-    void aChangeInWhichNoMemberGoesIsAJoin() {
+    void aStepOfADrainInWhichNoMemberGoesCountsAsDrain() {
         cluster.place(1, List.of(cluster.self));
         cluster.village.enter(cluster.self, NodeState.DRAINING);
         untilProposed();
         assertThat(cluster.state(SLOT).current().members()).hasSize(2).contains(cluster.self);
-        assertThat(reasons()).containsExactly(ChangeReason.JOIN);
+        assertThat(reasons()).containsExactly(ChangeReason.DRAIN);
     }
 
     @Test
@@ -135,6 +135,14 @@ class RebalancingTest {
         assertThat(batches()).hasSize(2);
         cluster.pass(ticks(2));
         assertThat(batches()).flatMap(PrepareChange::slots).hasSize(THREE_BATCHES).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aSilentMemberThatIsReplacedBecauseAnotherDrainsCountsAsDrain() {
+        cluster.place(1, List.of(cluster.self, cluster.second, STRANGER));
+        cluster.village.enter(cluster.second, NodeState.DRAINING);
+        untilProposed();
+        assertThat(reasons()).containsExactly(ChangeReason.DRAIN);
     }
 
     private void leaveUndecided() {
