@@ -33,7 +33,6 @@ public final class KeyChangeLog {
     static final int MAX_BYTES = 4 << 20;
     /** An answer is a message of about this size at most. */
     static final int MAX_ANSWER_BYTES = 64 << 10;
-    private static final int MAX_ANSWER_ROWS = 1_000;
     private static final int BYTES_OF_CHANGE = 350;
 
     private final SequencedMap<Key, Change> latest = new LinkedHashMap<>();
@@ -149,7 +148,7 @@ public final class KeyChangeLog {
         List<KeyEntry> rows = new ArrayList<>();
         int size = 0;
         for (Change change : wanted) {
-            if (rows.size() == MAX_ANSWER_ROWS || size > MAX_ANSWER_BYTES) {
+            if (size > MAX_ANSWER_BYTES) {
                 return Optional.of(new Told(rows, new ChangePoint(id, change.number() - 1), false));
             }
             rows.add(change.row());
