@@ -15,7 +15,9 @@ import io.kadmos.dht.record.RecoveryOutcome.Loss;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /** A slot moves from a, b and c to c, d and e. */
 final class RecoveryPlanTest {
@@ -104,6 +106,26 @@ final class RecoveryPlanTest {
         says(B, new Succession(new Configuration(4, List.of(A, B)), new Configuration(5, List.of(otherDisk, B))),
                 ReplicaState.SEALED, 4);
         assertThat(plan.missing()).containsExactlyInAnyOrder(A, otherDisk);
+    }
+
+    @Test
+    void aTakeoverIsTriedWithAllWhoHoldRowsOfEitherEpoch() {
+        says(A, ReplicaState.SEALED, 3);
+        says(B, ReplicaState.SEALED, 4);
+        says(C, ReplicaState.ACTIVE, 5);
+        says(E, ReplicaState.INACTIVE, 5);
+        TakeoverTrial trial = plan.trials().getFirst();
+        assertThat(trial.taking()).isEqualTo(new SlotSuccession(SLOT, MOVING));
+        assertThat(trial.taker()).isEqualTo(E);
+        assertThat(trial.holders()).containsExactlyInAnyOrder(B, C);
+    }
+
+    @Test
+    void nothingIsTriedWithoutALivingHolderAndALivingTaker() {
+        says(D, ReplicaState.INACTIVE, 0);
+        assertThat(plan.trials()).isEmpty();
+        says(D, ReplicaState.ACTIVE, 5);
+        assertThat(plan.trials()).isEmpty();
     }
 
     private void says(Member member, ReplicaState replica, int epoch) {

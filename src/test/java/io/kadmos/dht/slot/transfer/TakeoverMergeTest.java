@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -128,6 +129,54 @@ class TakeoverMergeTest {
         assertThat(staying.add(A, page(row(FIRST, EPOCH, 1), row(SECOND, EPOCH, 1))).orElseThrow().winners())
                 .as("what it has itself it need not fetch")
                 .containsExactly(new Winner(row(FIRST, EPOCH, 1), A), new Winner(row(SECOND, EPOCH, 1), A));
+    }
+
+    @Test
+    void whatNobodyCanReadStaysDamagedUnlessAMemberIsNew() {
+        TakeoverPage page = damaged(FIRST, row(SECOND, EPOCH, 1));
+        TakeoverMerge stuck = stuck(page, page, page);
+        assertThat(stuck.keepingDamage(List.of(A, B)))
+                .contains(new Merged(List.of(new Winner(row(SECOND, EPOCH, 1), A)), null, Set.of(FIRST)));
+        assertThat(stuck.keepingDamage(List.of(A, NEWCOMER))).isEmpty();
+    }
+
+    @Test
+    void noDamageIsKeptWithoutEveryPageOrWithoutASealedOwnOne() {
+        assertThat(stuck(damaged(FIRST), damaged(FIRST)).keepingDamage(List.of(A))).isEmpty();
+        assertThat(stuck(active(damaged(FIRST)), damaged(FIRST), damaged(FIRST)).keepingDamage(List.of(A))).isEmpty();
+    }
+
+    @Test
+    void noDamageIsKeptWhereOneMemberHasTheKeyOrLacksIt() {
+        for (TakeoverPage sound : List.of(page(row(FIRST, EPOCH, 1)), page())) {
+            assertThat(stuck(damaged(FIRST), damaged(FIRST), sound).keepingDamage(List.of(A))).isEmpty();
+        }
+    }
+
+    @Test
+    void besideKeptDamageAllThatAnActiveMemberHoldsSurvivesUpToTheShortestPage() {
+        RowDigest old = row(FIRST, EPOCH - 1, 1);
+        TakeoverMerge stuck = stuck(damaged(SECOND), active(damaged(SECOND, old, row(THIRD, EPOCH, 1))),
+                new TakeoverPage(false, List.of(), List.of(SECOND), true));
+        assertThat(stuck.keepingDamage(List.of(A, B)))
+                .contains(new Merged(List.of(new Winner(old, B)), SECOND, Set.of(SECOND)));
+    }
+
+    /** The merge at a, for which these pages of a, b and c are not enough. */
+    private static TakeoverMerge stuck(TakeoverPage... pages) {
+        TakeoverMerge staying = new TakeoverMerge(A, PREVIOUS, PREVIOUS.half());
+        for (int i = 0; i < pages.length; i++) {
+            assertThat(staying.add(PREVIOUS.members().get(i), pages[i])).isEmpty();
+        }
+        return staying;
+    }
+
+    private static TakeoverPage damaged(Key key, RowDigest... rows) {
+        return new TakeoverPage(false, List.of(rows), List.of(key), false);
+    }
+
+    private static TakeoverPage active(TakeoverPage page) {
+        return new TakeoverPage(true, page.rows(), page.damaged(), page.more());
     }
 
     private static RowDigest row(Key key, int epoch, long hlc) {

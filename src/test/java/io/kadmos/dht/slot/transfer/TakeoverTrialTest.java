@@ -1,0 +1,61 @@
+package io.kadmos.dht.slot.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListTakeover;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.message.RowDigest;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.slot.PlayedCluster;
+
+/** Three sealed members hand over the same two pages, of which the first is sound. */
+class TakeoverTrialTest {
+
+    private static final List<Key> KEYS = Stream.of("a", "b").map(Key::of).sorted(Key.BY_ID).toList();
+    private static final TakeoverPage FIRST = new TakeoverPage(false,
+            List.of(new RowDigest(KEYS.getFirst(), new Ballot(1, 1, 1))), List.of(), true);
+    private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(KEYS.getLast()), false);
+
+    private final PlayedCluster cluster = new PlayedCluster();
+
+    @Test
+    void soundPagesBlockNothing() {
+        assertThat(isBlocked(cluster.successors, new TakeoverPage(false, List.of(), List.of(), false))).isFalse();
+    }
+
+    @Test
+    void damageOnALaterPageBlocksOnlyWhereAMemberIsNew() {
+        assertThat(isBlocked(cluster.successors, DAMAGED)).isTrue();
+        assertThat(isBlocked(cluster.present, DAMAGED)).isFalse();
+    }
+
+    @Test
+    void nothingIsProvenWhileAHolderRefusesOrIsSilent() {
+        assertThat(isBlocked(cluster.successors, new Response.Busy())).isFalse();
+        cluster.silence(cluster.third);
+        assertThat(isBlocked(cluster.successors, DAMAGED)).isFalse();
+    }
+
+    private boolean isBlocked(List<Member> next, Response second) {
+        cluster.answer(ListTakeover.class, asked -> KEYS.getFirst().equals(asked.after()) ? second : FIRST);
+        Succession taking = new Succession(new Configuration(1, cluster.present), new Configuration(2, next));
+        List<Boolean> told = new ArrayList<>();
+        new TakeoverTrial(new SlotSuccession(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
+                .run(cluster.context.calls(), told::add);
+        cluster.pass(Duration.ofSeconds(3));
+        assertThat(told).hasSize(1);
+        return told.getFirst();
+    }
+}
