@@ -143,6 +143,11 @@ public final class PlayedCluster {
                 .filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    /** The node whose answer is being played. */
+    public Id askedLast() {
+        return asked.getLast().node();
+    }
+
     /** Time passes until a member has been asked such a thing; returns how much. */
     public Duration untilAsked(Member member, Class<? extends Request> kind) {
         Duration waited = Duration.ZERO;

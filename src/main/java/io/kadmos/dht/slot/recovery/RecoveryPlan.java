@@ -70,7 +70,10 @@ final class RecoveryPlan {
         return List.copyOf(missing);
     }
 
-    /** A trial for each slot that a living member has still to take over from living ones. */
+    /**
+     * A trial for each slot that a living member has still to take over from living ones. A former member without rows
+     * is the last choice: it has no page of its own, so it waits for another one to be active (protocol.md T2).
+     */
     List<TakeoverTrial> trials() {
         List<TakeoverTrial> trials = new ArrayList<>();
         surveys.forEach((slot, said) -> {
@@ -78,7 +81,9 @@ final class RecoveryPlan {
             Configuration previous = newest.previous();
             List<Member> holders = previous == null ? List.of() : holders(slot, previous.epoch());
             newest.current().members().stream().filter(member -> !holders.isEmpty() && said.containsKey(member)
-                    && !holders(slot, newest.epoch()).contains(member)).findFirst()
+                    && !holders(slot, newest.epoch()).contains(member))
+                    .min(Comparator.comparing(
+                            member -> previous != null && previous.contains(member) && !holders.contains(member)))
                     .map(taker -> new TakeoverTrial(new SlotSuccession(slot, newest), taker, holders))
                     .ifPresent(trials::add);
         });
