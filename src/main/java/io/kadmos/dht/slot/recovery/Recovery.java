@@ -121,7 +121,7 @@ public final class Recovery {
                     silent.add(peer.asMember());
                 }
             }
-            survey(0);
+            survey(0, this::tryTakeovers);
         }
 
         /** Whether a node that was named as lost is silent, or is joining, as a node is whose disk is contradicted. */
@@ -129,9 +129,9 @@ public final class Recovery {
             return peer.isSuspect() || peer.introduction().state() == NodeState.JOINING;
         }
 
-        private void survey(int first) {
+        private void survey(int first, Runnable then) {
             if (first >= context.table().space().count()) {
-                findBlocked(order.intent() == Intent.GIVE_UP ? List.of() : plan.trials());
+                then.run();
                 return;
             }
             ask(living, new SurveySlots(new Slot(first)), answers -> {
@@ -143,13 +143,22 @@ public final class Recovery {
                     }
                     plan.surveyed(answer.getKey(), slots);
                 }
-                survey(first + Request.MAX_BATCH);
+                survey(first + Request.MAX_BATCH, then);
             });
+        }
+
+        private void tryTakeovers() {
+            List<TakeoverTrial> trials = plan.trials();
+            if (trials.isEmpty() || order.intent() == Intent.GIVE_UP) {
+                surveyed();
+            } else {
+                findBlocked(trials);
+            }
         }
 
         private void findBlocked(List<TakeoverTrial> trials) {
             if (trials.isEmpty()) {
-                surveyed();
+                survey(0, this::surveyed); // trials take long, and takeovers go on meanwhile
                 return;
             }
             trials.getFirst().run(context.calls(), isBlocked -> {

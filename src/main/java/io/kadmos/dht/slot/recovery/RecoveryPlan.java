@@ -50,10 +50,15 @@ final class RecoveryPlan {
         this.slots = slots;
     }
 
-    /** Takes the answer of a living node about some slots. */
+    /** Takes the answer of a living node about some slots. One whose replica has changed is not proven blocked. */
     void surveyed(Member member, List<SlotSurvey> said) {
         living.add(member);
-        said.forEach(each -> surveys.computeIfAbsent(each.slot(), _ -> new LinkedHashMap<>()).put(member, each));
+        for (SlotSurvey now : said) {
+            SlotSurvey before = surveys.computeIfAbsent(now.slot(), _ -> new LinkedHashMap<>()).put(member, now);
+            if (before == null || before.replica() != now.replica() || before.replicaEpoch() != now.replicaEpoch()) {
+                blocked.remove(now.slot());
+            }
+        }
     }
 
     /** The members of any slot that are not living, and the former ones of a slot that is not taken over yet. */

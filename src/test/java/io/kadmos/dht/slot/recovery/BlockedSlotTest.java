@@ -58,6 +58,15 @@ class BlockedSlotTest {
         assertThat(recoveredSlots()).isZero();
     }
 
+    @Test
+    void itIsLeftAloneIfAMemberHasTakenItOverSinceTheSurvey() {
+        cluster.answer(ListTakeover.class, _ -> {
+            says(cluster.newcomer, ReplicaState.ACTIVE, 2);
+            return DAMAGED;
+        });
+        assertThat(recoveredSlots()).isZero();
+    }
+
     private void says(Member member, ReplicaState replica, int epoch) {
         surveys.put(member.node(), new SlotSurvey(SLOT, cluster.state(SLOT).succession(), replica, epoch));
     }
