@@ -125,7 +125,8 @@ final class TakeoverMerge {
                 .filter(key -> all.values().stream().allMatch(page -> page.damaged().contains(key)))
                 .collect(Collectors.toSet());
         Merged range = new Merged(List.of(), end(all), everywhere);
-        return active.isEmpty() ? within(range, sealed, readable, previous.epoch()) : within(range, active, 1, 0);
+        Optional<Merged> ofActive = active.isEmpty() ? Optional.empty() : within(range, active, 1, 0);
+        return ofActive.isEmpty() && sealing.isWon() ? within(range, sealed, readable, previous.epoch()) : ofActive;
     }
 
     /**

@@ -162,6 +162,15 @@ class TakeoverMergeTest {
                 .contains(new Merged(List.of(new Winner(old, B)), SECOND, Set.of(SECOND)));
     }
 
+    @Test
+    void besideKeptDamageEnoughSealedMembersStandInForAnActiveOne() {
+        TakeoverPage sealed = damaged(FIRST, row(SECOND, EPOCH, 1));
+        TakeoverPage worse = new TakeoverPage(true, List.of(), List.of(FIRST, SECOND), false);
+        assertThat(stuck(sealed, sealed, worse).keepingDamage(PREVIOUS.members()))
+                .contains(new Merged(List.of(new Winner(row(SECOND, EPOCH, 1), A)), null, Set.of(FIRST)));
+        assertThat(stuck(sealed, worse, worse).keepingDamage(PREVIOUS.members())).isEmpty();
+    }
+
     /** The merge at a, for which these pages of a, b and c are not enough. */
     private static TakeoverMerge stuck(TakeoverPage... pages) {
         TakeoverMerge staying = new TakeoverMerge(A, PREVIOUS, PREVIOUS.half());
