@@ -281,6 +281,10 @@ public final class Rows {
     }
 
     private void arrived(Slot slot, Key key, Reading reading) {
+        if (cached.containsKey(key)) { // it was erased meanwhile, so the reading is outdated
+            handOver(slot, key);
+            return;
+        }
         Row row = switch (reading) {
             case Reading.Absent() -> row(slot, key, null);
             case Reading.Unreadable _ -> damaged(slot, key, true);
@@ -289,14 +293,18 @@ public final class Rows {
         };
         cached.put(key, row);
         usedBytes += row.footprintBytes();
-        List<Consumer<Row>> waiting = loading.remove(key);
-        if (waiting != null) {
-            waiting.forEach(consumer -> load(slot, key, consumer)); // one of them may push the row out
-        }
+        handOver(slot, key);
         if (reading instanceof Reading.Unreadable && row.isDamaged() && cached.remove(key, row)) {
             left(row); // the error may pass, so the next use asks the disk again
         }
         trim();
+    }
+
+    private void handOver(Slot slot, Key key) {
+        List<Consumer<Row>> waiting = loading.remove(key);
+        if (waiting != null) {
+            waiting.forEach(consumer -> load(slot, key, consumer)); // one of them may push the row out
+        }
     }
 
     private Row row(Slot slot, Key key, @Nullable StoredRecord record) {
@@ -372,7 +380,7 @@ public final class Rows {
     private void trim() {
         for (Iterator<Row> oldest = cached.values().iterator(); usedBytes > cacheBytes && oldest.hasNext();) {
             Row row = oldest.next();
-            if (row.isWritten()) {
+            if (row.isWritten() && !loading.containsKey(row.key())) {
                 oldest.remove();
                 left(row);
             }

@@ -20,7 +20,7 @@ public final class ManualDisk implements Disk {
     private boolean unreadable;
     private char wornTable = Character.MAX_VALUE;
     private boolean keepsNextAnswer;
-    private Runnable keptAnswer = () -> {};
+    private final Queue<Runnable> keptAnswers = new ArrayDeque<>();
     private long durableEdits;
 
     @Override
@@ -61,7 +61,7 @@ public final class ManualDisk implements Disk {
     private <T> void answer(Consumer<T> answer, T read) {
         if (keepsNextAnswer) {
             keepsNextAnswer = false;
-            keptAnswer = () -> answer.accept(read);
+            keptAnswers.add(() -> answer.accept(read));
         } else {
             answer.accept(read);
         }
@@ -119,9 +119,9 @@ public final class ManualDisk implements Disk {
         keepsNextAnswer = true;
     }
 
-    /** Gives the answer that it kept. */
+    /** Gives the oldest answer that it kept. */
     public void answer() {
-        keptAnswer.run();
+        keptAnswers.remove().run();
     }
 
     /** Flips one bit in every value whose key begins with a byte. */

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Key;
@@ -250,6 +252,27 @@ class RowDamageTest extends RowsFixture {
         disk.unreadable(true);
         assertThat(List.of(row(), row(), row())).allMatch(Row::isDamaged);
         assertThat(reported).containsExactly(KEY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void aRowThatIsErasedWhileItIsReadAgainStaysErased(int cacheBytes) {
+        store(record(1, "value"));
+        rows = restart(cacheBytes);
+        Key slow = Key.of("slow");
+        disk.keepNextAnswer();
+        rows.load(SLOT, slow, _ -> {});
+        disk.unreadable(true);
+        rows.replaceState(SLOT, STATE, Set.of(KEY, slow), () -> {});
+        disk.unreadable(false);
+        disk.keepNextAnswer();
+        List<Row> loaded = new ArrayList<>();
+        rows.load(SLOT, KEY, loaded::add);
+        disk.answer();
+        disk.sync();
+        rows.load(SLOT, Key.of("other"), _ -> {});
+        disk.answer();
+        assertThat(List.of(loaded.getFirst(), row())).allMatch(row -> row.record().isEmpty());
     }
 
     private Listing list() {
