@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.NotApplied;
@@ -58,6 +59,18 @@ class DamagedRowTest {
         scenario.cluster().bootAll();
         scenario.untilReady();
         assertThat(text(giveUp())).isEqualTo("hello");
+    }
+
+    @Test
+    void aMemberWhoseDiskWasGivenUpIsNotWaitedFor() {
+        damage(3, 2);
+        scenario.machine(1).crash();
+        scenario.pass(Duration.ofSeconds(15));
+        assertThat(giveUp()).isInstanceOf(NotApplied.class);
+        scenario.join(scenario.machine(2).node().orElseThrow()
+                .recover(new RecoveryOrder(Set.of(scenario.machine(1).member()), RecoveryOrder.Intent.GIVE_UP)));
+        assertThat(text(giveUp())).isEqualTo("hello");
+        writesAgain();
     }
 
     @Test

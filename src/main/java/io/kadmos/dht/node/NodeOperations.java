@@ -66,7 +66,7 @@ final class NodeOperations {
     }
 
     void giveUpDamage(Key key, Call call, Consumer<ReadOutcome> done) {
-        registers.giveUpDamage(key, call, done);
+        registers.giveUpDamage(key, slots::isGivenUp, call, done);
     }
 
     void list(Slot slot, @Nullable Key after, Call call, Consumer<ListOutcome> done) {

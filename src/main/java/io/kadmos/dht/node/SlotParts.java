@@ -27,6 +27,7 @@ import io.kadmos.dht.slot.transfer.Takeovers;
 import io.kadmos.dht.slot.transfer.TransferProgress;
 import io.kadmos.dht.slot.transfer.TransferServer;
 import io.kadmos.dht.slot.transfer.WarmUps;
+import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.Rows;
 
 /** The wired parts of a node that see to its slots, besides those that answer for their data. Event loop only. */
@@ -43,6 +44,7 @@ final class SlotParts {
     private final Retirement retirement;
     private final ConfigurationGossip gossip;
     private final SlotLocator locator;
+    private final DiskMarks marks;
     private final Rebalancing rebalancing;
     private final Drain drain;
     private final DiskWitnesses witnesses;
@@ -71,7 +73,8 @@ final class SlotParts {
         retirement = new Retirement(context, storage.facts(), warmUps, outgoing::slotDone);
         gossip = new ConfigurationGossip(context, membership::contacts, rpc);
         locator = new SlotLocator(context.table(), membership);
-        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, storage.marks()::isGivenUp);
+        marks = storage.marks();
+        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, marks::isGivenUp);
         drain = new Drain(context, membership, warmUps, retirement, rebalancing::lookSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.marks());
         recovery = new Recovery(context, membership);
@@ -128,6 +131,11 @@ final class SlotParts {
     /** Finds the configurations of slots. */
     SlotLocator locator() {
         return locator;
+    }
+
+    /** Whether an operator gave up the disk of a member. */
+    boolean isGivenUp(Member member) {
+        return marks.isGivenUp(member);
     }
 
     /** What this node knows of every slot. */

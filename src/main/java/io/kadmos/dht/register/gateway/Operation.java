@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.StoredRecord;
@@ -37,7 +39,8 @@ final class Operation {
     private final @Nullable Mutation mutation;
     private Version version;
     private final long expiresAtMillis;
-    private final boolean givesUpDamage;
+    /** The members whose disks are given up, if the operation gives up damaged rows. */
+    private final @Nullable Predicate<Member> lost;
     /** The write that a receipt is about, if the operation writes one. */
     private final @Nullable AppliedOp receipt;
     private KnownReceipts receipts = KnownReceipts.NONE;
@@ -59,12 +62,12 @@ final class Operation {
      */
     private record Sent(int epoch, long base, Ballot latest) {}
 
-    private Operation(@Nullable Mutation mutation, Version version, long expiresAtMillis, boolean givesUpDamage,
-            @Nullable AppliedOp receipt) {
+    private Operation(@Nullable Mutation mutation, Version version, long expiresAtMillis,
+            @Nullable Predicate<Member> lost, @Nullable AppliedOp receipt) {
         this.mutation = mutation;
         this.version = version;
         this.expiresAtMillis = expiresAtMillis;
-        this.givesUpDamage = givesUpDamage;
+        this.lost = lost;
         this.receipt = receipt;
     }
 
@@ -73,15 +76,15 @@ final class Operation {
      * (protocol.md R8). A tombstone replaces an expired value (protocol.md G5).
      */
     static Operation identity() {
-        return new Operation(null, new Version(0, 0), Outline.NEVER, false, null);
+        return new Operation(null, new Version(0, 0), Outline.NEVER, null, null);
     }
 
     /**
-     * An identity round for which every member answers, and a damaged row counts as one that has nothing: an operator
+     * An identity round for which all but the lost members answer, and a damaged row tells nothing: an operator
      * has given it up (protocol.md R18). It always has a record accepted, a tombstone if no member has any.
      */
-    static Operation givingUpDamage() {
-        return new Operation(null, new Version(0, 0), Outline.NEVER, true, null);
+    static Operation givingUpDamage(Predicate<Member> lost) {
+        return new Operation(null, new Version(0, 0), Outline.NEVER, lost, null);
     }
 
     /**
@@ -90,14 +93,13 @@ final class Operation {
      * @param expiry when the value expires; empty if it does not
      */
     static Operation apply(Mutation mutation, Version version, Optional<Instant> expiry) {
-        return new Operation(mutation, version, expiry.map(Instant::toEpochMilli).orElse(Outline.NEVER), false,
-                null);
+        return new Operation(mutation, version, expiry.map(Instant::toEpochMilli).orElse(Outline.NEVER), null, null);
     }
 
     /** Has a register remember one write of another one, and nothing else (protocol.md R19). */
     static Operation receipt(AppliedOp applied) {
         Mutation mutation = new Mutation(applied.op(), Conditions.NONE, new Effect.Delete());
-        return new Operation(mutation, applied.version(), Outline.NEVER, false, applied);
+        return new Operation(mutation, applied.version(), Outline.NEVER, null, applied);
     }
 
     /** What a round does after a quorum has promised. */
@@ -162,9 +164,13 @@ final class Operation {
         return sent != null;
     }
 
-    /** Whether damaged rows count as given up, and all members are needed instead of a quorum. */
+    /** Whether damaged rows count as given up, and all members that are not lost are needed instead of a quorum. */
     boolean givesUpDamage() {
-        return givesUpDamage;
+        return lost != null;
+    }
+
+    boolean isLost(Member member) {
+        return lost != null && lost.test(member);
     }
 
     /** A round has learned something about a receipt. */
@@ -351,7 +357,7 @@ final class Operation {
      * promised may hold it, and would hand it to the next proposer. A tombstone outranks it.
      */
     private Decision keep(Held current, Promises promises, Ballot ballot, Result result) {
-        if (!givesUpDamage && !isSent() && current.outline() == null && promises.unanimous(ballot.epoch())) {
+        if (!givesUpDamage() && !isSent() && current.outline() == null && promises.unanimous(ballot.epoch())) {
             return new Decision.Answer(result);
         }
         Held kept = current.outline() == null ? buried(current, ballot) : current;

@@ -45,9 +45,13 @@ final class Proposal {
         this.operation = operation;
         this.configuration = configuration;
         this.ballot = ballot;
-        this.votes = operation.givesUpDamage()
-                ? Votes.of(configuration.members(), configuration.members().size())
-                : Votes.of(configuration);
+        this.votes = operation.givesUpDamage() ? ofAllLeft(operation, configuration) : Votes.of(configuration);
+    }
+
+    /** Every member is needed whose disk is not given up, and never less than a quorum (protocol.md R18). */
+    private static Votes ofAllLeft(Operation operation, Configuration configuration) {
+        List<Member> left = configuration.members().stream().filter(member -> !operation.isLost(member)).toList();
+        return Votes.of(left, Math.max(left.size(), configuration.quorum()));
     }
 
     /** What follows from the answers so far. */

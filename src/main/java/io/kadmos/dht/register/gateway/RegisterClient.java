@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -154,10 +155,10 @@ public final class RegisterClient {
 
     /**
      * Gives up the damaged rows of a key: the newest record that a member can still read is its value from now on, or
-     * it has none (protocol.md R18). Every member has to answer.
+     * it has none (protocol.md R18). Every member has to answer, but for those whose disks an operator gave up.
      */
-    public void giveUpDamage(Key key, Call call, Consumer<ReadOutcome> done) {
-        keep(gateway, key, Operation.givingUpDamage(), Deadline.of(call, gateway.loop()), done);
+    public void giveUpDamage(Key key, Predicate<Member> isGivenUp, Call call, Consumer<ReadOutcome> done) {
+        keep(gateway, key, Operation.givingUpDamage(isGivenUp), Deadline.of(call, gateway.loop()), done);
     }
 
     /** Lists keys of a slot from a quorum, behind a key or from the beginning (protocol.md R17). */

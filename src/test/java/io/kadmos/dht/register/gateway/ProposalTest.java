@@ -114,7 +114,7 @@ class ProposalTest {
 
     @Test
     void aDamagedRowIsGivenUpOnlyWhenEveryMemberHasAnswered() {
-        Proposal givingUp = new Proposal(Operation.givingUpDamage(), CONFIGURATION, ballot(10));
+        Proposal givingUp = new Proposal(Operation.givingUpDamage(_ -> false), CONFIGURATION, ballot(10));
         assertThat(givingUp.promiseAnswered(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.promiseAnswered(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.promiseAnswered(C, new Response.Damaged(), TIME)).isInstanceOfSatisfying(Step.Accept.class,
