@@ -97,6 +97,22 @@ class RecoveryTest {
     }
 
     @Test
+    void aDecreeThatNamesASurvivorWhoIsLostSinceIsNoSuccess() {
+        Scenario scenario = writtenBy(5, 4, 4);
+        lose(scenario, 2, 3);
+        scenario.hurry();
+        var _ = recover(scenario, 1, orderToActWithout(scenario, 2, 3));
+        scenario.until(() -> scenario.cluster().state(scenario.machine(0), new Slot(0))
+                .filter(state -> state.accepted() != null).isPresent());
+        lose(scenario, 1);
+
+        assertThat(refusal(scenario, 0, orderToActWithout(scenario, 1, 2, 3))).endsWith("try again");
+        report(scenario, 0, orderToActWithout(scenario, 1, 2, 3));
+        scenario.until(scenario.cluster()::isSettled);
+        everyKeyIsReadThroughEveryNode(scenario);
+    }
+
+    @Test
     void aSurvivorThatIsLostAfterTheRecoveryIsGivenUpByAnotherOne() {
         Scenario scenario = writtenBy(6, 6);
         lose(scenario, 0, 1, 2);

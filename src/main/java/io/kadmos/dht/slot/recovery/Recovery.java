@@ -91,6 +91,8 @@ public final class Recovery {
         private final Set<Member> lost = new HashSet<>();
         private final RecoveryPlan plan = new RecoveryPlan(context.table().space());
         private int recovered;
+        /** The slots for which the decree of an earlier recovery won, and names a disk that is lost since. */
+        private int outdated;
 
         private Run(RecoveryOrder order, Formation formation, Consumer<RecoveryOutcome> done) {
             this.order = order;
@@ -226,7 +228,13 @@ public final class Recovery {
          * because this node keeps it.
          */
         private void decided(List<SlotSuccession> successions) {
-            recovered += successions.size();
+            for (SlotSuccession each : successions) {
+                if (each.succession().current().members().stream().anyMatch(lost::contains)) {
+                    outdated++;
+                } else {
+                    recovered++;
+                }
+            }
             context.table().learn(successions, () -> {});
             living.stream().filter(member -> !member.equals(context.self()))
                     .forEach(member -> context.calls().ask(member,
@@ -234,7 +242,12 @@ public final class Recovery {
         }
 
         private void report(List<Member> missing, List<Loss> losses) {
-            done.accept(new Report(formation.clusterId(), missing, losses, recovered));
+            if (outdated > 0) {
+                refuse("an interrupted recovery gave " + outdated + " slots to disks that are lost since; " + recovered
+                        + " slots are recovered: try again");
+            } else {
+                done.accept(new Report(formation.clusterId(), missing, losses, recovered));
+            }
         }
 
         private void refuse(String reason) {
