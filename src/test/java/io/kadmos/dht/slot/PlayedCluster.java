@@ -25,6 +25,7 @@ import io.kadmos.dht.message.ChangeVerdict;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.AcceptChange;
 import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Request.PrepareChange;
 import io.kadmos.dht.message.Request.TellSuccessions;
 import io.kadmos.dht.message.Request.WarmUp;
@@ -185,6 +186,8 @@ public final class PlayedCluster {
                     .map(each -> new SlotStanding(new SlotEpoch(each.slot(), each.succession().epoch()), true))
                     .toList());
             case ListRows _ -> new Response.Rows(List.of(), false);
+            case ListSlots(var questions) -> new Response.SlotsListed(
+                    questions.stream().<Response>map(_ -> new Response.Rows(List.of(), false)).toList());
             default -> new Response.Unsupported();
         };
     }

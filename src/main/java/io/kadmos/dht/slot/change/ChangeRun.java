@@ -72,11 +72,12 @@ final class ChangeRun {
         this.done = done;
     }
 
-    /** Begins with the newcomer's warm-up. */
+    /** Begins with the newcomer's warm-up. Without one, the slots hang on those that stay: they list them first. */
     void start() {
         lastProgress = context.loop().uptime();
         if (change.newcomers().isEmpty()) {
-            decide();
+            new ReadableSlots(context, this::decide).find(places(),
+                    change.present().stream().filter(change.staying()::contains).toList());
         } else {
             warmUp();
         }
@@ -99,11 +100,14 @@ final class ChangeRun {
         ask(new PrepareChange(slots, ballot), (member, result) -> promiseEnded(member, result, ballot));
     }
 
-    private void warmUp() {
-        List<SlotEpoch> slots = change.slots().stream().flatMap(slot -> context.table().configuration(slot).stream()
+    private List<SlotEpoch> places() {
+        return change.slots().stream().flatMap(slot -> context.table().configuration(slot).stream()
                 .map(present -> new SlotEpoch(slot, present.epoch()))).toList();
+    }
+
+    private void warmUp() {
         Member newcomer = change.newcomers().getFirst();
-        context.calls().ask(newcomer, new WarmUp(slots, change.present()), CALL_TIMEOUT, this::warmedUp);
+        context.calls().ask(newcomer, new WarmUp(places(), change.present()), CALL_TIMEOUT, this::warmedUp);
     }
 
     private void warmedUp(CallResult result) {
