@@ -1,5 +1,7 @@
 package io.kadmos.dht.slot.change;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +24,13 @@ import io.kadmos.dht.slot.SlotContext;
 final class ReadableSlots {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** As many as takeovers list at a time: a page may take a mebibyte from the disk. */
+    private static final int AT_ONCE = 32;
 
     private final SlotContext context;
     private final Consumer<List<Slot>> done;
     private final List<Slot> readable = new ArrayList<>();
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int open;
 
     /** A search that has not begun; {@code done} is called once. */
@@ -36,8 +41,8 @@ final class ReadableSlots {
 
     void find(List<SlotEpoch> slots, List<Member> members) {
         slots.forEach(where -> readable.add(where.slot()));
-        members.forEach(member -> slots.forEach(where -> list(member, where, null)));
-        endIfComplete();
+        slots.forEach(where -> members.forEach(member -> waiting.add(() -> list(member, where, null))));
+        goOn();
     }
 
     private void list(Member member, SlotEpoch where, @Nullable Key after) {
@@ -56,11 +61,14 @@ final class ReadableSlots {
                 }
                 default -> readable.remove(where.slot());
             }
-            endIfComplete();
+            goOn();
         });
     }
 
-    private void endIfComplete() {
+    private void goOn() {
+        while (open < AT_ONCE && !waiting.isEmpty()) {
+            waiting.remove().run();
+        }
         if (open == 0) {
             done.accept(readable);
         }
