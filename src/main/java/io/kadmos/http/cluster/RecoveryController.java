@@ -72,8 +72,8 @@ final class RecoveryController {
         Set<Member> disks = run(Set.of(), Intent.PREVIEW).missing().stream()
                 .filter(member -> member.node().equals(node)).collect(Collectors.toSet());
         if (disks.isEmpty() && intent == Intent.GIVE_UP) {
-            throw new Problem(Kind.NODE_NOT_FOUND, "no slot waits for a silent node " + node.hex()
-                    + ": it is alive, has been replaced, or never was a member");
+            throw new Problem(Kind.NODE_NOT_FOUND, "no silent node is known as " + node.hex()
+                    + ": it is alive, has left, or never was a member");
         }
         RecoveryOutcome.Report report = run(disks, intent);
         return RecoveryView.of(new RecoveryOutcome.Report(report.clusterId(), List.copyOf(disks),
