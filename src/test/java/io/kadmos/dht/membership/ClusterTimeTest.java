@@ -1,18 +1,18 @@
 package io.kadmos.dht.membership;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.kadmos.dht.record.TrustedTime;
-import java.util.OptionalInt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.TrustedTime;
 
 class ClusterTimeTest {
 

@@ -1,6 +1,5 @@
 package io.kadmos.dht.storage;
 
-import io.kadmos.dht.register.replica.KeyChangeServer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

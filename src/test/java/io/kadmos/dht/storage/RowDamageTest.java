@@ -1,6 +1,5 @@
 package io.kadmos.dht.storage;
 
-import io.kadmos.dht.record.StoredRecord;
 import static io.kadmos.dht.storage.SampleRows.ballot;
 import static io.kadmos.dht.storage.SampleRows.record;
 import static io.kadmos.dht.storage.SampleRows.tombstone;
@@ -20,6 +19,7 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk;
 
 /** Rows that the disk has spoilt or cannot read (protocol.md R14). */

@@ -1,6 +1,5 @@
 package io.kadmos.dht.register.gateway;
 
-import io.kadmos.dht.runtime.EventLoop.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.gateway.QuorumListing.Step;
 import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
  * Lists keys of a slot from a quorum of one configuration, round after round until one succeeds or the deadline passes

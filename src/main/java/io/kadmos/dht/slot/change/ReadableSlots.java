@@ -1,10 +1,10 @@
 package io.kadmos.dht.slot.change;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,5 @@
 package io.kadmos.dht.slot.recovery;
 
-import io.kadmos.dht.slot.transfer.TakeoverTrial;
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +31,7 @@ import io.kadmos.dht.record.RecoveryOutcome.Report;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /**
  * Recovers slots that have lost a quorum of their disks for good, at the order of an operator (protocol.md §8). The

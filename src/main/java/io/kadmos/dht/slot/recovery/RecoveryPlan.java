@@ -1,9 +1,8 @@
 package io.kadmos.dht.slot.recovery;
 
-import io.kadmos.dht.slot.transfer.TakeoverTrial;
-import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /**
  * Which slots have lost a quorum when some disks are lost for good, and which members begin anew with them

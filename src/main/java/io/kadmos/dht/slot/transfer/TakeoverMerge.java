@@ -1,8 +1,5 @@
 package io.kadmos.dht.slot.transfer;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.kadmos.dht.record.Succession;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +20,7 @@ import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Succession;
 
 /**
  * Merges the pages that members hand over behind a key. For every key the record with the greatest accepted ballot

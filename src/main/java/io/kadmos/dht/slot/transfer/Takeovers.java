@@ -1,7 +1,5 @@
 package io.kadmos.dht.slot.transfer;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -11,6 +9,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.message.Request.ListTakeover;

@@ -1,16 +1,16 @@
 package io.kadmos.dht.register.following;
 
-import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.message.Request.Prepare;
-import java.util.List;
 import static io.kadmos.dht.register.following.FollowedCluster.under;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Request.FollowKeys;
 import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Request.Prepare;
+import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Follower.End;
 import io.kadmos.dht.register.Following;

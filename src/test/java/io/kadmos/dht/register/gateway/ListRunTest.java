@@ -1,9 +1,9 @@
 package io.kadmos.dht.register.gateway;
 
-import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.gateway.Samples.A;
 import static io.kadmos.dht.register.gateway.Samples.B;
 import static io.kadmos.dht.register.gateway.Samples.NEWER;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,31 +1,24 @@
 package io.kadmos.dht.register.gateway;
 
-import io.kadmos.dht.register.WiredGateway;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.kadmos.dht.channel.Channel;
-import io.kadmos.dht.channel.ChannelSettings;
-import io.kadmos.dht.channel.Credentials;
-import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.Hermit;
 import io.kadmos.dht.message.Response.NotActive;
 import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.WiredGateway;
 import io.kadmos.dht.rpc.Caller;
-import io.kadmos.dht.rpc.Rpc;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.SlotLocator;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
 /** The gateway of a node that is no member and has measured no round trip, for tests that play all other nodes. */

@@ -1,23 +1,20 @@
 package io.kadmos.dht.register.gateway;
 
-import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.register.Conditions;
-import static io.kadmos.dht.register.gateway.ScriptedGateway.PROMISE;
-import static io.kadmos.dht.register.gateway.Samples.put;
-import io.kadmos.dht.message.Response.WrongEpoch;
-import static io.kadmos.dht.register.gateway.ScriptedGateway.NOTHING;
-import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.Samples.A;
 import static io.kadmos.dht.register.gateway.Samples.B;
 import static io.kadmos.dht.register.gateway.Samples.C;
+import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.Samples.TIME;
 import static io.kadmos.dht.register.gateway.Samples.held;
+import static io.kadmos.dht.register.gateway.Samples.put;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static io.kadmos.dht.register.gateway.Samples.version;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.EXPIRED;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.KEY;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.NOTHING;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.PERMITS;
+import static io.kadmos.dht.register.gateway.ScriptedGateway.PROMISE;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.current;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,13 +25,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Response.NotActive;
+import io.kadmos.dht.message.Response.WrongEpoch;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.Read;
+import io.kadmos.dht.rpc.CallResult;
 
 class RegisterClientTest {
 
@@ -119,7 +119,8 @@ class RegisterClientTest {
     void aLocalReadGoesOnInTheEpochThatAMemberTells() {
         gateway.registers.readLocal(KEY, CALL, told::add);
         gateway.answer(new WrongEpoch(NEWER), A);
-        assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY))).contains(NEWER.current());
+        assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY)))
+                .contains(NEWER.current());
         gateway.answer(NOTHING, A);
         assertThat(told).containsExactly(new Read(Optional.empty()));
     }

@@ -1,6 +1,5 @@
 package io.kadmos.dht.slot.departure;
 
-import io.kadmos.dht.message.Response;
 import static io.kadmos.dht.slot.PlayedCluster.SLOT;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.slot.PlayedCluster;
 
