@@ -34,6 +34,13 @@ class SlotStateTest {
     }
 
     @Test
+    void aReplicaThatMissedAnEpochHandsNothingOver() {
+        SlotState active = SlotState.first(FIRST, SELF);
+        assertThat(active.learning(THIRD).replica()).isEqualTo(ReplicaState.INACTIVE);
+        assertThat(active.learning(SECOND).learning(THIRD).replica()).isEqualTo(ReplicaState.INACTIVE);
+    }
+
+    @Test
     void aNodeThatARecoveryDoesNotChooseKeepsTheDecreeAndHandsNothingOver() {
         Member other = new Member(new Id(6, 7, 8), new DiskId(9, 9));
         Decree decree = new Decree(Decree.recoveryBallot(1, 1), List.of(SELF));

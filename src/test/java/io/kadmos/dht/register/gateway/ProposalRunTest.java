@@ -138,6 +138,14 @@ class ProposalRunTest {
     }
 
     @Test
+    void aWriteWhoseAcceptGetsNoAnswerEndsAsUncertain() {
+        write(PUT);
+        gateway.answer(PROMISE, A, B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new Ending.Uncertain());
+    }
+
+    @Test
     void aWriteThatTheRecordMayHaveForgottenEndsAsUncertain() {
         write(PUT);
         gateway.answer(PROMISE, A, B);

@@ -59,6 +59,12 @@ class AcceptorTest {
     }
 
     @Test
+    void aRecordBelowTheOneThatIsHeldIsRefused() {
+        Row holding = SampleRows.holding(SLOT, KEY, record(2, "held"));
+        assertThat(Acceptor.accept(holding, record(1, "late"))).isEqualTo(refused(2));
+    }
+
+    @Test
     void aDamagedRowPromisesNothingAndAcceptsOnlyAboveTheCeiling() {
         Row damaged = SampleRows.damaged(SLOT, KEY, ballot(9).hlc());
         assertThat(Acceptor.prepare(damaged, ballot(20))).isEqualTo(new Verdict.Refuse(new Response.Damaged()));

@@ -5,6 +5,8 @@ import static io.kadmos.dht.register.Trio.KEY;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,12 +27,33 @@ class ReplicaServerTest {
 
     private final Trio trio = new Trio();
     private final TrioMember node = trio.first;
+    private final ReplicaServer server = new ReplicaServer(node.replica, trio, _ -> Duration.ZERO);
 
     @Test
     void aRepeatedAcceptIsConfirmedAgain() {
         StoredRecord value = trio.value(1);
         accept(value);
         assertThat(accept(value)).containsExactly(new Response.Accepted());
+    }
+
+    @Test
+    void aQueryIsShownARecordOnlyWhenItIsDurable() {
+        StoredRecord value = acceptWithoutSync();
+        List<Response> answers = new ArrayList<>();
+        server.query(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS), answers::add);
+        assertThat(answers).isEmpty();
+        node.disk.sync();
+        assertThat(answers).containsExactly(new Response.Current(value.outline(), value.body()));
+    }
+
+    @Test
+    void aPromiseShowsARecordOnlyWhenItIsDurable() {
+        StoredRecord value = acceptWithoutSync();
+        List<Response> answers = new ArrayList<>();
+        server.prepare(new Prepare(FIRST_EPOCH, KEY, trio.value(1).accepted(), Bodies.ALWAYS), answers::add);
+        assertThat(answers).isEmpty();
+        node.disk.sync();
+        assertThat(answers).containsExactly(new Response.Promised(value.outline(), value.body(), false));
     }
 
     @Test
@@ -79,6 +102,14 @@ class ReplicaServerTest {
         assertThat(waiting).isEmpty();
         assertThat(accept(earlier)).containsExactly(new Response.Accepted());
         assertThat(waiting).containsExactly(new Response.Promised(earlier.outline(), earlier.body(), false));
+    }
+
+    /** An earlier record raises the promise ceiling, so that nothing but the record waits for the disk. */
+    private StoredRecord acceptWithoutSync() {
+        node.hold(KEY, trio.value(1));
+        StoredRecord value = trio.value(1);
+        server.accept(new Accept(FIRST_EPOCH, KEY, value), _ -> {});
+        return value;
     }
 
     private StoredRecord valueOf(int bytes) {

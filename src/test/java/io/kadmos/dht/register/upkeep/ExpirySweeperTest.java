@@ -13,8 +13,12 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.FollowKeys;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.KeyPrefixes;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.Trio;
 import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.WiredGateway;
+import io.kadmos.dht.register.gateway.RegisterClient;
 
 class ExpirySweeperTest {
 
@@ -58,6 +62,16 @@ class ExpirySweeperTest {
     void noRoundBeginsWithoutAQuorum() {
         trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
         sweep(trio.first, trio.second, trio.third);
+        trio.pass(ofSeconds(11));
+        assertThat(trio.members).allMatch(each -> each.asked.isEmpty());
+    }
+
+    @Test
+    void noRoundBeginsAtANodeThatCannotTellTheTime() {
+        trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
+        RegisterClient timeless = WiredGateway.of(trio.first.context, RegisterSettings.DEFAULT, _ -> false,
+                () -> TrustedTime.UNKNOWN);
+        new ExpirySweeper(trio.first.replica, timeless, trio, INTERVAL).start();
         trio.pass(ofSeconds(11));
         assertThat(trio.members).allMatch(each -> each.asked.isEmpty());
     }

@@ -52,6 +52,17 @@ class DrainTest {
     }
 
     @Test
+    void doesNotEndWhileTheSuccessorsHaveNotTakenOver() {
+        cluster.place(1, cluster.present);
+        cluster.successors.forEach(cluster::silence);
+        retirement.start();
+        drain.begin();
+        cluster.move(SLOT, cluster.successors);
+        cluster.pass(TICK.multipliedBy(3));
+        assertThat(drain.status().state()).isEqualTo(DrainStatus.State.DRAINING);
+    }
+
+    @Test
     void namesAMemberThatItHasNeverMetByItsId() {
         cluster.place(2, List.of(cluster.self, STRANGER));
         drain.begin();

@@ -72,6 +72,15 @@ final class RecoveryPlanTest {
     }
 
     @Test
+    void allSurvivorsHandTheirRowsOver() {
+        says(A, ReplicaState.SEALED, 4);
+        says(B, ReplicaState.SEALED, 4);
+        Loss loss = plan.losses(Set.of(C, D, E)).getFirst();
+        assertThat(plan.succession(loss, List.of(A, B)).succession().previous())
+                .isEqualTo(new Configuration(4, List.of(A, B)));
+    }
+
+    @Test
     void aSlotOfWhichNobodyHasRowsGoesOnWithOneLivingNode() {
         says(C, ReplicaState.INACTIVE, 0);
         says(D, ReplicaState.INACTIVE, 0);

@@ -58,6 +58,15 @@ class TakeoversTest {
     }
 
     @Test
+    void aDiskThatIsNotBelievedTakesNothingOver() {
+        newcomer.context.table().trust().contested("a copy");
+        handover.appoint(SLOT, 2);
+        handover.trio.pass(ofSeconds(1));
+        assertThat(handover.giver.asked).isEmpty();
+        assertThat(takeovers.count()).isOne();
+    }
+
+    @Test
     void thousandsOfWaitingTakeoversThatCannotBeginDoNotFillTheStack() {
         Handover large = new Handover(SlotSpace.DEFAULT);
         Takeovers many = new Takeovers(large.newcomer.context, new TransferProgress(), _ -> {});

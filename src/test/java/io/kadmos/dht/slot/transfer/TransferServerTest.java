@@ -85,6 +85,27 @@ class TransferServerTest {
     }
 
     @Test
+    void handsOverOnlyWhenItsSealIsDurable() {
+        replica.context.table().adopt(LoneReplica.FORMATION);
+        ask(QUESTION);
+        assertThat(answers).isEmpty();
+        replica.pass();
+        assertThat(answers).containsExactly(new Response.TakeoverPage(false, List.of(), List.of(), false));
+    }
+
+    /** It still counts as sealed, but the activation has erased rows of the sealed epoch already. */
+    @Test
+    void handsOverNothingWhileItBecomesActive() {
+        replica.context.table().adopt(LoneReplica.FORMATION);
+        store(KEY, RECORD);
+        Succession staying = new Succession(FIRST, new Configuration(2, FIRST.members()));
+        ask(takingOver(staying));
+        replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(KEY), () -> {});
+        replica.pass();
+        assertThat(answers).containsExactly(new Response.NotActive());
+    }
+
+    @Test
     void handsOverNothingForAnEpochThatIsOver() {
         replica.context.table().adopt(LoneReplica.FORMATION);
         Succession third = new Succession(SECOND.current(), new Configuration(3, FIRST.members()));
