@@ -3,11 +3,15 @@ package io.kadmos.simulation;
 import static io.kadmos.simulation.Facts.areActive;
 import static io.kadmos.simulation.Facts.hasAccepted;
 import static io.kadmos.simulation.Facts.hasBegun;
+import static io.kadmos.simulation.Facts.hasWritten;
 import static io.kadmos.simulation.Facts.holds;
 import static io.kadmos.simulation.Facts.isActive;
 
 import java.time.Duration;
 import java.util.List;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.storage.DurableRows;
 
 /** Stories of slots whose members become others while machines are cut off, crash or miss what is decided. */
 final class ChangeStories {
@@ -58,6 +62,27 @@ final class ChangeStories {
             story.cut((from, to) -> isPair(from, to, proposer, 1));
             story.pass(Duration.ofSeconds(5));
             story.read(1);
+        });
+    }
+
+    /** Two of three members cannot take over for a while, and the third one has reason for another change. */
+    static Ending changeBeforeTheTakeover(long seed) {
+        int newcomer = 3;
+        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), List.of(newcomer, 2), story -> {
+            int late = story.nearest().stream().filter(machine -> machine < newcomer).findFirst().orElseThrow();
+            RowName row = new RowName(DurableRows.nameOf(story.slot(), Key.of(story.key())));
+            story.put(0, "hello");
+            story.machine(late).disk().wear(row);
+            story.boot(newcomer);
+            story.within(Duration.ofSeconds(20), hasWritten(newcomer));
+            story.machine(newcomer).disk().wear(row);
+            story.within(Duration.ofSeconds(5), hasBegun(2));
+            story.boot(4);
+            story.drain(late);
+            story.pass(Duration.ofSeconds(10));
+            story.cluster().machines().forEach(machine -> machine.disk().wear(null));
+            story.pass(Duration.ofSeconds(20));
+            story.mustRead(newcomer, "hello");
         });
     }
 

@@ -137,7 +137,8 @@ enum Mutant {
     /** A promise is forgotten when its row leaves the memory. */
     DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
     /** A member has a say before its takeover. */
-    SAY_OF_ANY_MEMBER(Shape.MOVING, "slot.change.SayOfAnyMemberMutant", "slot.change.ChangeAcceptor#hasSay"),
+    SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.change.SayOfAnyMemberMutant",
+            "slot.change.ChangeAcceptor#hasSay"),
     /** A node takes an older succession for a newer one. */
     ANY_SUCCESSION(Shape.MOVING, "record.AnySuccessionMutant", "record.Succession#isNewerThan"),
     /** After a recovery not all survivors are asked for what they have. */

@@ -22,27 +22,26 @@ class MutantTest {
     private static long seed(Mutant mutant) {
         return switch (mutant) {
             case READ_WITHOUT_IDENTITY_ROUND -> 34;
-            case FAILED_FROM_PREPARE_ALONE -> 178;
+            case FAILED_FROM_PREPARE_ALONE -> 184;
             case ANSWER_BEFORE_DURABLE, DECREE_NOT_DURABLE, GUARD_OFF, CEILING_OF_ONE_EPOCH -> 2;
-            case CEILING_FORGOTTEN -> 789;
-            case DAMAGE_READ_AS_ABSENT -> 988;
-            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 204;
-            case SEAL_IGNORED -> 2833;
-            case TRANSFER_FROM_ONE -> 141;
-            case DECREES_IGNORED -> 25;
-            case DAMAGED_WITHOUT_PROMISE -> 775;
-            case OLDER_EPOCH_READ -> 1283;
-            case ABSENT_AT_ZERO -> 1957;
+            case CEILING_FORGOTTEN -> 878;
+            case DAMAGE_READ_AS_ABSENT -> 1049;
+            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 222;
+            case SEAL_IGNORED -> 2844;
+            case TRANSFER_FROM_ONE -> 145;
+            case DECREES_IGNORED -> 26;
+            case DAMAGED_WITHOUT_PROMISE -> 1690;
+            case OLDER_EPOCH_READ -> 1319;
+            case ABSENT_AT_ZERO -> 1976;
             case FUNCTION_APPLIED_ONCE, MEMBER_COUNTED_TWICE -> 3;
             case JOINT_COUNTS_ONCE -> 23792732082L;
-            case LEFT_BEHIND_TOO_EARLY -> 23792732412L;
-            case LISTED_BY_ONE -> 22;
-            case BEGINS_WITH_THE_GONE -> 8;
+            case LEFT_BEHIND_TOO_EARLY -> 23792732506L;
+            case LISTED_BY_ONE -> 29;
+            case BEGINS_WITH_THE_GONE -> 9;
             case FIRST_PROMISE_TAKEN -> 12604171840L;
             case SENT_FORGOTTEN -> 12613530211L;
             case DEPARTED_FORGOTTEN -> 12604380907L;
             case ANY_SUCCESSION -> 12621728507L;
-            case SAY_OF_ANY_MEMBER -> 12726077886L;
             default -> 1;
         };
     }

@@ -42,6 +42,8 @@ enum Shape {
     PRESENT_FORGOTTEN(ChangeStories::presentForgotten),
     /** A member is gone when another one is about to be replaced, and so is the newcomer a little later. */
     GONE_BEFORE_A_CHANGE(ChangeStories::goneBeforeAChange),
+    /** Other members are proposed before most of the present ones have taken over. */
+    CHANGE_BEFORE_THE_TAKEOVER(ChangeStories::changeBeforeTheTakeover),
     /** The disk of a newcomer is lost when it has just been decided upon. */
     NEWCOMER_LOST(ChangeStories::newcomerLost),
     /** A newcomer leaves before it hears that it was decided upon. */
