@@ -181,6 +181,7 @@ class KeyChangeLogTest {
         log.close();
         store("a");
         open();
+        store("b");
         assertThat(log.behind(end, ALL)).isEmpty();
     }
 

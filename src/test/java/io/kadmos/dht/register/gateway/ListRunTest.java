@@ -2,9 +2,11 @@ package io.kadmos.dht.register.gateway;
 
 import static io.kadmos.dht.register.gateway.Samples.A;
 import static io.kadmos.dht.register.gateway.Samples.B;
+import static io.kadmos.dht.register.gateway.Samples.C;
 import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.PAUSE;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -50,6 +52,28 @@ class ListRunTest {
         gateway.answer(new NotActive(), B);
         gateway.pass(CALL.timeout());
         assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void aListingWaitsForSlowMembersUntilTheSlotHasMoved() {
+        list();
+        gateway.answer(new Response.Rows(List.of(), false), A);
+        gateway.pass(ofSeconds(3));
+        assertThat(gateway.askedOf(A)).hasSize(1);
+        gateway.learn(NEWER);
+        gateway.pass(ofSeconds(1));
+        assertThat(gateway.latest(A, ListRows.class).where().epoch()).isEqualTo(NEWER.epoch());
+    }
+
+    @Test
+    void aListingThatIsCompleteLooksForNothingMore() {
+        list();
+        gateway.pass(ScriptedGateway.OVERDUE);
+        gateway.answer(new NotActive(), B);
+        gateway.answer(new Response.Rows(List.of(), false), A, C);
+        gateway.pass(CALL.timeout());
+        assertThat(told).hasSize(1);
+        assertThat(gateway.sought).isEmpty();
     }
 
     private void list() {

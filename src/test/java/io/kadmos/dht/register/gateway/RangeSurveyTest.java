@@ -89,6 +89,16 @@ class RangeSurveyTest {
         assertThat(gateway.latest(A, ListKeys.class).limit()).isEqualTo(1_001);
     }
 
+    @Test
+    void answersOfALaterEpochCountAsSoonAsTheGatewayKnowsIt() {
+        survey("");
+        List<SlotEpoch> later = List.of(new SlotEpoch(new Slot(0), EPOCH + 1), new SlotEpoch(new Slot(1), EPOCH + 1));
+        gateway.answer(new KeysListed(later, List.of(), null), A, B, C);
+        gateway.learn(new Succession(null, new Configuration(EPOCH + 1, List.of(A, B, C))));
+        gateway.pass(PAUSE);
+        assertThat(told.getFirst()).isPresent();
+    }
+
     private void survey(String delimiter) {
         RangeContext context = new RangeContext(gateway.context, (_, _, _) -> {}, gateway.compared::add);
         new RangeSurvey(context, KeyRange.of("", delimiter), 1_000, 0, gateway.deadline()).start(told::add);

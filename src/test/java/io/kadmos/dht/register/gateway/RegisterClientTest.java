@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.NotActive;
 import io.kadmos.dht.message.Response.WrongEpoch;
 import io.kadmos.dht.record.KeyRange;
@@ -133,5 +134,24 @@ class RegisterClientTest {
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
         assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void aWriteWaitsForASlowMemberRatherThanAskABusyOneAgain() {
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.answer(PROMISE, A);
+        gateway.end(new CallResult.Refused("busy"), B);
+        gateway.pass(CALL.timeout());
+        assertThat(gateway.askedOf(B)).hasSize(1);
+    }
+
+    @Test
+    void aWriteBeginsAnotherRoundIfItsAcceptIsRefusedBesideASilentMember() {
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.answer(PROMISE, A, B);
+        gateway.answer(new Response.Accepted(), A);
+        gateway.answer(new Response.NotActive(), B);
+        gateway.pass(CALL.timeout().dividedBy(2));
+        assertThat(gateway.askedOf(B)).hasSize(3);
     }
 }

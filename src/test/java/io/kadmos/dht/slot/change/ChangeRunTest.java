@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.ChangeVerdict;
+import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Request.PrepareChange;
 import io.kadmos.dht.message.Request.TellSuccessions;
 import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Member;
@@ -83,8 +86,25 @@ class ChangeRunTest {
         assertThat(ended).containsExactly(List.of());
     }
 
-    private void propose(List<Member> next) {
-        new ChangeRun(cluster.context, new SlotChange(slots, cluster.present, next, Set.of()), 7, ended::add).start();
+    @Test
+    void nothingIsProposedIfAMemberThatStaysCannotListALaterPage() {
+        RowDigest row = new RowDigest(Key.of("k"), Decree.ballot(1, 1));
+        cluster.answer(ListRows.class,
+                asked -> asked.after() == null ? new Response.Rows(List.of(row), true) : new Response.Busy());
+        propose(cluster.present, cluster.second);
+        assertThat(ended).containsExactly(List.of());
+    }
+
+    @Test
+    void aProposerLearnsFromAListingThatItIsBehind() {
+        cluster.answer(ListRows.class, _ -> new Response.WrongEpoch(moved));
+        propose(cluster.present, cluster.second);
+        assertThat(cluster.state(SLOT).succession()).isEqualTo(moved);
+    }
+
+    private void propose(List<Member> next, Member... staying) {
+        new ChangeRun(cluster.context, new SlotChange(slots, cluster.present, next, Set.of(staying)), 7, ended::add)
+                .start();
         cluster.pass(MOMENT);
     }
 

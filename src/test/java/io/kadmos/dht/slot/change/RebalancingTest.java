@@ -94,7 +94,7 @@ class RebalancingTest {
         toRenew.addAll(cluster.place(THREE_BATCHES, cluster.present));
         untilProposed();
         assertThat(batches()).hasSize(2);
-        cluster.pass(MOMENT);
+        cluster.pass(MOMENT.multipliedBy(3)); // its slots are listed first
         assertThat(batches()).hasSize(3);
     }
 
