@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class TakeoverTrialTest {
     }
 
     private boolean isBlocked(List<Member> next, Response second) {
-        cluster.answer(ListTakeover.class, asked -> KEYS.getFirst().equals(asked.after()) ? second : FIRST);
+        cluster.answer(ListTakeover.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
         Succession taking = new Succession(new Configuration(1, cluster.present), new Configuration(2, next));
         List<Boolean> told = new ArrayList<>();
         new TakeoverTrial(new SlotSuccession(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
