@@ -306,6 +306,7 @@ final class Cluster {
      * names the disk. Third, in every configuration that names it, too few members to confirm the disk are unaware that
      * it went on, as far as their own disks know. The configurations of the snapshot count, too, for the machine will
      * believe them: no member can contradict a disk that goes back to when it was the only one of a slot.
+     * Fourth, not all machines that know have left.
      */
     boolean mayRollBack(Machine machine) {
         List<Configuration> shared = IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
@@ -313,6 +314,7 @@ final class Cluster {
                 .filter(configuration -> configuration.contains(machine.member())).distinct().toList();
         OptionalLong snapshot = machine.disk().snapshotChanges();
         return snapshot.isPresent() && !shared.isEmpty() && mayLoseDisk()
+                && present().stream().anyMatch(other -> seenChanges(other, machine) > snapshot.getAsLong())
                 && shared.stream().noneMatch(each -> mayBeConfirmed(machine, snapshot.getAsLong(), each));
     }
 
