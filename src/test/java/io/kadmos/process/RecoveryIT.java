@@ -39,6 +39,11 @@ final class RecoveryIT {
             assertThat(preview.get("recovered").asInt()).isZero();
             String body = "{\"lost\":" + json.writeValueAsString(preview.get("missing")) + "}";
 
+            String giveUp = "/cluster/nodes/" + preview.at("/missing/0/node").asString() + "/give-up";
+            assertThat(json.readTree(alice.post(giveUp, "").body()).get("slots")).hasSameSizeAs(preview.get("slots"));
+            assertThat(alice.post(giveUp + "?confirm=" + clusterId, "").body())
+                    .contains("recovery-refused", "no majority", "carol", "dave");
+
             HttpResponse<String> guessed = alice.post("/cluster/recover?confirm=" + "0".repeat(40), body);
             assertThat(guessed.statusCode()).isEqualTo(409);
             assertThat(guessed.body()).contains("recovery-refused");

@@ -160,6 +160,24 @@ class DepartureTest {
         everythingIsRead(scenario, 0);
     }
 
+    /** Whichever of the two comes back restores the majority, so neither disk is one to spare. */
+    @Test
+    void ofTwoSilentMembersOfThreeNeitherIsGivenUp() {
+        Scenario scenario = written(3);
+        scenario.machine(1).crash();
+        scenario.machine(2).crash();
+        scenario.pass(UNTIL_SUSPECT.multipliedBy(2));
+        RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(2).member()), Intent.GIVE_UP);
+
+        RecoveryOutcome outcome = scenario.join(scenario.machine(0).node().orElseThrow().recover(order));
+
+        scenario.cluster().boot(scenario.machine(2));
+        scenario.pass(UNTIL_SUSPECT);
+        everythingIsRead(scenario, 0);
+        assertThat(outcome).isInstanceOfSatisfying(RecoveryOutcome.Refused.class,
+                refused -> assertThat(refused.reason()).contains("16 slots have no majority", "node-1"));
+    }
+
     private static void giveUp(Scenario scenario, int through, int dead) {
         scenario.pass(UNTIL_SUSPECT.plusSeconds(2));
         RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(dead).member()), Intent.GIVE_UP);

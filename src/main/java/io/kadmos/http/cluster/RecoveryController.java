@@ -60,7 +60,8 @@ final class RecoveryController {
         BodyRules.requireLength(request);
         LostDisks lost = lostDisks(request);
         NodeStatus status = operations.status();
-        return RecoveryView.of(run(lost.members(), intent(confirmed, status, Intent.ACT)), status);
+        Intent intent = isConfirmed(confirmed, status) ? Intent.ACT : Intent.PREVIEW;
+        return RecoveryView.of(run(lost.members(), intent), status);
     }
 
     @PostMapping("/cluster/nodes/{id}/give-up")
@@ -68,16 +69,16 @@ final class RecoveryController {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         Id node = node(id);
         NodeStatus status = operations.status();
-        Intent intent = intent(confirmed, status, Intent.GIVE_UP);
-        Set<Member> disks = run(Set.of(), Intent.PREVIEW).missing().stream()
+        Intent intent = isConfirmed(confirmed, status) ? Intent.GIVE_UP : Intent.PREVIEW_GIVE_UP;
+        Set<Member> disks = run(Set.of(), Intent.PREVIEW_GIVE_UP).missing().stream()
                 .filter(member -> member.node().equals(node)).collect(Collectors.toSet());
         if (disks.isEmpty() && intent == Intent.GIVE_UP) {
             throw new Problem(Kind.NODE_NOT_FOUND, "no silent node is known as " + node.hex()
                     + ": it is alive, has left, or never was a member");
         }
         RecoveryOutcome.Report report = run(disks, intent);
-        return RecoveryView.of(new RecoveryOutcome.Report(report.clusterId(), List.copyOf(disks),
-                disks.isEmpty() ? List.of() : report.losses(), 0), status);
+        return RecoveryView.of(new RecoveryOutcome.Report(report.clusterId(), List.copyOf(disks), report.losses(), 0),
+                status);
     }
 
     private static Id node(String id) {
@@ -88,11 +89,11 @@ final class RecoveryController {
         }
     }
 
-    private static Intent intent(Optional<String> confirmed, NodeStatus status, Intent whenConfirmed) {
+    private static boolean isConfirmed(Optional<String> confirmed, NodeStatus status) {
         if (confirmed.isPresent() && !confirmed.equals(status.clusterId().map(Id::hex))) {
             throw new Problem(Kind.RECOVERY_REFUSED, "confirm is not the id of this cluster");
         }
-        return confirmed.isPresent() ? whenConfirmed : Intent.PREVIEW;
+        return confirmed.isPresent();
     }
 
     private RecoveryOutcome.Report run(Set<Member> lost, Intent intent) {

@@ -43,9 +43,9 @@ import io.kadmos.dht.slot.transfer.TakeoverTrial;
  * decide differently (protocol.md V1). If one does not answer, the recovery stops, and the operator orders another one,
  * which begins from the start. One recovery runs at a time on this node.
  *
- * <p>An operator may also give up disks of which every slot has a majority without them. That only cuts
- * {@code replace-after} short: the members decide on others as usual (protocol.md C9), so a node that is silent does
- * not stop it. Event loop only.
+ * <p>An operator may also give up disks of which every slot has a majority among the nodes that answer. That only cuts
+ * {@code replace-after} short: the members decide on others as usual (protocol.md C9), so a silent node that these
+ * slots can do without does not stop it. Event loop only.
  */
 public final class Recovery {
 
@@ -151,11 +151,15 @@ public final class Recovery {
 
         private void tryTakeovers() {
             List<TakeoverTrial> trials = plan.trials();
-            if (trials.isEmpty() || order.intent() == Intent.GIVE_UP) {
+            if (trials.isEmpty() || isAboutGivingUp()) {
                 surveyed();
             } else {
                 findBlocked(trials);
             }
+        }
+
+        private boolean isAboutGivingUp() {
+            return order.intent() == Intent.GIVE_UP || order.intent() == Intent.PREVIEW_GIVE_UP;
         }
 
         private void findBlocked(List<TakeoverTrial> trials) {
@@ -176,8 +180,8 @@ public final class Recovery {
             if (lost.isEmpty() && order.intent() == Intent.PREVIEW) {
                 lost.addAll(missing);
             }
-            List<Loss> losses = plan.losses(lost);
-            if (order.intent() == Intent.PREVIEW) {
+            List<Loss> losses = isAboutGivingUp() ? plan.needing(lost) : plan.losses(lost);
+            if (order.intent() == Intent.PREVIEW || order.intent() == Intent.PREVIEW_GIVE_UP) {
                 report(missing, losses);
                 return;
             }
@@ -187,8 +191,8 @@ public final class Recovery {
                 return;
             }
             if (order.intent() == Intent.GIVE_UP && !losses.isEmpty()) {
-                refuse(losses.size() + " slots have no majority without it, so this would not help them: see POST"
-                        + " /cluster/recover");
+                refuse(losses.size() + " slots have no majority without it: bring back what you can of "
+                        + missing.stream().map(this::name).toList() + ", or see POST /cluster/recover");
                 return;
             }
             LOG.warn("recovery ordered by an operator: slots={} lost={} nodes={}", losses.size(),
@@ -258,7 +262,8 @@ public final class Recovery {
             RollCall.ask(context.calls(), members, question, CALL_TIMEOUT, heard -> {
                 switch (heard) {
                     case Heard.All(var answers) -> then.accept(answers);
-                    case Heard.Silent(var member) -> refuse(name(member) + " does not answer");
+                    case Heard.Silent(var member) -> refuse(name(member) + " does not answer: if it has just died, ask"
+                            + " again in ten seconds");
                 }
             });
         }

@@ -1,6 +1,7 @@
 package io.kadmos.dht.slot.recovery;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -64,15 +65,18 @@ final class RecoveryPlan {
     /** The members of any slot that are not living, and the former ones of a slot that is not taken over yet. */
     List<Member> missing() {
         Set<Member> missing = new TreeSet<>(BY_NODE);
-        for (Slot slot : surveys.keySet()) {
-            Succession newest = newest(slot);
-            missing.addAll(newest.current().members());
-            if (newest.previous() != null && !isTakenOver(slot, newest)) {
-                missing.addAll(newest.previous().members());
-            }
-        }
+        surveys.keySet().forEach(slot -> missing.addAll(responsibleFor(slot)));
         missing.removeAll(living);
         return List.copyOf(missing);
+    }
+
+    private Set<Member> responsibleFor(Slot slot) {
+        Succession newest = newest(slot);
+        Set<Member> members = new HashSet<>(newest.current().members());
+        if (newest.previous() != null && !isTakenOver(slot, newest)) {
+            members.addAll(newest.previous().members());
+        }
+        return members;
     }
 
     /**
@@ -117,6 +121,15 @@ final class RecoveryPlan {
             }
         }
         return losses;
+    }
+
+    /**
+     * The slots of these missing disks that cannot go on with the living nodes alone. No other missing disk is counted
+     * on: it may be the one that never comes back.
+     */
+    List<Loss> needing(Set<Member> disks) {
+        return losses(Set.copyOf(missing())).stream()
+                .filter(loss -> !Collections.disjoint(responsibleFor(loss.slot()), disks)).toList();
     }
 
     /**

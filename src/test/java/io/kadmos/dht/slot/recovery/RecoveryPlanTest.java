@@ -137,6 +137,24 @@ final class RecoveryPlanTest {
         assertThat(plan.trials()).isEmpty();
     }
 
+    @Test
+    void aSlotWithoutALivingMajorityNeedsEachOfItsMissingMembersAndNoOtherDisk() {
+        says(C, ReplicaState.ACTIVE, 5);
+        assertThat(plan.needing(Set.of(D))).extracting(Loss::slot).containsExactly(SLOT);
+        assertThat(plan.needing(Set.of(A))).isEmpty();
+        says(E, ReplicaState.ACTIVE, 5);
+        assertThat(plan.needing(Set.of(D))).isEmpty();
+    }
+
+    @Test
+    void aSlotNeedsAFormerMemberWhileTooFewOthersCanHandItOver() {
+        says(C, ReplicaState.SEALED, 4);
+        says(D, ReplicaState.INACTIVE, 0);
+        assertThat(plan.needing(Set.of(A))).extracting(Loss::slot).containsExactly(SLOT);
+        says(B, ReplicaState.SEALED, 4);
+        assertThat(plan.needing(Set.of(A))).isEmpty();
+    }
+
     private void says(Member member, ReplicaState replica, int epoch) {
         says(member, MOVING, replica, epoch);
     }
