@@ -14,9 +14,9 @@ final class ReadinessRule {
      * The readiness of a node whose disk other nodes have contradicted (protocol.md B6). Nothing else about it matters.
      */
     static final Readiness ROLLED_BACK = new Readiness(Reason.ROLLED_BACK, "the disk was put back to an earlier state"
-            + " than other nodes have seen, so it may lack acknowledged writes, and this node answers for none of its"
-            + " slots: while the other nodes are ready, stop it, empty its data directory and start it again, then it"
-            + " joins as a new member and is given its data by the others");
+            + " than other nodes have seen, or an operator gave it up, so it may lack acknowledged writes, and this"
+            + " node answers for none of its slots: while the other nodes are ready, stop it, empty its data directory"
+            + " and start it again, then it joins as a new member and is given its data by the others");
 
     /** The readiness of a node that is ready, but whose disk is above its high-water mark. */
     static final Readiness DISK_FULL = new Readiness(Reason.STORAGE_FULL, "the disk is above"
@@ -93,7 +93,7 @@ final class ReadinessRule {
         }
         if (!reach.isSufficient()) {
             return new Readiness(Reason.ISOLATED, "a majority of the members answers for " + reach.slots() + " of "
-                    + reach.total() + " slots only: check that UDP passes between the nodes"
+                    + reach.total() + " slots only: check that the nodes run with their disks, and that UDP passes"
                     + status.encounter().map(met -> "; and " + met).orElse(""));
         }
         return status.isOutOfReach() ? OUT_OF_REACH : skew(status);

@@ -63,7 +63,7 @@ class ReadinessRuleTest {
     void aNodeWithoutAQuorumIsIsolated() {
         assertThat(ReadinessRule.judge(formed(FINE), true, ALONE, Optional.empty(), false))
                 .isEqualTo(new Readiness(Reason.ISOLATED, "a majority of the members answers for 2 of 4 slots only:"
-                        + " check that UDP passes between the nodes"));
+                        + " check that the nodes run with their disks, and that UDP passes"));
     }
 
     @Test
