@@ -133,8 +133,10 @@ final class Listers implements AutoCloseable {
     /** Waits until so many more lists that begin from now on are complete. */
     void awaitLists(int count) throws InterruptedException {
         lists.drainPermits();
-        if (!lists.tryAcquire(count + LISTERS, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new AssertionError("too few lists in time: " + this);
+        for (int i = 0; i < count + LISTERS; i++) {
+            if (!lists.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new AssertionError("no further list in time: " + this);
+            }
         }
     }
 
