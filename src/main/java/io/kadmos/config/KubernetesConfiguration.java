@@ -26,7 +26,8 @@ class KubernetesConfiguration {
         Pod pod = Pod.named(identity.nodeName()).orElseThrow(() -> new SettingException(DETECTION
                 + "kadmos.node.name to be the name of a pod of a StatefulSet, like kadmos-0, not "
                 + identity.nodeName()));
-        ApiServer server = new ApiServer(address(settings.kubernetes(), environment), account(settings.kubernetes()));
+        ApiServer server = new ApiServer(address(settings.kubernetes(), environment), account(settings.kubernetes()),
+                settings.kubernetes().drainTimeout().dividedBy(2));
         return new PodDrain(node, () -> server.fateOf(pod), settings.kubernetes().drainTimeout());
     }
 

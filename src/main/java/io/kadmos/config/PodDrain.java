@@ -34,7 +34,7 @@ final class PodDrain implements SmartLifecycle {
     /**
      * A drain that begins only if the pod goes for good.
      *
-     * @param fate finds out what becomes of the pod; it may block for some seconds
+     * @param fate finds out what becomes of the pod; it may block for a part of the timeout
      * @param timeout the most time for finding that out and for the drain together
      */
     PodDrain(Node node, Supplier<Fate> fate, Duration timeout) {

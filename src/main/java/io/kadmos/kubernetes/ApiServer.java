@@ -15,27 +15,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the API server of Kubernetes what becomes of a pod. It makes at most {@value #ATTEMPTS} attempts of at most
- * {@link #TIMEOUT} each; every failure is a {@link Fate.Unknown}. Blocks; callable from any thread but the event loop.
+ * Asks the API server of Kubernetes what becomes of a pod. It makes at most {@value #ATTEMPTS} attempts of bounded
+ * time; every failure is a {@link Fate.Unknown}. Blocks; callable from any thread but the event loop.
  */
 public final class ApiServer {
 
-    /** Bounds one attempt. A pod with little CPU needs seconds for its first TLS connection. */
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** A second attempt, because another API server may answer while one is being replaced. */
-    static final int ATTEMPTS = 2;
+    private static final int ATTEMPTS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
+    private static final long MIN_ATTEMPT_SECONDS = 5;
+    /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
+    private static final long MAX_ATTEMPT_SECONDS = 15;
     /** More than etcd stores for one object. */
     private static final long MAX_ANSWER_BYTES = 2 << 20;
 
     private final URI address;
     private final ServiceAccount account;
+    private final long attemptSeconds;
 
-    /** The API server at an address, which is asked with a service account. */
-    public ApiServer(URI address, ServiceAccount account) {
+    /**
+     * The API server at an address, which is asked with a service account.
+     *
+     * @param patience the time that the attempts share; each gets {@value #MIN_ATTEMPT_SECONDS} to
+     *        {@value #MAX_ATTEMPT_SECONDS} seconds whatever it is
+     */
+    public ApiServer(URI address, ServiceAccount account, Duration patience) {
         this.address = address;
         this.account = account;
+        this.attemptSeconds = Math.clamp(patience.toSeconds() / ATTEMPTS, MIN_ATTEMPT_SECONDS, MAX_ATTEMPT_SECONDS);
     }
 
     /** What becomes of a pod that Kubernetes stops now. */
@@ -54,7 +62,7 @@ public final class ApiServer {
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
             return fate(pod, client.sendAsync(request(pod), BodyHandlers.limiting(BodyHandlers.ofString(),
-                    MAX_ANSWER_BYTES)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                    MAX_ANSWER_BYTES)).get(attemptSeconds, TimeUnit.SECONDS));
         } catch (IOException | GeneralSecurityException e) {
             return unknown(e);
         } catch (ExecutionException e) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +21,8 @@ import io.kadmos.http.TestAuthority.Signed;
 final class ApiServerIT {
 
     private static final Pod POD = new Pod("kadmos", 3);
-    private static final Duration BOUND = ApiServer.TIMEOUT.multipliedBy(ApiServer.ATTEMPTS).plusSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration BOUND = PATIENCE.plusSeconds(5);
 
     @TempDir
     private static Path certificates;
@@ -135,15 +138,29 @@ final class ApiServerIT {
         assertUnknownSoon("cannot be asked");
     }
 
+    @Test
+    void waitsForASlowAnswerIfThereIsTime() {
+        server.answer(exchange -> {
+            new CompletableFuture<Boolean>().completeOnTimeout(true, 6, TimeUnit.SECONDS).join();
+            exchange.sendResponseHeaders(404, -1);
+            exchange.close();
+        });
+        assertThat(fate()).isInstanceOf(Fate.Kept.class);
+    }
+
     private void assertUnknownSoon(String reason) {
         long startNanos = System.nanoTime();
-        Fate fate = fate();
+        Fate fate = fateWithin(PATIENCE);
         assertThat(fate).isInstanceOf(Fate.Unknown.class);
         assertThat(fate.reason()).contains(reason).doesNotContain("first-token");
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(BOUND);
     }
 
     private Fate fate() {
-        return new ApiServer(server.address(), new ServiceAccount(server.account())).fateOf(POD);
+        return fateWithin(Duration.ofMinutes(2));
+    }
+
+    private Fate fateWithin(Duration patience) {
+        return new ApiServer(server.address(), new ServiceAccount(server.account()), patience).fateOf(POD);
     }
 }
