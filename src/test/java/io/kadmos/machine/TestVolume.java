@@ -15,6 +15,7 @@ public final class TestVolume implements AutoCloseable {
     private static final int LONGEST_FREEZE_SECONDS = 60;
 
     private final Path path;
+    private boolean isFailing;
 
     private TestVolume(Path path) {
         this.path = path;
@@ -27,10 +28,10 @@ public final class TestVolume implements AutoCloseable {
         return new TestVolume(directory);
     }
 
-    /** Mounts a volume that can be frozen on an empty directory. A file beside it has what is on the volume. */
+    /** Mounts a volume that can freeze or fail on an empty directory. A file beside it has what is on the volume. */
     public static TestVolume ofFile(Path directory, int mebibytes) throws IOException {
         assumeRoot();
-        String image = directory + ".image";
+        String image = imageOf(directory);
         run("truncate", "-s", mebibytes + "M", image);
         run("mkfs.ext4", "-q", image);
         run("mount", "-o", "loop", image, directory.toString());
@@ -52,6 +53,18 @@ public final class TestVolume implements AutoCloseable {
         run("fsfreeze", "--unfreeze", path.toString());
     }
 
+    /** From now on the device refuses writes, because its file is immutable: fsync ends with EIO. */
+    public void fail() throws IOException {
+        run("chattr", "+i", imageOf(path));
+        isFailing = true;
+    }
+
+    /** Mounts the volume anew on a device that works. What had only reached the page cache is gone. */
+    public void heal() throws IOException {
+        close();
+        run("mount", "-o", "loop", imageOf(path), path.toString());
+    }
+
     long freeBytes() throws IOException {
         return Files.getFileStore(path).getUsableSpace();
     }
@@ -71,6 +84,14 @@ public final class TestVolume implements AutoCloseable {
     @Override
     public void close() throws IOException {
         run("umount", path.toString());
+        if (isFailing) {
+            run("chattr", "-i", imageOf(path));
+            isFailing = false;
+        }
+    }
+
+    private static String imageOf(Path directory) {
+        return directory + ".image";
     }
 
     private static void assumeRoot() {

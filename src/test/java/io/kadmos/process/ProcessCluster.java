@@ -117,7 +117,7 @@ final class ProcessCluster implements AutoCloseable {
         return holders.containsAll(running().stream().map(ProcessNode::name).toList());
     }
 
-    /** Waits until every running node says that a node is in a state. */
+    /** Waits until every other running node says that a node is in a state. */
     void awaitState(String name, String state) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!statesOf(name).stream().allMatch(state::equals)) {
@@ -128,10 +128,10 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** In which state each running node says that a node is. */
+    /** In which state each other running node says that a node is. */
     List<String> statesOf(String name) throws IOException, InterruptedException {
         List<String> states = new ArrayList<>();
-        for (ProcessNode asked : running()) {
+        for (ProcessNode asked : running().stream().filter(other -> !other.name().equals(name)).toList()) {
             for (JsonNode node : asked.cluster("/nodes").get("nodes")) {
                 if (node.get("name").asString().equals(name)) {
                     states.add(node.get("state").asString());

@@ -131,8 +131,13 @@ final class ProcessNode {
     /** SIGTERM, which may make it leave first. Returns the exit status. */
     int terminate() throws InterruptedException {
         started().destroy();
+        return awaitEnd();
+    }
+
+    /** Returns the exit status. */
+    int awaitEnd() throws InterruptedException {
         if (!started().waitFor(DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-            throw new AssertionError(name() + " does not end after SIGTERM");
+            throw new AssertionError(name() + " does not end");
         }
         return started().exitValue();
     }
