@@ -24,6 +24,7 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.dht.storage.DurableRows;
 
 /** Stories about clusters, each about one promise. */
 class ScenarioTest {
@@ -258,6 +259,38 @@ class ScenarioTest {
         assertThat(readyAfter(TO_NOTICE_A_CLOCK)).hasSize(3);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aDiskThatWasPutBackToBeforeItsClusterMakesNoMajority(int victim) {
+        Scenario scenario = Scenario.beforeForming(SimulationOptions.calm(1, 3));
+        int holder = (victim + 1) % 3;
+        int behind = (victim + 2) % 3;
+        scenario.machine(victim).disk().takeSnapshot();
+        scenario.cluster().bootAll();
+        scenario.untilReady();
+        scenario.until(() -> scenario.cluster().mayRollBack(scenario.machine(victim)));
+        Partition without = scenario.isolate(behind);
+        assertThat(scenario.put(holder, KEY, "hello")).isInstanceOf(Written.class);
+        scenario.machine(victim).rollBack(scenario.cluster().newDisk());
+        scenario.machine(holder).crash();
+        scenario.network().heal(without);
+
+        Partition alone = scenario.isolate(victim);
+        IntStream.range(0, 40).forEach(_ -> restart(scenario, victim));
+        scenario.network().heal(alone);
+        scenario.hurry();
+        scenario.until(() -> scenario.machine(victim).disk().durable()
+                .containsKey(new RowName(DurableRows.nameOfFormation())));
+        scenario.pass(Duration.ofMillis(20));
+        restart(scenario, victim);
+        scenario.pass(Duration.ofSeconds(8));
+
+        assertThat(RecoveryTest.text(scenario.get(behind, KEY))).isNotEqualTo("nothing");
+        scenario.cluster().bootAll();
+        scenario.until(() -> !scenario.machine(victim).isRolledBack() && scenario.cluster().isSettled());
+        assertThat(valueOf(scenario.get(behind, KEY))).isEqualTo("hello");
+    }
+
     private List<Machine> readyAfter(Duration time) {
         three.pass(time);
         three.cluster().machines().forEach(Machine::askReadiness);
@@ -280,5 +313,11 @@ class ScenarioTest {
                     StandardCharsets.UTF_8)).orElse("nothing");
             case NotApplied(var reason) -> reason.toString();
         };
+    }
+
+    private static void restart(Scenario scenario, int machine) {
+        scenario.machine(machine).crash();
+        scenario.cluster().boot(scenario.machine(machine));
+        scenario.pass(Duration.ofMillis(100));
     }
 }

@@ -68,6 +68,9 @@ final class Simulation {
     }
 
     Report run() {
+        if (options.snapshotsEmptyDisks()) {
+            cluster.machines().forEach(machine -> machine.disk().takeSnapshot());
+        }
         cluster.bootAll();
         if (options.formsInPeace()) {
             until(FORMING_BOUND, this::isEachReady);

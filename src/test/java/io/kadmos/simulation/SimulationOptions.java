@@ -77,6 +77,14 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
                 Duration.ofSeconds(1), LARGE_CACHE, false);
     }
 
+    /**
+     * Whether rollbacks go back to before the first start. Not with a single initial member, which would form another
+     * cluster then (protocol.md §12.4).
+     */
+    boolean snapshotsEmptyDisks() {
+        return faults.contains(Fault.ROLLBACKS) && machines > 1 && seed % 3 == 0;
+    }
+
     /** The same world with nodes that keep next to no row in memory. */
     SimulationOptions withTinyCache() {
         return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,

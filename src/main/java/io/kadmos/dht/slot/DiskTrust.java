@@ -49,8 +49,10 @@ public final class DiskTrust {
     /** Whether a quorum of a configuration has confirmed the disk and no member has contradicted it. */
     public boolean covers(Configuration configuration) {
         boolean isAlone = configuration.members().size() == 1;
+        boolean isPair = configuration.members().size() == 2;
         return !isContradicted() && (isBelievedAlone || !isAlone)
-                && Votes.cast(configuration, member -> isConfirmedBy(member) || excused.contains(member)).isWon();
+                && Votes.cast(configuration, member -> isConfirmedBy(member) || (isPair && excused.contains(member)))
+                        .isWon();
     }
 
     /** A number that grows whenever {@link #covers} may have changed. */
@@ -90,8 +92,8 @@ public final class DiskTrust {
     }
 
     /**
-     * Does not wait for this member, which became one when the disk was believed in every slot already: it cannot have
-     * seen a later state (protocol.md C11). It is asked all the same.
+     * Does not wait for this newcomer in a configuration of two, where nobody else could confirm if it is lost
+     * (protocol.md B1, C11). It is asked all the same.
      */
     public void excuse(Member newcomer) {
         revision++;

@@ -141,6 +141,14 @@ public final class NodeFacts {
         disk.write(List.of(new Edit(UNCONFIRMED, null)), durable);
     }
 
+    /**
+     * Takes a confirmation back: the next start asks with this number of edits again (protocol.md B2). The caller does
+     * not wait for the write.
+     */
+    public void rememberUnconfirmed(long edits) {
+        remember(UNCONFIRMED, FactFormat.number(edits), () -> {});
+    }
+
     /** The addresses of peers when they were last remembered. */
     public List<Contact> peers() {
         return peers;

@@ -55,11 +55,13 @@ class DiskTrustTest {
     }
 
     @Test
-    void aNewcomerNeedNotConfirmButMayContradict() {
+    void aNewcomerAmongTwoNeedNotConfirmButMayContradict() {
+        Configuration pair = new Configuration(1, List.of(SELF, ONE));
         trust.excuse(ONE);
-        assertThat(trust.covers(THREE)).isTrue();
-        trust.seen(ONE, 8);
+        assertThat(trust.covers(pair)).isTrue();
         assertThat(trust.covers(THREE)).isFalse();
+        trust.seen(ONE, 8);
+        assertThat(trust.covers(pair)).isFalse();
     }
 
     @Test

@@ -104,13 +104,25 @@ public final class DiskWitnesses {
     public void changed(Slot slot) {
         isOutdated = true;
         if (isConfirmed || isBelievedAlone()) {
-            context.table().configuration(slot).orElseThrow().members().stream()
-                    .filter(member -> !witnesses.contains(member)).forEach(trust()::excuse);
+            context.table().state(slot).ifPresent(this::excuseNewcomers);
         }
         boolean isNew = context.table().state(slot).filter(state -> addSharers(witnesses, state)).isPresent();
         if (isNew && !isAskDue) {
             isAskDue = true;
             context.loop().execute(this::ask);
+        }
+    }
+
+    /**
+     * Only who joins members that believe this disk is a newcomer. Other strangers may be members that a disk which was
+     * put back has forgotten (protocol.md B1).
+     */
+    private void excuseNewcomers(SlotState state) {
+        Configuration previous = state.succession().previous();
+        if (previous != null && !state.isActive() && previous.contains(context.self()) && trust().covers(previous)) {
+            state.current().members().stream()
+                    .filter(member -> !previous.contains(member) && !witnesses.contains(member))
+                    .forEach(trust()::excuse);
         }
     }
 
@@ -179,6 +191,7 @@ public final class DiskWitnesses {
     private void seen(Member witness, long edits) {
         trust().seen(witness, edits);
         if (trust().isContradicted()) {
+            own.facts.rememberUnconfirmed(trust().startedWith());
             contradicted.accept(witness, edits);
         } else {
             told = OptionalLong.empty();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.storage.NodeFacts;
 
 /** Whom a node asks about its disk, whom it tells, and what it answers itself. */
 class DiskWitnessesTest {
@@ -156,6 +158,62 @@ class DiskWitnessesTest {
                 .isInstanceOf(Response.Disagrees.class);
         assertThat(node.answerTo(ONE, question)).isEqualTo(new Response.DiskSeen(0));
         assertThat(node.answerTo(ONE, question)).isEqualTo(new Response.DiskSeen(5));
+    }
+
+    /** It may have been put back to its very beginning. */
+    @Test
+    void aDiskThatKnowsOfNobodyWaitsForTheInitialMembers() {
+        node.trust.believeAlone();
+        begin(SELF, ONE, TWO);
+        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
+    }
+
+    @Test
+    void aNewcomerWaitsForTheMembersThatItJoins() {
+        node.trust.believeAlone();
+        begin(ONE, TWO);
+        change(0, SELF, ONE, TWO);
+        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
+    }
+
+    @Test
+    void aConfirmedDiskWaitsForStrangersWithWhomItIsSaidToHaveSharedASlot() {
+        begin(SELF, ONE);
+        node.answer(ONE, SAW_NO_MORE);
+        node.nextQuestions();
+        node.table.learn(new Slot(0), new Succession(new Configuration(7, List.of(SELF, TWO)),
+                new Configuration(8, List.of(SELF, TWO, NEWCOMER))));
+        assertThat(isBelievedAmong(SELF, NEWCOMER)).isFalse();
+    }
+
+    @Test
+    void aLateContradictionTakesTheConfirmationBackForTheNextStart() {
+        begin(SELF, ONE, TWO);
+        node.answer(ONE, SAW_NO_MORE);
+        node.nextQuestions();
+        LongStream.rangeClosed(0, STARTED_WITH).forEach(_ -> write());
+        node.answer(TWO, new Response.DiskSeen(STARTED_WITH + 1));
+        node.nextQuestions();
+        node.disk.sync();
+
+        NodeFacts next = new NodeFacts(node.disk);
+        next.load(_ -> {});
+        node.nextQuestions();
+
+        assertThat(next.unconfirmedEdits()).isEqualTo(STARTED_WITH);
+    }
+
+    /** The member that confirmed may have been away since the snapshot, and replaced long ago. */
+    @Test
+    void amongThreeMembersANewcomerCountsOnlyWhenItHasConfirmed() {
+        begin(SELF, ONE, TWO);
+        node.answer(ONE, SAW_NO_MORE);
+        node.nextQuestions();
+        change(0, SELF, TWO, NEWCOMER);
+        assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isFalse();
+        node.answer(NEWCOMER, SAW_NO_MORE);
+        node.nextQuestions();
+        assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isTrue();
     }
 
     private void begin(Member... members) {
