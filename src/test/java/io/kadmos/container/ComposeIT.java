@@ -28,8 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
  * nothing else may have them meanwhile.
  */
 @Testcontainers(disabledWithoutDocker = true)
-@ResourceLock(ContainerClusterIT.CONTAINERS)
-@Order(ContainerClusterIT.LAST - 1)
+@ResourceLock(HostNetwork.LOCK)
+@Order(HostNetwork.FIRST_TURN - 1)
 final class ComposeIT {
 
     /** Apart from a cluster that a developer may have here. */

@@ -20,16 +20,10 @@ import org.testcontainers.junit.jupiter.Testcontainers;
  * missed.
  */
 @Testcontainers(disabledWithoutDocker = true)
-@ResourceLock(ContainerClusterIT.CONTAINERS)
-@Order(ContainerClusterIT.LAST)
+@ResourceLock(HostNetwork.LOCK)
+@Order(HostNetwork.FIRST_TURN) // it builds the image, which mostly waits, beside the longest classes
 final class ContainerClusterIT {
 
-    /** Five containers are enough for a machine. */
-    static final String CONTAINERS = "containers";
-    /**
-     * Of several workers one takes classes from the end: it builds the image, which mostly waits, beside the longest.
-     */
-    static final int LAST = Integer.MAX_VALUE;
     private static final int TRIES = 10;
 
     private static ContainerCluster cluster;

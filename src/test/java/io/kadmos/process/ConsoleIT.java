@@ -15,9 +15,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+import io.kadmos.container.HostNetwork;
 
 /** The console in a real browser, before five nodes in processes. */
-@Order(3)
+@ResourceLock(HostNetwork.LOCK)
+@Order(HostNetwork.FIRST_TURN - 2)
 final class ConsoleIT {
 
     private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "node-4", "node-5");
