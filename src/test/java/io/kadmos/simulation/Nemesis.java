@@ -6,12 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.node.Node;
-import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
 
@@ -22,8 +19,6 @@ final class Nemesis {
     private static final long SHORTEST_ABSENCE_NANOS = 4_000_000L;
     /** Some ten years. */
     private static final double MOST_HOURS = 100_000;
-    private static final long NOTICE_CHECK_NANOS = 200_000_000L;
-    private static final long LONGEST_UNNOTICED_NANOS = 15_000_000_000L;
 
     /** Long enough for the node to notice. */
     private static final long LONGEST_HANG_NANOS = 15_000_000_000L;
@@ -38,18 +33,18 @@ final class Nemesis {
     private final SimulationOptions options;
     private final RandomGenerator random;
     private final Map<Fault, Integer> injected = new TreeMap<>();
+    private final DiskCopies copies;
     private boolean active;
-    /** A copy of a running machine, of which no node has told yet. */
-    private @Nullable Machine copy;
 
     Nemesis(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
         this.cluster = cluster;
         this.options = options;
         this.random = world.fork();
+        this.copies = new DiskCopies(world, cluster, what -> inject(Fault.DISK_COPIES, what));
     }
 
-    /** How often each fault was injected; those that last count once. */
+    /** How often each fault happened; one that was drawn when the cluster could not have survived it does not count. */
     Map<Fault, Integer> injected() {
         return injected;
     }
@@ -65,7 +60,7 @@ final class Nemesis {
     void heal() {
         active = false;
         world.timeline().add("healed");
-        endCopy();
+        copies.end();
         world.network().calm();
         for (Machine machine : cluster.machines()) {
             machine.disk().health(DiskHealth.GOOD);
@@ -94,50 +89,56 @@ final class Nemesis {
     private void strike() {
         List<Fault> faults = new ArrayList<>(options.faults());
         faults.remove(Fault.TWO_VERSIONS); // every restart may change the release, whatever it comes from
-        if (faults.isEmpty() || copy != null) {
+        if (faults.isEmpty() || copies.isOneRunning()) {
             return;
         }
         Fault fault = faults.get(random.nextInt(faults.size()));
         Machine victim = cluster.present().get(random.nextInt(cluster.present().size()));
         switch (fault) {
-            case LOSS, DUPLICATION, BIT_FLIPS, SLOW_DATAGRAMS -> changeWeather();
-            case SLOW_SYNCS, READ_ERRORS -> changeDisks();
+            case LOSS, DUPLICATION, BIT_FLIPS, SLOW_DATAGRAMS -> inject(fault, "the network has " + changeWeather());
+            case SLOW_SYNCS, READ_ERRORS -> inject(fault, "the disk of node-" + changeDisks().index() + " changes");
             case PARTITIONS -> partition();
             case CRASHES -> crash(victim);
-            case SHUTDOWNS -> shutDown(victim);
+            case SHUTDOWNS, NEW_ADDRESSES -> shutDown(fault, victim);
             case PAUSES -> pause(victim);
-            case CLOCK_STEPS -> step(victim, Duration.ofMillis(random.nextLong(-10_000, 10_001)));
-            case HOUR_STEPS -> step(victim, Duration.ofHours(random.nextBoolean() ? 1 : -1));
+            case CLOCK_STEPS -> step(fault, victim, Duration.ofMillis(random.nextLong(-10_000, 10_001)));
+            case HOUR_STEPS -> step(fault, victim, Duration.ofHours(random.nextBoolean() ? 1 : -1));
             case BIT_ROT -> rot(victim);
             case FULL_DISKS -> fill(victim);
-            case NEW_ADDRESSES -> shutDown(victim);
             case JOINS -> join();
             case DRAINS -> drain(victim);
             case DISK_LOSSES -> loseDisk(victim);
             case ROLLBACKS -> rollBack(victim);
             case HUNG_DISKS -> hang(victim);
             case CLOCK_JUMPS -> jump(victim);
-            case DISK_COPIES -> copyDisk(victim);
+            case DISK_COPIES -> copies.start(victim);
             case CRASH_LOOPS -> crashAgain(victim, random.nextInt(3, MOST_CRASHES_OF_A_LOOP));
             case GIVE_UPS -> giveUp(victim);
             case WORN_DISKS -> wear(victim);
             case SPOILED_STARTS -> spoil(victim);
             case TWO_VERSIONS -> throw new IllegalStateException("nothing that strikes");
         }
+    }
+
+    private void inject(Fault fault, String what) {
         injected.merge(fault, 1, Integer::sum);
+        world.timeline().add(what);
     }
 
-    private void changeWeather() {
+    private NetworkWeather changeWeather() {
         double severity = random.nextDouble();
-        world.network().weather(new NetworkWeather(Duration.ofNanos(random.nextLong(100_000, 20_000_000)),
+        NetworkWeather weather = new NetworkWeather(Duration.ofNanos(random.nextLong(100_000, 20_000_000)),
                 rate(Fault.SLOW_DATAGRAMS, 0.005), rate(Fault.LOSS, 0.3 * severity),
-                rate(Fault.DUPLICATION, 0.2 * severity), rate(Fault.BIT_FLIPS, 0.001)));
+                rate(Fault.DUPLICATION, 0.2 * severity), rate(Fault.BIT_FLIPS, 0.001));
+        world.network().weather(weather);
+        return weather;
     }
 
-    private void changeDisks() {
+    private Machine changeDisks() {
         Machine machine = cluster.present().get(random.nextInt(cluster.present().size()));
         machine.disk().health(new DiskHealth(Duration.ofNanos(random.nextLong(50_000, 5_000_000)),
                 rate(Fault.SLOW_SYNCS, 0.02), rate(Fault.READ_ERRORS, 0.05)));
+        return machine;
     }
 
     private double rate(Fault fault, double rate) {
@@ -149,7 +150,7 @@ final class Nemesis {
         Partition.Shape shape = shapes[random.nextInt(shapes.length)];
         Partition partition = Partition.draw(shape, cluster.machines().size(), world.scheduler(), random);
         Duration duration = Duration.ofMillis(random.nextLong(100, 6_000));
-        world.timeline().add("partition " + shape + " for " + duration);
+        inject(Fault.PARTITIONS, "partition " + shape + " for " + duration);
         world.network().cut(partition);
         world.scheduler().after(duration.toNanos(), () -> world.network().heal(partition));
     }
@@ -158,14 +159,14 @@ final class Nemesis {
         boolean isOfAll = random.nextInt(6) == 0;
         List<Machine> victims = isOfAll ? cluster.present() : List.of(victim);
         for (Machine each : victims) {
-            world.timeline().add("node-" + each.index() + " crashes");
+            inject(Fault.CRASHES, "node-" + each.index() + " crashes");
             each.crash();
             bootLater(each);
         }
     }
 
-    private void shutDown(Machine victim) {
-        world.timeline().add("node-" + victim.index() + " is shut down");
+    private void shutDown(Fault fault, Machine victim) {
+        inject(fault, "node-" + victim.index() + " is shut down");
         victim.terminate(() -> bootLater(victim));
     }
 
@@ -185,14 +186,14 @@ final class Nemesis {
         if (!absent.isEmpty()) {
             Machine newcomer = absent.get(random.nextInt(absent.size()));
             cluster.boot(newcomer);
-            world.timeline().add("node-" + newcomer.index() + " joins at " + newcomer.endpoint());
+            inject(Fault.JOINS, "node-" + newcomer.index() + " joins at " + newcomer.endpoint());
         }
     }
 
     /** A machine drains to leave for good; it goes when its node says that it has handed over everything. */
     private void drain(Machine victim) {
         if (cluster.present().size() > 2 && victim.isServing()) {
-            world.timeline().add("node-" + victim.index() + " drains");
+            inject(Fault.DRAINS, "node-" + victim.index() + " drains");
             victim.drain(() -> {
                 world.timeline().add("node-" + victim.index() + " has drained and goes");
                 cluster.drains();
@@ -206,7 +207,7 @@ final class Nemesis {
     /** Loses one disk of a slot at most until that slot is whole again: the protocol promises to survive no more. */
     private void loseDisk(Machine victim) {
         if (cluster.mayLoseDisk()) {
-            world.timeline().add("node-" + victim.index() + " loses its disk");
+            inject(Fault.DISK_LOSSES, "node-" + victim.index() + " loses its disk");
             victim.loseDisk(cluster.newDisk());
             bootLater(victim);
         }
@@ -215,7 +216,7 @@ final class Nemesis {
     /** A node that does not believe its disk any more does not start, and gets another one: that is one lost disk. */
     private void spoil(Machine victim) {
         if (cluster.mayLoseDisk()) {
-            world.timeline().add("node-" + victim.index() + " crashes, and its disk has lost a bit");
+            inject(Fault.SPOILED_STARTS, "node-" + victim.index() + " crashes, and its disk has lost a bit");
             victim.spoilDisk(cluster.newDisk());
             bootLater(victim);
         }
@@ -226,7 +227,7 @@ final class Nemesis {
         if (!active || times == 0 || victim.hasDeparted()) {
             return;
         }
-        world.timeline().add("node-" + victim.index() + " crashes, and will " + times + " times");
+        inject(Fault.CRASH_LOOPS, "node-" + victim.index() + " crashes, and will " + times + " times");
         victim.crash();
         bootLater(victim);
         world.scheduler().after(random.nextLong(LONGEST_LIFE_NANOS), () -> crashAgain(victim, times - 1));
@@ -238,7 +239,7 @@ final class Nemesis {
      */
     private void giveUp(Machine victim) {
         if (cluster.present().size() > 2 && cluster.mayLoseDisk()) {
-            world.timeline().add("node-" + victim.index() + " is gone for good");
+            inject(Fault.GIVE_UPS, "node-" + victim.index() + " is gone for good");
             Intent intent = options.seed() % 2 == 0 ? Intent.GIVE_UP : Intent.ACT;
             RecoveryOrder order = new RecoveryOrder(Set.of(victim.member()), intent);
             victim.loseDisk(cluster.newDisk());
@@ -270,72 +271,9 @@ final class Nemesis {
             world.timeline().add("a snapshot of node-" + victim.index() + "'s disk is taken");
             victim.disk().takeSnapshot();
         } else if (cluster.mayRollBack(victim)) {
-            world.timeline().add("node-" + victim.index() + "'s disk is put back to its snapshot");
+            inject(Fault.ROLLBACKS, "node-" + victim.index() + "'s disk is put back to its snapshot");
             victim.rollBack(cluster.newDisk());
             bootLater(victim);
-        }
-    }
-
-    /**
-     * Starts a copy of a running machine, when every other one has met it. As long as the copy has not said that it is
-     * one, nothing else goes wrong: nobody could tell the copy of a node that does not answer from that node after a
-     * restart. For the same reason nobody drains, for who has drained goes.
-     */
-    private void copyDisk(Machine victim) {
-        List<Machine> present = List.copyOf(cluster.present());
-        if (present.size() > 1 && isCalm(present)) {
-            List<CompletableFuture<Boolean>> meetings = present.stream().map(machine -> hasMet(machine, victim))
-                    .toList();
-            var _ = CompletableFuture.allOf(meetings.toArray(CompletableFuture[]::new)).thenRun(() -> {
-                if (active && copy == null && isCalm(present) && meetings.stream().allMatch(CompletableFuture::join)) {
-                    startCopy(victim);
-                }
-            });
-        }
-        present.forEach(Machine::askReadiness);
-    }
-
-    private boolean isCalm(List<Machine> present) {
-        return world.network().isWhole() && present.stream()
-                .allMatch(machine -> machine.isReady() && !machine.isFrozen() && !machine.isDraining());
-    }
-
-    /** Whether a machine's node knows the other machine's where it is now. */
-    private static CompletableFuture<Boolean> hasMet(Machine machine, Machine other) {
-        return machine.node().orElseThrow().status().thenApply(status -> status.nodes().stream()
-                .anyMatch(peer -> peer.name().equals(other.identity().name())
-                        && peer.endpoint().equals(other.endpoint())));
-    }
-
-    private void startCopy(Machine victim) {
-        world.timeline().add("a copy of node-" + victim.index() + "'s disk is started");
-        Machine started = cluster.copy(victim, victim.index());
-        copy = started;
-        started.boot(started.endpoint());
-        expectNotice(started, world.scheduler().nowNanos() + LONGEST_UNNOTICED_NANOS);
-    }
-
-    private void expectNotice(Machine started, long deadlineNanos) {
-        world.scheduler().after(NOTICE_CHECK_NANOS, () -> {
-            if (copy != started) {
-                return;
-            }
-            started.askReadiness();
-            if (started.says(Readiness.Reason.DUPLICATE_DISK)) {
-                world.timeline().add("the copy has noticed that it is one");
-                endCopy();
-            } else if (world.scheduler().nowNanos() < deadlineNanos) {
-                expectNotice(started, deadlineNanos);
-            } else {
-                world.findings().add("a running copy of " + started.identity().name() + " goes unnoticed: " + started);
-            }
-        });
-    }
-
-    private void endCopy() {
-        if (copy != null) {
-            copy.crash();
-            copy = null;
         }
     }
 
@@ -345,12 +283,12 @@ final class Nemesis {
         if (victim.isFrozen()) {
             return;
         }
-        world.timeline().add("node-" + victim.index() + " pauses for " + millis + " ms");
+        inject(Fault.PAUSES, "node-" + victim.index() + " pauses for " + millis + " ms");
         victim.freeze(Duration.ofMillis(millis));
     }
 
-    private void step(Machine victim, Duration by) {
-        world.timeline().add("node-" + victim.index() + "'s clock steps by " + by);
+    private void step(Fault fault, Machine victim, Duration by) {
+        inject(fault, "node-" + victim.index() + "'s clock steps by " + by);
         victim.stepClock(by);
     }
 
@@ -359,19 +297,20 @@ final class Nemesis {
         long hours = (long) Math.pow(MOST_HOURS, random.nextDouble());
         Duration by = Duration.ofHours(random.nextBoolean() ? hours : -hours).plusMillis(random.nextLong(3_600_000));
         boolean isOfAll = random.nextInt(3) == 0;
-        (isOfAll ? cluster.machines() : List.of(victim)).forEach(machine -> step(machine, by));
+        (isOfAll ? cluster.machines() : List.of(victim)).forEach(machine -> step(Fault.CLOCK_JUMPS, machine, by));
         if (random.nextInt(3) == 0) {
             crash(victim);
         }
     }
 
     private void rot(Machine victim) {
-        world.timeline().add("a row of node-" + victim.index() + " rots");
-        victim.disk().rot();
+        if (victim.disk().rot()) {
+            inject(Fault.BIT_ROT, "a row of node-" + victim.index() + " rots");
+        }
     }
 
     private void hang(Machine victim) {
-        world.timeline().add("node-" + victim.index() + "'s disk hangs");
+        inject(Fault.HUNG_DISKS, "node-" + victim.index() + "'s disk hangs");
         victim.disk().hang(true);
         world.scheduler().after(random.nextLong(LONGEST_HANG_NANOS), () -> victim.disk().hang(false));
     }
@@ -380,14 +319,14 @@ final class Nemesis {
     private void wear(Machine victim) {
         List<RowName> records = victim.disk().durable().keySet().stream().filter(RowName::isRecord).toList();
         if (!records.isEmpty()) {
-            world.timeline().add("a part of node-" + victim.index() + "'s disk becomes unreadable");
+            inject(Fault.WORN_DISKS, "a part of node-" + victim.index() + "'s disk becomes unreadable");
             cluster.machines().forEach(machine -> machine.disk().wear(null));
             victim.disk().wear(records.get(random.nextInt(records.size())));
         }
     }
 
     private void fill(Machine victim) {
-        world.timeline().add("node-" + victim.index() + "'s disk is full");
+        inject(Fault.FULL_DISKS, "node-" + victim.index() + "'s disk is full");
         victim.disk().full(true);
         world.scheduler().after(random.nextLong(5_000_000_000L), () -> victim.disk().full(false));
     }

@@ -193,20 +193,22 @@ final class SimulatedDisk {
         return altered;
     }
 
-    /** Flips one bit of a stored record, if the ledger allows it. */
-    void rot() {
+    /** Flips one bit of a stored record, if the ledger allows it. Returns whether it did. */
+    boolean rot() {
         List<RowName> records = durable.keySet().stream().filter(RowName::isRecord).toList();
         if (records.isEmpty()) {
-            return;
+            return false;
         }
         RowName row = records.get(random.nextInt(records.size()));
         byte[] stored = durable.get(row);
-        if (stored != null && ledger.mayDamage(row, machine)) {
-            byte[] rotten = stored.clone();
-            rotten[random.nextInt(rotten.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-            durable.put(row, rotten);
-            visible.replace(row, stored, rotten);
+        if (stored == null || !ledger.mayDamage(row, machine)) {
+            return false;
         }
+        byte[] rotten = stored.clone();
+        rotten[random.nextInt(rotten.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        durable.put(row, rotten);
+        visible.replace(row, stored, rotten);
+        return true;
     }
 
     /** Flips one bit of a stored record, whatever that costs. */

@@ -136,6 +136,7 @@ final class Simulation {
     private boolean replaceDisks(List<Machine> machines) {
         for (Machine machine : machines) {
             if (!until(LIVENESS_BOUND, cluster::mayLoseDisk)) {
+                workload.history().count("runs judged without liveness");
                 return false;
             }
             operator.replaceDisk(machine);
