@@ -6,8 +6,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Written;
 
 /** Stories of values with a time to live, and of clocks that would have them end too early or never. */
@@ -105,12 +113,29 @@ final class LeaseStories {
         all(machines).forEach(machine -> story.mustRead(machine, "nothing"));
     }
 
-    /** Neither a read nor a write that wants nothing to be there ends a lease that has hours to live. */
+    /** No read, listing or write that wants nothing to be there ends or hides a lease that has hours to live. */
     private static void mustNotTake(Story story, int through) {
         story.mayOnlyRead(through, "held");
+        mustNotHide(story, through);
         Story.Writing thief = story.beginPut(through, "stolen", new Conditions(null, new Tags.Any()), SOON);
         if (story.answer(thief.outcome()) instanceof Written) {
             story.contradict("node-" + through + " lets a client take a lease that another one holds");
+        }
+    }
+
+    /** An export lists the keys of each slot, and reads them as clients do. */
+    private static void mustNotHide(Story story, int through) {
+        Node node = story.machine(through).node().orElseThrow();
+        Key key = Key.of(story.key());
+        story.mayOnlyAnswer(node.get(key, Consistency.LOCAL, Call.within(Scenario.TIMEOUT)), "held");
+        KeyRanges range = new KeyRanges(List.of(KeyRange.of(story.key(), "")));
+        if (story.answer(node.list(range, 1, Call.within(Scenario.TIMEOUT))) instanceof RangePage page
+                && page.entries().isEmpty()) {
+            story.contradict("node-" + through + " does not list a lease that a client holds");
+        }
+        if (story.answer(node.list(story.slot(), null, Call.within(Scenario.TIMEOUT))) instanceof KeyPage page
+                && !page.keys().contains(key)) {
+            story.contradict("node-" + through + " would not export a lease that a client holds");
         }
     }
 
