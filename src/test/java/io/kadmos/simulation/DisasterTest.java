@@ -88,6 +88,21 @@ class DisasterTest {
         expectWholeWith(left);
     }
 
+    /** A node that refuses its disk gets an empty one. One initial member is spared, or they would form anew. */
+    @Test
+    void anyMachinesButOneStartWithDamagedFacts() {
+        List<Machine> others = cluster.present().stream().filter(machine -> machine.index() > 0).toList();
+        for (Machine spoiled : some(others, 1 + random.nextInt(others.size()))) {
+            spoiled.spoilDisk(cluster.newDisk());
+            cluster.boot(spoiled);
+        }
+        List<String> left = calmDown();
+
+        recover();
+
+        expectWholeWith(left);
+    }
+
     /** Returns the keys of which a replica has a sound row then. */
     private List<String> calmDown() {
         scenario.network().calm();
