@@ -55,5 +55,7 @@ enum Fault {
     /** A part of a disk stays unreadable. */
     WORN_DISKS,
     /** What a node knows beside its rows has lost a bit when it starts. */
-    SPOILED_STARTS
+    SPOILED_STARTS,
+    /** All that is sent to a process shares a link of little bandwidth, which drops what its queue does not hold. */
+    NARROW_LINKS
 }

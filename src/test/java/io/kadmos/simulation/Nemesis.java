@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
+import io.kadmos.dht.channel.Link;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
@@ -22,6 +23,10 @@ final class Nemesis {
 
     /** Long enough for the node to notice. */
     private static final long LONGEST_HANG_NANOS = 15_000_000_000L;
+
+    /** A mebibyte passes the narrowest link in about the time that a client waits. */
+    private static final double LEAST_MEGABITS = 5;
+    private static final double MOST_MEGABITS = 200;
 
     private static final int MOST_CRASHES_OF_A_LOOP = 12;
     private static final long LONGEST_LIFE_NANOS = 3_000_000_000L;
@@ -53,6 +58,9 @@ final class Nemesis {
         active = true;
         changeWeather();
         changeDisks();
+        if (options.has(Fault.NARROW_LINKS)) {
+            narrowLinks();
+        }
         wait(this::strike);
     }
 
@@ -89,6 +97,7 @@ final class Nemesis {
     private void strike() {
         List<Fault> faults = new ArrayList<>(options.faults());
         faults.remove(Fault.TWO_VERSIONS); // every restart may change the release, whatever it comes from
+        faults.remove(Fault.NARROW_LINKS); // they are narrow from the beginning
         if (faults.isEmpty() || copies.isOneRunning()) {
             return;
         }
@@ -116,7 +125,7 @@ final class Nemesis {
             case GIVE_UPS -> giveUp(victim);
             case WORN_DISKS -> wear(victim);
             case SPOILED_STARTS -> spoil(victim);
-            case TWO_VERSIONS -> throw new IllegalStateException("nothing that strikes");
+            case TWO_VERSIONS, NARROW_LINKS -> throw new IllegalStateException("nothing that strikes");
         }
     }
 
@@ -132,6 +141,13 @@ final class Nemesis {
                 rate(Fault.DUPLICATION, 0.2 * severity), rate(Fault.BIT_FLIPS, 0.001));
         world.network().weather(weather);
         return weather;
+    }
+
+    private void narrowLinks() {
+        int megabitsPerSecond = (int) (LEAST_MEGABITS * Math.pow(MOST_MEGABITS / LEAST_MEGABITS, random.nextDouble()));
+        int queueBytes = random.nextInt(16, 257) << 10;
+        inject(Fault.NARROW_LINKS, "links carry " + megabitsPerSecond + " Mbit/s and queue " + queueBytes + " bytes");
+        world.network().links(() -> new Link(megabitsPerSecond, queueBytes));
     }
 
     private Machine changeDisks() {

@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.channel.Link;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
 
@@ -30,6 +32,8 @@ final class SimulatedNetwork {
     private final RandomGenerator random;
     private final Map<Endpoint, Socket> sockets = new HashMap<>();
     private final List<Partition> partitions = new ArrayList<>();
+    private final Map<Endpoint, Link> links = new HashMap<>();
+    private Supplier<Link> newLink = Link::wide;
     private NetworkWeather weather = NetworkWeather.CALM;
     private long carried;
     private BiConsumer<Endpoint, byte[]> recorder = (to, datagram) -> {};
@@ -55,6 +59,12 @@ final class SimulatedNetwork {
         weather = changed;
     }
 
+    /** From now on all that is sent to an endpoint passes one such link. */
+    void links(Supplier<Link> each) {
+        links.clear();
+        newLink = each;
+    }
+
     /** Cuts links until the partition is healed; several add up. */
     void cut(Partition partition) {
         partitions.add(partition);
@@ -69,9 +79,10 @@ final class SimulatedNetwork {
         return partitions.isEmpty();
     }
 
-    /** Ends every partition and all bad weather. */
+    /** Ends every partition and all bad weather, and makes all links wide. */
     void calm() {
         partitions.clear();
+        links(Link::wide);
         weather = NetworkWeather.CALM;
     }
 
@@ -103,8 +114,11 @@ final class SimulatedNetwork {
             datagram[random.nextInt(datagram.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
         }
         from.busyUntilNanos = Math.max(from.busyUntilNanos, scheduler.nowNanos()) + NANOS_PER_DATAGRAM;
-        long delay = from.busyUntilNanos - scheduler.nowNanos() + weather.delayNanos(random);
-        scheduler.after(delay, () -> arrive(from.endpoint, to, datagram));
+        long queued = links.computeIfAbsent(to, _ -> newLink.get()).pass(datagram.length, scheduler.nowNanos());
+        if (queued != Link.FULL) {
+            long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + weather.delayNanos(random);
+            scheduler.after(delay, () -> arrive(from.endpoint, to, datagram));
+        }
     }
 
     private void arrive(Endpoint from, Endpoint to, byte[] datagram) {

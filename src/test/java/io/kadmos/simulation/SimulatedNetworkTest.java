@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import io.kadmos.dht.channel.Link;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
 
@@ -51,6 +52,18 @@ class SimulatedNetworkTest {
         send(1_000, 10);
         assertThat(arrived).hasSizeBetween(1_100, 1_300).anyMatch(datagram -> !Arrays.equals(datagram,
                 new byte[10]));
+    }
+
+    @Test
+    void aNarrowLinkQueuesAndThenDrops() {
+        listen(THERE, 1);
+        network.links(() -> new Link(0.4, 10_000));
+        send(100, 1_000);
+        assertThat(arrived).as("half of 0.8 Mbit in a second, and the queue").hasSizeBetween(59, 61);
+        arrived.clear();
+        network.calm();
+        send(100, 1_000);
+        assertThat(arrived).hasSize(100);
     }
 
     @Test

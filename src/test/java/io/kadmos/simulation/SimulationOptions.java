@@ -171,6 +171,9 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
         if (new SplittableRandom(seed ^ 0x636f70696573L).nextInt(4) == 0) {
             faults.add(Fault.DISK_COPIES);
         }
+        if (new SplittableRandom(seed ^ 0x6e6172726f77L).nextInt(6) == 0) {
+            faults.add(Fault.NARROW_LINKS);
+        }
         if (faults.contains(Fault.DISK_COPIES)) {
             faults.remove(Fault.TWO_VERSIONS); // a copy that an older release runs hears nobody, and serves nothing
         }
