@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.DrainStatus;
@@ -37,6 +39,18 @@ class DepartureTest {
         assertThat(status(scenario, 2).moved()).as(status(scenario, 2).detail())
                 .isEqualTo(status(scenario, 2).total());
         everythingIsRead(scenario, 0);
+    }
+
+    /** Hundreds of slots have the dead one as their nearest member, from which a newcomer would fetch first. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aDeadMemberCostsADrainSecondsHoweverManySlotsThereAre(int dead) {
+        Scenario scenario = acquainted(SimulationOptions.calm(3, 4).withSlotBits(11));
+        scenario.machine(dead).crash();
+        scenario.pass(UNTIL_SUSPECT);
+        scenario.machine(0).drain(() -> {});
+        scenario.pass(Duration.ofSeconds(10));
+        assertThat(status(scenario, 0).state()).as(status(scenario, 0).detail()).isEqualTo(State.DRAINED);
     }
 
     /** No third node is there, so the slots wait for the dead one, until an operator says that it never comes back. */

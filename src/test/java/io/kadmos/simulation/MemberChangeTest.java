@@ -20,7 +20,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 
 /** Slots get other members: what the nodes tell of it, which slots come first, and what becomes of a failure. */
@@ -77,7 +76,7 @@ class MemberChangeTest {
     /** All members forget that one of them proposed a newcomer, but not that they have accepted it. */
     @Test
     void whatAProposerLeftOpenIsFinished() {
-        Scenario scenario = acquainted(withSlots(1, SimulationOptions.calm(3, 3).withSpares(1, COPIES)));
+        Scenario scenario = acquainted(SimulationOptions.calm(3, 3).withSpares(1, COPIES).withSlotBits(1));
         List<Machine> members = scenario.cluster().present();
         scenario.cluster().boot(scenario.machine(3));
         scenario.network().weather(new NetworkWeather(Duration.ofMillis(50), 0, 0, 0, 0));
@@ -121,7 +120,7 @@ class MemberChangeTest {
     /** Two nodes drain, and those that take over have slow disks: the nodes may not live until all is done. */
     @Test
     void slotsThatWouldLoseTheirMajorityComeFirst() {
-        Scenario scenario = acquainted(withSlots(6, SimulationOptions.calm(4, 6)));
+        Scenario scenario = acquainted(SimulationOptions.calm(4, 6).withSlotBits(6));
         Set<Slot> ofOne = slotsOf(scenario, 0);
         Set<Slot> ofTheOther = slotsOf(scenario, 1);
         List<Slot> endangered = ofOne.stream().filter(ofTheOther::contains).toList();
@@ -157,12 +156,6 @@ class MemberChangeTest {
         long before = scenario.world().scheduler().eventsRun();
         scenario.pass(Duration.ofMinutes(1));
         return scenario.world().scheduler().eventsRun() - before;
-    }
-
-    private static SimulationOptions withSlots(int bits, SimulationOptions options) {
-        return new SimulationOptions(options.seed(), options.machines(), options.spares(), options.copies(),
-                new SlotSpace(bits), options.faults(), true, 0, 0, false, options.trouble(), options.rowCacheBytes(),
-                false);
     }
 
     private static Scenario acquainted(SimulationOptions options) {

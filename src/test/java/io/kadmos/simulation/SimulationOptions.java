@@ -99,6 +99,12 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd);
     }
 
+    /** The same world with two to the power of so many slots. */
+    SimulationOptions withSlotBits(int bits) {
+        return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, formsInPeace, clients,
+                attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd);
+    }
+
     /** Three machines that crash and come back all the time, while datagrams are late and lost. */
     static SimulationOptions restarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 0, USUAL_COPIES, FEW_SLOTS,

@@ -3,6 +3,9 @@ package io.kadmos.dht.slot.transfer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,8 @@ public final class WarmUps {
     private final TransferProgress progress;
     private final Map<Slot, Entry> entries = new LinkedHashMap<>();
     private final Queue<Entry> waiting = new ArrayDeque<>();
+    /** When a fetch from a member last failed; forgotten after a minute or two. */
+    private final Map<Member, Duration> failed = new HashMap<>();
     private int running;
     /** The size of a slot, as far as the newest ones tell: it rises at once and falls slowly. */
     private long slotBytes = FEW_BYTES;
@@ -146,7 +151,7 @@ public final class WarmUps {
             Entry entry = waiting.remove();
             if (isWanted(entry)) {
                 running++;
-                fetch(entry, 0);
+                fetch(entry, sources(entry));
             } else {
                 entry.queued = false;
             }
@@ -160,15 +165,25 @@ public final class WarmUps {
         next();
     }
 
+    /**
+     * The members of a slot, last those that have failed most recently. Else a member that is dead, or whose disk
+     * hangs, would cost every slot a timeout.
+     */
+    private Iterator<Member> sources(Entry entry) {
+        return entry.members.stream()
+                .sorted(Comparator.comparing(failed::get, Comparator.nullsFirst(Comparator.naturalOrder()))).iterator();
+    }
+
     /** Fetches from one member; if that fails, from the next one. */
-    private void fetch(Entry entry, int index) {
-        if (index == entry.members.size()) {
+    private void fetch(Entry entry, Iterator<Member> sources) {
+        if (!sources.hasNext()) {
             entries.remove(entry.where.slot(), entry);
             ended(entry);
             return;
         }
+        Member source = sources.next();
         Configuration present = new Configuration(entry.where.epoch(), entry.members);
-        TransferPlan plan = new TransferPlan(List.of(entry.members.get(index)), present, present.quorum(),
+        TransferPlan plan = new TransferPlan(List.of(source), present, present.quorum(),
                 after -> new ListRows(entry.where, after), () -> isWanted(entry));
         new SlotTransfer(context, entry.where.slot(), plan, Pace.BELOW_CLIENTS, (rows, bytes) -> {
             entry.bytes += bytes;
@@ -178,7 +193,10 @@ public final class WarmUps {
                 entry.complete = true;
                 ended(entry);
             } else {
-                fetch(entry, index + 1);
+                if (isWanted(entry)) {
+                    failed.put(source, context.loop().uptime());
+                }
+                fetch(entry, sources);
             }
         }).start();
     }
@@ -195,6 +213,7 @@ public final class WarmUps {
     private void tidy() {
         Duration now = context.loop().uptime();
         entries.values().removeIf(entry -> now.minus(entry.asked).compareTo(FORGET_AFTER) > 0);
+        failed.values().removeIf(when -> now.minus(when).compareTo(FORGET_AFTER) > 0);
         start();
     }
 }
