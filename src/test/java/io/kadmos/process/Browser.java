@@ -10,9 +10,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/** The Chromium of this machine, without a screen. It remembers what pages complained about and whom they asked. */
-final class Browser implements AutoCloseable {
+/**
+ * The Chromium of this machine, without a screen. It remembers what pages complained about and whom they asked. As an
+ * extension of a test it adds the complaints to a failure, which by itself tells only what a page did not show.
+ */
+final class Browser implements AutoCloseable, TestExecutionExceptionHandler {
 
     private static final List<String> FLAGS = List.of("--no-sandbox", "--disable-gpu", "--disable-quic",
             "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync");
@@ -63,6 +68,11 @@ final class Browser implements AutoCloseable {
     /** Takes a picture of a whole page. */
     static void picture(Page page, String name) {
         page.screenshot(new Page.ScreenshotOptions().setFullPage(true).setPath(SCREENSHOTS.resolve(name + ".png")));
+    }
+
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
+        throw new AssertionError("the pages said " + complaints() + ", and then: " + failure.getMessage(), failure);
     }
 
     @Override

@@ -12,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -68,12 +70,16 @@ final class ConsoleIT {
                     allow: [read, write, delete, admin]
             """;
 
+    @RegisterExtension
+    @AutoClose
+    private final Browser browser = Browser.start();
+
     @TempDir
     private Path directory;
 
     @Test
     void showsTheClusterFollowsItAndChangesAValue() throws Exception {
-        try (Browser browser = Browser.start(); ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
             cluster.form();
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);
             page.setDefaultTimeout(PATIENCE_MILLIS);
@@ -84,12 +90,12 @@ final class ConsoleIT {
             writesReadsAndDeletesAValue(page);
             watchesALookup(page);
             explainsARead(page);
-            runsNoStoredScript(page, browser, cluster);
-            findsAndFollowsKeys(browser, cluster);
+            runsNoStoredScript(page, cluster);
+            findsAndFollowsKeys(cluster);
             showsTheRoutingTableOfAnotherNode(page);
             followsANodeThatDiesAndReturns(page, cluster);
             isUsableByKeyboard(page);
-            isUsableInTheDarkAndOnAPhone(browser, cluster);
+            isUsableInTheDarkAndOnAPhone(cluster);
 
             assertThat(browser.complaints()).filteredOn(each -> !each.startsWith(REFUSED))
                     .allMatch(each -> each.startsWith(BLOCKED));
@@ -100,10 +106,8 @@ final class ConsoleIT {
     @Test
     void asksForATokenAndTriesTheInterfaceWithIt() throws Exception {
         Path tokens = Files.writeString(directory.resolve("tokens.yml"), TOKENS);
-        try (Browser browser = Browser.start();
-                ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"),
-                        "--kadmos.replication.factor=1", "--kadmos.http.auth.mode=token",
-                        "--kadmos.http.auth.tokens-file=" + tokens)) {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alone"), "--kadmos.replication.factor=1",
+                "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens)) {
             cluster.form();
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);
             page.setDefaultTimeout(PATIENCE_MILLIS);
@@ -216,7 +220,7 @@ final class ConsoleIT {
                 .first()).isVisible();
     }
 
-    private static void runsNoStoredScript(Page page, Browser browser, ProcessCluster cluster) {
+    private void runsNoStoredScript(Page page, ProcessCluster cluster) {
         page.evaluate("body => fetch('/kv/trap', { method: 'PUT', headers: { 'Content-Type': 'text/html' }, body })",
                 TRAP);
         Page trap = browser.open(800, 600, ColorScheme.LIGHT);
@@ -228,7 +232,7 @@ final class ConsoleIT {
         trap.close();
     }
 
-    private static void findsAndFollowsKeys(Browser browser, ProcessCluster cluster) {
+    private void findsAndFollowsKeys(ProcessCluster cluster) {
         Page page = browser.open(1360, 900, ColorScheme.LIGHT);
         page.navigate("http://" + cluster.node("node-2").address() + "/console/keys.html");
         page.evaluate(SHOP);
@@ -270,7 +274,7 @@ final class ConsoleIT {
         assertThat(page.locator("#lookup")).isFocused();
     }
 
-    private static void isUsableInTheDarkAndOnAPhone(Browser browser, ProcessCluster cluster) {
+    private void isUsableInTheDarkAndOnAPhone(ProcessCluster cluster) {
         Page dark = browser.open(1360, 900, ColorScheme.DARK);
         dark.navigate("http://" + cluster.node("node-2").address() + "/console/");
         assertThat(dark.locator("#face g.node.active")).hasCount(NAMES.size());
