@@ -22,7 +22,7 @@ public final class TestVolume implements AutoCloseable {
     }
 
     /** Mounts a volume in memory on an empty directory. */
-    static TestVolume inMemory(Path directory, int mebibytes) throws IOException {
+    public static TestVolume inMemory(Path directory, int mebibytes) throws IOException {
         assumeRoot();
         run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", directory.toString());
         return new TestVolume(directory);
@@ -65,12 +65,12 @@ public final class TestVolume implements AutoCloseable {
         run("mount", "-o", "loop", imageOf(path), path.toString());
     }
 
-    long freeBytes() throws IOException {
+    public long freeBytes() throws IOException {
         return Files.getFileStore(path).getUsableSpace();
     }
 
     /** Another program takes all the space that is left. Returns its file. */
-    Path fill() throws IOException {
+    public Path fill() throws IOException {
         Path neighbour = path.resolve("neighbour");
         try (OutputStream out = Files.newOutputStream(neighbour)) {
             while (true) {

@@ -7,6 +7,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -128,9 +129,14 @@ final class ProcessNode {
         }
     }
 
-    /** SIGTERM, which may make it leave first. Returns the exit status. */
-    int terminate() throws InterruptedException {
+    /** SIGTERM, which may make it leave first. */
+    void askToStop() {
         started().destroy();
+    }
+
+    /** Asks it to stop, and returns the exit status. */
+    int terminate() throws InterruptedException {
+        askToStop();
         return awaitEnd();
     }
 
@@ -194,7 +200,12 @@ final class ProcessNode {
 
     /** Sends a request. Returns the status of the answer. */
     int send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return client.send(request.build(), BodyHandlers.discarding()).statusCode();
+        return send(request, BodyHandlers.discarding()).statusCode();
+    }
+
+    <T> HttpResponse<T> send(HttpRequest.Builder request, BodyHandler<T> body)
+            throws IOException, InterruptedException {
+        return client.send(request.build(), body);
     }
 
     /** What Prometheus reads. */

@@ -1,0 +1,79 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.machine.StoredRows;
+
+/** A node alone with one damaged row: no other copy can mend it, so an operator decides. */
+final class DamagedRecordIT {
+
+    private static final List<String> SOUND = IntStream.range(0, 20).mapToObj(i -> "key-" + i).toList();
+    private static final String DECISION = "An operator gave up the damaged copies of a key";
+
+    private final JsonMapper json = new JsonMapper();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theKeyIsRefusedAndNamedUntilAnOperatorGivesItUp() throws Exception {
+        ProcessNode node = new ProcessNode(directory.resolve("damaged"), FreePorts.draw(),
+                List.of("--kadmos.peer.bind-host=127.0.0.1"));
+        try (AutoCloseable _ = node::kill) {
+            node.start();
+            node.awaitReady();
+            for (String key : SOUND) {
+                assertThat(node.put(key, "value of " + key)).isEqualTo(201);
+            }
+            assertThat(node.put("color", "turquoise")).isEqualTo(201);
+            node.terminate();
+            StoredRows.damage(directory.resolve("damaged/data/db"), "turquoise");
+            node.start();
+            node.awaitReady();
+
+            assertThat(node.get("color").statusCode()).isEqualTo(503);
+            assertThat(node.put("color", "too early")).isEqualTo(503);
+            exportsAllOthers(node);
+            assertThat(node.cluster("/damaged")).hasToString("{\"keys\":[\"color\"],\"unlisted\":[],\"next\":null}");
+
+            giveUp(node);
+            assertThat(node.get("color").statusCode()).isEqualTo(404);
+            assertThat(node.put("color", "green")).isEqualTo(201);
+            assertThat(node.get("color").body()).isEqualTo("green");
+            assertThat(node.cluster("/damaged").get("keys")).isEmpty();
+        }
+    }
+
+    private void exportsAllOthers(ProcessNode node) throws Exception {
+        List<JsonNode> lines = node.send(node.request("/cluster/export"), BodyHandlers.ofString()).body().lines()
+                .map(json::readTree).toList();
+        assertThat(lines.subList(1, lines.size() - 1))
+                .allSatisfy(line -> assertThat(line.get("value").binaryValue()).asString(StandardCharsets.UTF_8)
+                        .isEqualTo("value of " + line.get("key").asString()))
+                .map(line -> line.get("key").asString()).containsExactlyInAnyOrderElementsOf(SOUND);
+        assertThat(lines.getLast())
+                .hasToString("{\"keys\":" + SOUND.size() + ",\"missing\":1,\"damaged\":[\"color\"]}");
+    }
+
+    private static void giveUp(ProcessNode node) throws Exception {
+        String keys = "{\"keys\":[\"color\"]}";
+        assertThat(node.post("/cluster/damaged", keys).statusCode()).as("without confirmation").isEqualTo(409);
+        assertThat(node.output()).doesNotContain(DECISION);
+
+        String clusterId = node.cluster("").at("/cluster/id").asString();
+        assertThat(node.post("/cluster/damaged?confirm=" + clusterId, keys).body())
+                .isEqualTo("{\"kept\":[],\"lost\":[\"color\"],\"undecided\":[]}");
+        node.awaitOutput(DECISION + ": key=" + Key.of("color").id() + " value=lost");
+    }
+}

@@ -1,0 +1,57 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Of four nodes under load one dies and another one drains; then an operator gives the dead one up. It would keep its
+ * place for a day, so nothing here ends because that time is over.
+ */
+@Order(3)
+final class DrainBesideDeadNodeIT {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theDrainEndsAndTheNodeThatWasGivenUpIsNotBelieved() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
+                "--kadmos.replication.replace-after=24h")) {
+            cluster.form();
+            ProcessNode leaver = cluster.node("carol");
+            ProcessNode dead = cluster.node("dave");
+            try (Phase phase = new Phase("a drain beside a dead node", cluster)) {
+                dead.kill();
+                leaver.drain();
+                leaver.awaitDrained();
+                System.out.println(leaver.cluster("/drain").get("detail").asString());
+                leaver.terminate();
+
+                cluster.awaitState(dead.name(), "suspect");
+                giveUp(dead, cluster.node("alice"));
+                dead.start();
+                dead.await("\"reason\":\"rolled-back\"");
+                phase.end();
+                System.out.println(phase);
+            }
+        }
+    }
+
+    private static void giveUp(ProcessNode dead, ProcessNode gateway) throws Exception {
+        JsonNode listed = gateway.cluster("/nodes").get("nodes").valueStream()
+                .filter(node -> node.get("name").asString().equals(dead.name())).findFirst().orElseThrow();
+        String clusterId = gateway.cluster("").at("/cluster/id").asString();
+        HttpResponse<String> answer = gateway
+                .post("/cluster/nodes/" + listed.get("id").asString() + "/give-up?confirm=" + clusterId, "");
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        assertThat(answer.body()).contains(listed.get("disk").asString());
+        assertThat(gateway.output()).contains("An operator gave up a disk for good");
+    }
+}
