@@ -32,8 +32,8 @@ updateStrategy:
     partition: 0
 # How long a restarted pod is ready before the next one goes: time to take up its slots.
 minReadySeconds: 10
-# Longer than a drain may take (scaleDownDetection.drainTimeout).
-terminationGracePeriodSeconds: 300
+# The most time for a drain: operations.md has it by the size of the data. A pod that does not drain stops within seconds.
+terminationGracePeriodSeconds: 3600
 
 cluster:
   name: kadmos
@@ -80,7 +80,7 @@ tls:
 scaleDownDetection:
   # A pod that ends asks the API server whether it goes for good; if so, it hands its data over first.
   enabled: true
-  # At least a minute less than terminationGracePeriodSeconds.
+  # For how long a drain may make no progress. At least a minute less than terminationGracePeriodSeconds.
   drainTimeout: 4m
 
 containerPorts:
@@ -141,12 +141,15 @@ startupProbe:
   periodSeconds: 2
   timeoutSeconds: 2
   failureThreshold: 60
+  terminationGracePeriodSeconds: 60
 # A process that works; never depends on other nodes.
 livenessProbe:
   enabled: true
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
+  # A process that hangs is not given the time of a drain.
+  terminationGracePeriodSeconds: 60
 # A node that can answer, or says why not.
 readinessProbe:
   enabled: true

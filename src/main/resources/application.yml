@@ -113,8 +113,8 @@ kadmos:
     # hands over its slots first; if not, or if the API server gives no answer, the node stops at once. Needs the pod's
     # name as node.name, and a service account that may get its own StatefulSet.
     scale-down-detection: false
-    # For the drain; what is left then stays on the volume. A minute less than the pod's grace period, which Kubernetes
-    # ends by force.
+    # For how long the drain may make no progress; then the node stops, unless slots need it for their majority. A drain
+    # that gets on has all of the pod's grace period, which Kubernetes ends by force.
     drain-timeout: 4m
     # Blank: the one that Kubernetes names in every pod (KUBERNETES_SERVICE_HOST).
     api-server:

@@ -211,7 +211,7 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
      *
      * @param scaleDownDetection whether the node asks at its end if its pod goes for good, and then hands over its
      *        slots
-     * @param drainTimeout the most time for handing over
+     * @param drainTimeout for how long the drain may make no progress
      * @param apiServer address of the API server; without one that which Kubernetes names in every pod
      * @param serviceAccountDir where Kubernetes mounts the service account
      */

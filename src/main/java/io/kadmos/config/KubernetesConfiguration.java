@@ -3,6 +3,7 @@ package io.kadmos.config;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -20,6 +21,8 @@ import io.kadmos.kubernetes.ServiceAccount;
 class KubernetesConfiguration {
 
     private static final String DETECTION = "kadmos.kubernetes.scale-down-detection=true needs ";
+    /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
+    private static final Duration API_TIMEOUT = Duration.ofSeconds(15);
 
     @Bean
     PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, Environment environment) {
@@ -27,7 +30,7 @@ class KubernetesConfiguration {
                 + "kadmos.node.name to be the name of a pod of a StatefulSet, like kadmos-0, not "
                 + identity.nodeName()));
         ApiServer server = new ApiServer(address(settings.kubernetes(), environment), account(settings.kubernetes()),
-                settings.kubernetes().drainTimeout().dividedBy(2));
+                API_TIMEOUT);
         return new PodDrain(node, () -> server.fateOf(pod), settings.kubernetes().drainTimeout());
     }
 

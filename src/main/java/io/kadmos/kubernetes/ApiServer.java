@@ -24,26 +24,22 @@ public final class ApiServer {
     private static final int ATTEMPTS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
-    private static final long MIN_ATTEMPT_SECONDS = 5;
-    /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
-    private static final long MAX_ATTEMPT_SECONDS = 15;
     /** More than etcd stores for one object. */
     private static final long MAX_ANSWER_BYTES = 2 << 20;
 
     private final URI address;
     private final ServiceAccount account;
-    private final long attemptSeconds;
+    private final Duration timeout;
 
     /**
      * The API server at an address, which is asked with a service account.
      *
-     * @param patience the time that the attempts share; each gets {@value #MIN_ATTEMPT_SECONDS} to
-     *        {@value #MAX_ATTEMPT_SECONDS} seconds whatever it is
+     * @param timeout bounds one attempt
      */
-    public ApiServer(URI address, ServiceAccount account, Duration patience) {
+    public ApiServer(URI address, ServiceAccount account, Duration timeout) {
         this.address = address;
         this.account = account;
-        this.attemptSeconds = Math.clamp(patience.toSeconds() / ATTEMPTS, MIN_ATTEMPT_SECONDS, MAX_ATTEMPT_SECONDS);
+        this.timeout = timeout;
     }
 
     /** What becomes of a pod that Kubernetes stops now. */
@@ -62,7 +58,7 @@ public final class ApiServer {
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
             return fate(pod, client.sendAsync(request(pod), BodyHandlers.limiting(BodyHandlers.ofString(),
-                    MAX_ANSWER_BYTES)).get(attemptSeconds, TimeUnit.SECONDS));
+                    MAX_ANSWER_BYTES)).get(timeout.toMillis(), TimeUnit.MILLISECONDS));
         } catch (IOException | GeneralSecurityException e) {
             return unknown(e);
         } catch (ExecutionException e) {

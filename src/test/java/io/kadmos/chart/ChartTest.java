@@ -162,6 +162,8 @@ final class ChartTest {
         assertThat(chart.node().getLifecycle().getPreStop().getSleep().getSeconds()).isBetween(1L, 15L);
         assertThat(Duration.ofSeconds(chart.nodePod().getTerminationGracePeriodSeconds()))
                 .isGreaterThanOrEqualTo(drain.plus(CLOSING));
+        assertThat(List.of(chart.node().getStartupProbe(), chart.node().getLivenessProbe())).as("but no hung process")
+                .allMatch(probe -> Long.valueOf(CLOSING.toSeconds()).equals(probe.getTerminationGracePeriodSeconds()));
     }
 
     @Test

@@ -21,8 +21,8 @@ import io.kadmos.http.TestAuthority.Signed;
 final class ApiServerIT {
 
     private static final Pod POD = new Pod("kadmos", 3);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration BOUND = PATIENCE.plusSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration BOUND = TIMEOUT.multipliedBy(2).plusSeconds(5);
 
     @TempDir
     private static Path certificates;
@@ -150,7 +150,7 @@ final class ApiServerIT {
 
     private void assertUnknownSoon(String reason) {
         long startNanos = System.nanoTime();
-        Fate fate = fateWithin(PATIENCE);
+        Fate fate = fateWithin(TIMEOUT);
         assertThat(fate).isInstanceOf(Fate.Unknown.class);
         assertThat(fate.reason()).contains(reason).doesNotContain("first-token");
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(BOUND);
@@ -160,7 +160,7 @@ final class ApiServerIT {
         return fateWithin(Duration.ofMinutes(2));
     }
 
-    private Fate fateWithin(Duration patience) {
-        return new ApiServer(server.address(), new ServiceAccount(server.account()), patience).fateOf(POD);
+    private Fate fateWithin(Duration timeout) {
+        return new ApiServer(server.address(), new ServiceAccount(server.account()), timeout).fateOf(POD);
     }
 }

@@ -29,16 +29,41 @@ final class ScaleDownIT {
         try (ApiServerDouble server = ApiServerDouble.start(directory.resolve("kubernetes"));
                 ProcessCluster cluster = new ProcessCluster(directory, PODS)) {
             server.replicas(PODS.size());
-            cluster.form("--kadmos.cluster.secret=" + ProcessCluster.SECRET,
-                    "--kadmos.kubernetes.scale-down-detection=true",
-                    "--kadmos.kubernetes.api-server=" + server.address(),
-                    "--kadmos.kubernetes.service-account-dir=" + server.account());
+            form(cluster, server);
             phase("a rolling restart", cluster, () -> restart(cluster.node("kadmos-3")));
             server.replicas(1);
             phase("a scale-down to one", cluster, () -> scaleDown(cluster, "kadmos-1", "kadmos-2", "kadmos-3"));
             server.stop();
             phase("a restart without an API server", cluster, () -> restartUnasked(cluster.node("kadmos-0")));
         }
+    }
+
+    @Test
+    void aPodThatSlotsNeedStaysBeyondTheTimeoutUntilAnotherNodeHasThem() throws Exception {
+        try (ApiServerDouble server = ApiServerDouble.start(directory.resolve("kubernetes"));
+                ProcessCluster cluster = new ProcessCluster(directory, List.of("kadmos-1"),
+                        "--kadmos.replication.factor=1", "--kadmos.kubernetes.drain-timeout=1s")) {
+            server.replicas(1);
+            form(cluster, server);
+            ProcessNode leaver = cluster.node("kadmos-1");
+            assertThat(leaver.put("color", "red")).isEqualTo(201);
+
+            leaver.askToStop();
+            leaver.awaitOutput("this pod stays until its grace period ends");
+            assertThat(leaver.output()).contains("4096 slots would lose their majority", ": 0, 1, 2, ");
+
+            ProcessNode heir = cluster.addNewcomer("heir");
+            heir.start();
+            leaver.awaitEnd();
+            heir.awaitReady();
+            assertThat(heir.get("color").body()).isEqualTo("red");
+        }
+    }
+
+    private static void form(ProcessCluster cluster, ApiServerDouble server) throws Exception {
+        cluster.form("--kadmos.cluster.secret=" + ProcessCluster.SECRET,
+                "--kadmos.kubernetes.scale-down-detection=true", "--kadmos.kubernetes.api-server=" + server.address(),
+                "--kadmos.kubernetes.service-account-dir=" + server.account());
     }
 
     private interface Events {
