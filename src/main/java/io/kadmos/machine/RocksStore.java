@@ -83,13 +83,15 @@ final class RocksStore implements AutoCloseable {
     private long measuredNanos;
     /** The size of a table that was merged. */
     private final long tableBytes;
+    private final DamagedTables damage;
 
     private RocksStore(Path path, boolean sync, long cacheBytes) throws RocksDBException, IOException {
         Files.createDirectories(path);
         tableBytes = Math.clamp(Files.getFileStore(path).getTotalSpace() / TABLES_OF_A_VOLUME, MIN_TABLE_BYTES,
                 MAX_TABLE_BYTES);
         blockCache = new LRUCache(cacheBytes);
-        options = options();
+        damage = new DamagedTables(path);
+        options = options().setDisableAutoCompactions(damage.check());
         writing = new WriteOptions().setSync(sync);
         database = RocksDB.open(options, path.toString());
         durableEdits = database.getLatestSequenceNumber();
@@ -145,6 +147,11 @@ final class RocksStore implements AutoCloseable {
                 }
             }
             database.write(writing, all);
+        } catch (RocksDBException e) {
+            if (isDamage(e)) {
+                damage.mark();
+            }
+            throw e;
         }
         durableEdits = database.getLatestSequenceNumber();
         if (System.nanoTime() - measuredNanos > MEASURE_INTERVAL.toNanos()) {
@@ -172,10 +179,10 @@ final class RocksStore implements AutoCloseable {
 
     /**
      * Merges all tables, so that deleted and replaced values give their place back at once. A large database does
-     * nothing here: it merges tables all the time.
+     * nothing here: it merges tables all the time. Nor does one with {@link DamagedTables}.
      */
     void reclaim() {
-        if (bytes > MAX_RECLAIMED_BYTES) {
+        if (bytes > MAX_RECLAIMED_BYTES || options.disableAutoCompactions()) {
             return;
         }
         try {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
@@ -166,7 +167,7 @@ final class RocksDiskIT {
                 new Random(i).nextBytes(value);
                 store.commit(List.of(List.of(new Edit(bytes("k%04d".formatted(i)), value.clone()))));
             }
-        } catch (org.rocksdb.RocksDBException e) {
+        } catch (RocksDBException e) {
             throw new AssertionError(e);
         }
         RocksStore.open(directory, true, CACHE_BYTES).close(); // from the log into a table
@@ -182,6 +183,35 @@ final class RocksDiskIT {
                                 .isBetween(keys - 50L, keys - 1L));
             }
             Files.write(table, intact);
+        }
+    }
+
+    @Test
+    void goesOnBesideADamagedBlockThatAMergeHasMet() throws IOException, RocksDBException {
+        try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
+            store.commit(List.of(List.of(put("k", "lost"))));
+        }
+        RocksStore.open(directory, true, CACHE_BYTES).close(); // from the log into a table
+        flipBit(onlyFile(".sst"), 5);
+        assertThatThrownBy(this::writeUntilTablesAreMerged).hasMessageContaining("checksum");
+
+        writeUntilTablesAreMerged();
+
+        assertThat(opened(disk -> disk.get("a") + "," + disk.get("z"))).isEqualTo("4,4");
+        try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
+            assertThat(store.read(bytes("k"))).isInstanceOf(Reading.Unreadable.class);
+        }
+    }
+
+    /** Each start makes a table that overlaps all others, and from four on RocksDB merges them by itself. */
+    private void writeUntilTablesAreMerged() throws RocksDBException {
+        for (int start = 0; start < 5; start++) {
+            try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
+                List<List<Edit>> around = List.of(List.of(put("a", "" + start), put("z", "" + start)));
+                store.commit(around);
+                store.reclaim();
+                store.commit(around);
+            }
         }
     }
 
@@ -282,7 +312,7 @@ final class RocksDiskIT {
         for (List<Edit> batch : batches) {
             try {
                 store.commit(List.of(batch));
-            } catch (org.rocksdb.RocksDBException e) {
+            } catch (RocksDBException e) {
                 throw new AssertionError(e);
             }
         }
