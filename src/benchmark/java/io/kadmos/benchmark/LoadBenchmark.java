@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -134,6 +136,7 @@ public final class LoadBenchmark {
                     case IDLE -> idle(span);
                     case OVERLOAD -> crowd(BUSY_CONNECTIONS, span) + "\n" + crowd(TOO_MANY_CONNECTIONS, span);
                     case KILL -> kill(span);
+                    case DRAIN -> drain(span);
                 });
             }
         }
@@ -154,13 +157,28 @@ public final class LoadBenchmark {
         }
 
         private String kill(Duration span) throws InterruptedException {
+            CompletableFuture.delayedExecutor(span.toMillis() / 4, TimeUnit.MILLISECONDS).execute(nodes::killLast);
+            return "with a node killed " + withoutTheLast(span);
+        }
+
+        private String drain(Duration span) throws IOException, InterruptedException {
+            FutureTask<Departure> departure = new FutureTask<>(() -> Departure.of(nodes.ports().getLast()));
+            Thread.ofVirtual().start(departure);
+            String clients = withoutTheLast(span);
+            try {
+                return "with a node that drains " + clients + "\n" + departure.get().speed(options.valueBytes()) + "\n"
+                        + Departure.pauses(nodes.managementPorts().getFirst());
+            } catch (ExecutionException e) {
+                throw new IOException("the drain has failed", e.getCause());
+            }
+        }
+
+        private String withoutTheLast(Duration span) throws InterruptedException {
             int others = options.nodes() - 1;
             Work work = options.works().getFirst();
-            CompletableFuture.delayedExecutor(span.toMillis() / 4, TimeUnit.MILLISECONDS).execute(nodes::killLast);
             Measured measured = Measured.of(new Load(nodes.ports().subList(0, others), options), work, span,
                     nodes.pids().subList(0, others));
-            return "with a node killed " + row(work, List.of(measured)) + " longest gap "
-                    + measured.outcome().longestGap().toMillis() + " ms";
+            return row(work, List.of(measured)) + " longest gap " + measured.outcome().longestGap().toMillis() + " ms";
         }
     }
 

@@ -31,7 +31,9 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
         /** The first work by as many clients as the nodes serve best, then by three times as many as they let in. */
         OVERLOAD,
         /** The first work through all nodes but one, which is killed after a quarter of the time. */
-        KILL
+        KILL,
+        /** The first work through all nodes but one, which drains meanwhile. */
+        DRAIN
     }
 
     private static final Map<String, String> DEFAULTS = Map.ofEntries(entry("store", "kadmos"),

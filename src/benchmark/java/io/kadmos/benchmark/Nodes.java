@@ -57,6 +57,11 @@ final class Nodes implements AutoCloseable {
         return places.clients();
     }
 
+    /** Where they tell their metrics. */
+    List<Integer> managementPorts() {
+        return places.management();
+    }
+
     List<Long> pids() {
         return processes.stream().filter(Process::isAlive).map(Process::pid).toList();
     }
