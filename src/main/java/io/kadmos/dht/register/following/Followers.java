@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
@@ -189,7 +190,10 @@ public final class Followers {
         position.rise(heard.oldest(told));
     }
 
-    /** After a break, all followers are told what has become of all keys since. */
+    /**
+     * After a break, all followers are told what has become of all keys since. One that comes meanwhile is not: its
+     * keys may have changed while nobody followed them, so that a page which is on its way is older than its own.
+     */
     private void catchUpAll() {
         if (isForgotten(told)) {
             all.all().forEach(each -> each.end(End.TOO_OLD));
@@ -202,7 +206,8 @@ public final class Followers {
             List<KeyRange> ranges = feeds.followed().prefixes().stream()
                     .map(prefix -> new KeyRange(prefix, prefix, Bytes.EMPTY, 0)).toList();
             heard.doubt();
-            catchUps.catchUpAll(ranges, told, this::tell, () -> {
+            Set<Subscription> present = Set.copyOf(all.all());
+            catchUps.catchUpAll(ranges, told, change -> tell(change, present::contains), () -> {
                 completion.accept(now);
                 reach(now);
             });
@@ -217,10 +222,11 @@ public final class Followers {
     private void chosen(Key key, Summary summary) {
         catchUps.overtake(key);
         tell(KeyChange.of(key, summary.hasValue() ? Found.of(key, summary) : null,
-                summary.outline().version().isOfExpiry()));
+                summary.outline().version().isOfExpiry()), _ -> true);
     }
 
-    private void tell(KeyChange change) {
-        all.of(change.key()).stream().filter(subscription -> !subscription.tell(change)).forEach(catchUps::add);
+    private void tell(KeyChange change, Predicate<Subscription> isConcerned) {
+        all.of(change.key()).stream().filter(isConcerned).filter(subscription -> !subscription.tell(change))
+                .forEach(catchUps::add);
     }
 }

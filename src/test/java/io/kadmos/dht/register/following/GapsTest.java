@@ -42,6 +42,23 @@ class GapsTest {
         assertThat(follower.versions()).containsExactly(live);
     }
 
+    /** While only other keys are followed, the gateway hears of no change that would overtake the page. */
+    @Test
+    void whoComesDuringAListingIsToldNothingOlderByIt() {
+        putAndForget("a");
+        untilAPageIsOnItsWay();
+        following.end();
+        cluster.hear();
+        cluster.follow(under("b"), new RecordingFollower());
+        cluster.put("a");
+        RecordingFollower late = new RecordingFollower();
+        cluster.follow(under("a"), late);
+        cluster.pass(ofSeconds(2));
+        assertThat(late.versions()).isEmpty();
+        Version live = cluster.put("a");
+        assertThat(late.versions()).containsExactly(live);
+    }
+
     @Test
     void aPageIsNewerThanWhatWasToldLiveBeforeItWasAskedFor() {
         Version onFirstPage = putAndForget("a1");
