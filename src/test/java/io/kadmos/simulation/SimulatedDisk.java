@@ -184,8 +184,9 @@ final class SimulatedDisk {
         return spoiled != null;
     }
 
+    /** The spoiled entry may be empty in a snapshot that the disk was put back to. */
     private byte[] asRead(RowName name, byte[] value) {
-        if (!name.equals(spoiled)) {
+        if (!name.equals(spoiled) || value.length == 0) {
             return value;
         }
         byte[] altered = value.clone();
