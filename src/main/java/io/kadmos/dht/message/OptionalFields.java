@@ -10,7 +10,10 @@ import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.message.Response.Pong;
+import io.kadmos.dht.message.Response.SlotsListed;
+import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.Response.Welcome;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.TraceContext;
 
 /**
@@ -25,10 +28,11 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x53: the number of the start of the process that introduces itself: u64
  * tag 0x52: where another process claims to be the node that is greeted: u8 length, address, u16 port
  * tag 0x46: the clock reading since which a listing wants changes: u64
+ * tag 0x4b: the cutoff of a node that hands over, once for all its pages in the message: u64 kept | u64 broken
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint rival, long since) {
+        @Nullable Endpoint rival, long since, Cutoff cutoff) {
 
     private static final int MANDATORY_TAG = 0x80;
     private static final int TAG_TRACE = 0x54;
@@ -37,6 +41,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_START = 0x53;
     private static final int TAG_RIVAL = 0x52;
     private static final int TAG_SINCE = 0x46;
+    private static final int TAG_CUTOFF = 0x4b;
 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
@@ -56,6 +61,10 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 }
             }
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
+            case TakeoverPage page -> writeCutoff(page.cutoff(), out);
+            case SlotsListed(var answers) -> writeCutoff(answers.stream()
+                    .map(answer -> answer instanceof TakeoverPage page ? page.cutoff() : Cutoff.NONE)
+                    .reduce(Cutoff.NONE, Cutoff::and), out);
             case Message _ -> {
                 // It has no optional field of its own.
             }
@@ -73,6 +82,12 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         }
     }
 
+    private static void writeCutoff(Cutoff cutoff, Writer out) {
+        if (!cutoff.equals(Cutoff.NONE)) {
+            out.u8(TAG_CUTOFF).u16(2 * Long.BYTES).u64(cutoff.kept()).u64(cutoff.broken());
+        }
+    }
+
     /**
      * Reads all fields, to the end of the bytes.
      *
@@ -86,6 +101,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         long start = 0;
         Endpoint rival = null;
         long since = 0;
+        Cutoff cutoff = Cutoff.NONE;
         while (bytes.hasRemaining()) {
             int tag = Byte.toUnsignedInt(bytes.get());
             int length = Short.toUnsignedInt(bytes.getShort());
@@ -105,6 +121,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 start = bytes.getLong();
             } else if (tag == TAG_SINCE && length == Long.BYTES) {
                 since = bytes.getLong();
+            } else if (tag == TAG_CUTOFF && length == 2 * Long.BYTES) {
+                cutoff = readCutoff(bytes);
             } else if (tag == TAG_RIVAL) {
                 rival = new Reader(bytes.slice(bytes.position(), length)).endpoint();
                 bytes.position(bytes.position() + length);
@@ -112,7 +130,14 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 bytes.position(bytes.position() + length);
             }
         }
-        return new OptionalFields(trace, cause, agreedMillis, start, rival, since);
+        return new OptionalFields(trace, cause, agreedMillis, start, rival, since, cutoff);
+    }
+
+    private static Cutoff readCutoff(ByteBuffer bytes) {
+        Cutoff cutoff = new Cutoff(bytes.getLong(), bytes.getLong());
+        Bounds.reading(cutoff.kept());
+        Bounds.reading(cutoff.broken());
+        return cutoff;
     }
 
     /** The message, completed by those of the fields that belong to it. */
@@ -123,8 +148,16 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Welcome(var who) -> new Welcome(who.ofStart(start));
             case Hello(var who, _) -> new Hello(who.ofStart(start), rival);
             case ListKeys(var range, var limit, var believed, _) -> new ListKeys(range, limit, believed, since);
+            case TakeoverPage page -> withCutoff(page);
+            case SlotsListed(var answers) -> new SlotsListed(answers.stream().map(this::withCutoff).toList());
             case Message other -> other;
         };
+    }
+
+    private Response withCutoff(Response answer) {
+        return answer instanceof TakeoverPage(var active, var rows, var damaged, var more, _)
+                ? new TakeoverPage(active, rows, damaged, more, cutoff)
+                : answer;
     }
 
     private static Cause cause(int index) {

@@ -9,6 +9,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
@@ -260,8 +261,11 @@ public sealed interface Response extends Message {
      * @param damaged keys in the same range whose rows the answerer cannot read: neither present nor absent
      *     (protocol.md T4)
      * @param more whether the answerer has more rows behind these
+     * @param cutoff the answerer's, which binds the next members too (protocol.md R22)
      */
-    record TakeoverPage(boolean active, List<RowDigest> rows, List<Key> damaged, boolean more) implements Response {
+    record TakeoverPage(boolean active, List<RowDigest> rows, List<Key> damaged, boolean more, Cutoff cutoff)
+            implements
+                Response {
 
         /** Copies both lists and checks their numbers. */
         public TakeoverPage {

@@ -34,6 +34,7 @@ import io.kadmos.dht.message.Response.Unsupported;
 import io.kadmos.dht.message.Response.Warm;
 import io.kadmos.dht.message.Response.Welcome;
 import io.kadmos.dht.message.Response.WrongEpoch;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
 
@@ -69,7 +70,7 @@ final class ResponseCodec {
             case Successions(var successions, var more) ->
                 out.list(successions, Writer::slotSuccession).flag(more);
             case Warm(var slots) -> out.list(slots, Writer::slot);
-            case TakeoverPage(var active, var rows, var damaged, var more) ->
+            case TakeoverPage(var active, var rows, var damaged, var more, _) ->
                 out.flag(active).list(rows, ResponseCodec::writeRow).list(damaged, Writer::key).flag(more);
             case SlotsListed(var answers) -> out.list(answers, ResponseCodec::writeAnswer);
             case KeysListed(var served, var rows, var until) ->
@@ -109,7 +110,7 @@ final class ResponseCodec {
             case SUCCESSIONS -> new Successions(in.list(Request.MAX_BATCH, Reader::slotSuccession), in.flag());
             case WARM -> new Warm(in.list(Request.MAX_BATCH, Reader::slot));
             case TAKEOVER_PAGE -> new TakeoverPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
-                    in.list(Rows.MAX_ROWS, Reader::key), in.flag());
+                    in.list(Rows.MAX_ROWS, Reader::key), in.flag(), Cutoff.NONE);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
             case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_QUESTIONS, ResponseCodec::readAnswer));
             case KEYS_LISTED -> new KeysListed(

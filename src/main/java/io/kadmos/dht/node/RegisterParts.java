@@ -40,7 +40,8 @@ final class RegisterParts {
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
             RegisterSettings settings, Membership membership) {
-        ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling);
+        ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
+                context.cutoffs());
         client = new RegisterClient(context, slots.locator(), members, settings, membership.time()::trusted);
         ranges = new RangeClient(client, settings, slots::compareConfigurations);
         server = new ReplicaServer(replica, context.loop(),

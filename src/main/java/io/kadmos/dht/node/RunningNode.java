@@ -25,6 +25,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.rollback.DiskWitnesses;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -78,8 +79,9 @@ final class RunningNode {
         rpc.onReading(membership.time());
         participation = new Participation(self, membership, table, events);
         MemberCalls calls = new MemberCalls(rpc, loop, membership::contactOrOwn);
-        SlotContext context = new SlotContext(table, rows, calls, loop, ports.random(), clock, settings.slots(),
-                events);
+        SlotContext context = new SlotContext(table, rows,
+                new Cutoffs(facts, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
+                clock, settings.slots(), events);
         slots = new SlotParts(context, membership, rpc,
                 new DiskWitnesses.OwnDisk(disk, facts, stored.marks()), participation::rolledBack);
         registers = new RegisterParts(context, slots,

@@ -45,7 +45,6 @@ public final class KeyChangeLog {
     private long id;
     private long newest;
     private long forgotten;
-    private long told;
     private int bytes;
 
     private record Change(long number, KeyEntry row) {}
@@ -69,7 +68,7 @@ public final class KeyChangeLog {
         listener = changed;
     }
 
-    /** Forgets all changes and logs no more. What was told still binds the replicas. */
+    /** Forgets all changes and logs no more. */
     public void close() {
         clock = null;
         listener = key -> {};
@@ -164,20 +163,5 @@ public final class KeyChangeLog {
         }
         Long oldest = underWay.peek();
         return oldest == null ? clock.latest() : oldest;
-    }
-
-    /** The log tells all that happened up to a clock reading; the promise ceiling covers it before a node hears. */
-    public void toldUntil(long reading) {
-        told = Math.max(told, reading);
-    }
-
-    /** Up to when the log has told all. */
-    public long toldUntil() {
-        return told;
-    }
-
-    /** Whether a record comes too late to be accepted: gateways would believe that they had heard of it. */
-    public boolean isTooLate(StoredRecord record) {
-        return record.accepted().hlc() < told - HybridClock.span(ChangePoint.LATENESS);
     }
 }

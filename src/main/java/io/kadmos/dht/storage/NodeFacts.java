@@ -22,10 +22,10 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
  * The facts about this node that it must not forget: how often it started, the disk of the initiator (protocol.md F2),
- * the formation (protocol.md F3, F4), the promise ceiling (protocol.md R3) and the number of edits since the disk was
- * last confirmed (protocol.md B2). The addresses of its peers are kept as a hint only. Each fact has a checksum. A
- * damaged fact stops the start, because a node that guesses one may break a promise; a damaged hint is forgotten. Event
- * loop only.
+ * the formation (protocol.md F3, F4), the promise ceiling (protocol.md R3), a broken cutoff (protocol.md R22) and the
+ * number of edits since the disk was last confirmed (protocol.md B2). The addresses of its peers are kept as a hint
+ * only. Each fact has a checksum. A damaged fact stops the start, because a node that guesses one may break a promise;
+ * a damaged hint is forgotten. Event loop only.
  */
 public final class NodeFacts {
 
@@ -38,6 +38,7 @@ public final class NodeFacts {
     private static final byte[] FORMATION = Layout.fact("formation");
     private static final byte[] CONFIRMED = Layout.fact("formation-confirmed");
     private static final byte[] CEILING = Layout.fact("promise-ceiling");
+    private static final byte[] BROKEN_CUTOFF = Layout.fact("broken-cutoff");
     private static final byte[] UNCONFIRMED = Layout.fact("unconfirmed-changes");
     private static final byte[] PEERS = Layout.fact("peers");
     private static final byte[] KEPT = Layout.fact("kept-slots");
@@ -50,6 +51,7 @@ public final class NodeFacts {
     private @Nullable Formation formation;
     private boolean formationConfirmed;
     private long promiseCeiling;
+    private long brokenCutoff;
     private @Nullable Long unconfirmed;
     private List<Contact> peers = List.of();
     private Set<Slot> kept = Set.of();
@@ -177,6 +179,17 @@ public final class NodeFacts {
         remember(CEILING, FactFormat.number(hlc), durable);
     }
 
+    /** The cutoff that this node inherited and could not keep; 0 if there is none. */
+    long brokenCutoff() {
+        return brokenCutoff;
+    }
+
+    /** Remembers a broken cutoff. The caller does not wait for the write. */
+    void rememberBrokenCutoff(long hlc) {
+        brokenCutoff = hlc;
+        remember(BROKEN_CUTOFF, FactFormat.number(hlc), () -> {});
+    }
+
     private void remember(byte[] fact, byte[] value, Runnable durable) {
         disk.write(List.of(fact(fact, value)), durable);
     }
@@ -227,6 +240,8 @@ public final class NodeFacts {
             formationConfirmed = true;
         } else if (Arrays.equals(fact, CEILING)) {
             promiseCeiling = value.getLong();
+        } else if (Arrays.equals(fact, BROKEN_CUTOFF)) {
+            brokenCutoff = value.getLong();
         } else if (Arrays.equals(fact, UNCONFIRMED)) {
             unconfirmed = value.getLong();
         } else if (Arrays.equals(fact, KEPT)) {

@@ -15,6 +15,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -123,7 +124,7 @@ final class Examples {
                 new Response.Standings(List.of(new SlotStanding(WHERE, true))),
                 new Response.Successions(List.of(new SlotSuccession(SLOT, SUCCESSION)), true),
                 new Response.Warm(List.of(SLOT)),
-                new Response.TakeoverPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true),
+                new Response.TakeoverPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true, Cutoff.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, new StoredRecord(OUTLINE, BODY)))),
                 new Response.DiskSeen(0x0102030405060708L),
                 new Response.RoutingTable(new RoutingReport(NODE, List.of(new RoutingReport.Bucket("0110",

@@ -23,6 +23,7 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TraceContext;
 
@@ -74,6 +75,18 @@ class MessageCodecTest {
                 new Response.Pong(1_700_000_000_000L, 1_600_000_000_000L));
         assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("Pong-stepped"))).startsWith(hex(golden("Pong")));
         assertThat(decode(golden("Pong-stepped"))).isEqualTo(new Decoded.Valid(envelope));
+    }
+
+    /** An older version skips the cutoff, and takes the rows over all the same. */
+    @Test
+    void writesTheCutoffOfAPageBehindWhatAnOlderVersionReads() throws IOException {
+        Response.TakeoverPage plain = Examples.all().stream().filter(Response.TakeoverPage.class::isInstance)
+                .map(Response.TakeoverPage.class::cast).findFirst().orElseThrow();
+        Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L, new Response.TakeoverPage(
+                plain.active(), plain.rows(), plain.damaged(), plain.more(), new Cutoff(0x0190_0000_0000_0001L, 3)));
+        assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("TakeoverPage-cutoff")))
+                .startsWith(hex(golden("TakeoverPage")));
+        assertThat(decode(golden("TakeoverPage-cutoff"))).isEqualTo(new Decoded.Valid(envelope));
     }
 
     /** An older version skips the number of the start and the rival, and takes the greeting for one without. */

@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -244,7 +245,7 @@ public final class RandomMessages {
     private Response.TakeoverPage handover() {
         List<RowDigest> rows = list(20, () -> new RowDigest(key(), ballot()));
         return new Response.TakeoverPage(random.nextBoolean(), rows, list(20, this::key),
-                !rows.isEmpty() && random.nextBoolean());
+                !rows.isEmpty() && random.nextBoolean(), new Cutoff(ballot().hlc(), ballot().hlc()));
     }
 
     private ChangeVerdict verdict() {

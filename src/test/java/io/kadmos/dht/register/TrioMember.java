@@ -40,6 +40,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -65,12 +66,15 @@ public final class TrioMember implements HandlerRegistry {
     TrioMember(int number, Trio trio, MemberCalls calls) {
         this.trio = trio;
         member = new Member(new Id(number, 0, 0), new DiskId(number, 0));
-        PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), trio);
+        NodeFacts facts = new NodeFacts(disk);
+        PromiseCeiling ceiling = new PromiseCeiling(facts, trio);
+        HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
+        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
-        context = new SlotContext(table, rows, calls, trio, new SplittableRandom(number),
-                new HybridClock(HybridClock.at(trio.wallTime())), SlotSettings.DEFAULT, events::add);
-        replica = new ReplicaContext(member, table, rows, ceiling);
+        context = new SlotContext(table, rows, cutoffs, calls, trio, new SplittableRandom(number), clock,
+                SlotSettings.DEFAULT, events::add);
+        replica = new ReplicaContext(member, table, rows, ceiling, cutoffs);
     }
 
     void adopt(Formation formation) {

@@ -45,6 +45,7 @@ import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -90,12 +91,15 @@ public final class PlayedCluster {
     /** A node that is a member of none of the 256 slots. */
     public PlayedCluster() {
         EventLoop loop = village.loop();
-        Rows rows = new Rows(disk, new PromiseCeiling(facts, loop), 1 << 20, _ -> {});
+        PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
+        HybridClock clock = new HybridClock(0);
+        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, loop, TICK);
+        Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
         table.adopt(new Formation(List.of(second), 1, new SlotSpace(8)));
         MemberCalls calls = new MemberCalls((to, request, call, done) -> ask(to.id(), request, call.timeout(), done),
                 loop, membership::contactOrOwn);
-        context = new SlotContext(table, rows, calls, loop, new SplittableRandom(1), new HybridClock(0),
+        context = new SlotContext(table, rows, cutoffs, calls, loop, new SplittableRandom(1), clock,
                 new SlotSettings(TICK, REPLACE_AFTER, RETIRE_AFTER, TICK, 1, TICK), events::add);
         present.forEach(member -> village.enter(member, NodeState.ACTIVE));
     }

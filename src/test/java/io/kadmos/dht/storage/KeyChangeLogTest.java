@@ -163,18 +163,6 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void knowsWhatComesTooLate() {
-        open();
-        log.toldUntil(clock.latest());
-        log.toldUntil(clock.latest() - 1);
-        assertThat(log.toldUntil()).isEqualTo(clock.latest());
-        assertThat(log.isTooLate(record(before(ChangePoint.LATENESS)))).isFalse();
-        assertThat(log.isTooLate(record(before(ChangePoint.LATENESS) - 1))).isTrue();
-        log.close();
-        assertThat(log.isTooLate(record(before(ChangePoint.LATENESS) - 1))).isTrue();
-    }
-
-    @Test
     void aLogThatWasClosedDoesNotContinue() {
         open();
         ChangePoint end = log.end();

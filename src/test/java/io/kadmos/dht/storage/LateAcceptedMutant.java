@@ -7,7 +7,7 @@ final class LateAcceptedMutant {
 
     private LateAcceptedMutant() {}
 
-    static boolean isTooLate(KeyChangeLog log, StoredRecord record) {
+    static boolean isTooLate(Cutoffs cutoffs, StoredRecord record) {
         return false;
     }
 }

@@ -22,9 +22,9 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.KeyChangeLog;
 import io.kadmos.dht.storage.KeyChangeLog.Told;
-import io.kadmos.dht.storage.PromiseCeiling;
 
 /**
  * Tells gateways what the replicas of this node accept, of all slots that it serves (protocol.md R22). A gateway asks
@@ -43,7 +43,7 @@ public final class KeyChangeServer {
 
     private final SlotTable table;
     private final KeyChangeLog log;
-    private final PromiseCeiling ceiling;
+    private final Cutoffs cutoffs;
     private final EventLoop loop;
     private final HybridClock clock;
     private final long random;
@@ -57,7 +57,7 @@ public final class KeyChangeServer {
     public KeyChangeServer(ReplicaContext replica, EventLoop loop, HybridClock clock, long random) {
         this.table = replica.table();
         this.log = replica.rows().changes();
-        this.ceiling = replica.ceiling();
+        this.cutoffs = replica.cutoffs();
         this.loop = loop;
         this.clock = clock;
         this.random = random | 1;
@@ -176,8 +176,7 @@ public final class KeyChangeServer {
             long until = log.complete();
             OpenSlots served = table.open();
             boolean isBelieved = served.digest() == request.believed() && areAccepted(told);
-            log.toldUntil(until);
-            ceiling.cover(until, () -> answer.accept(new Response.KeysChanged(
+            cutoffs.keep(until, () -> answer.accept(new Response.KeysChanged(
                     new KeyChanges(told.upTo(), continues, until, isBelieved ? null : served.epochs(), told.rows()))));
         }
     }

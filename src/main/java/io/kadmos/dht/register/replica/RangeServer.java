@@ -13,6 +13,7 @@ import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.KeyListing;
 import io.kadmos.dht.storage.Rows;
 
@@ -29,6 +30,7 @@ public final class RangeServer {
 
     private final SlotTable table;
     private final Rows rows;
+    private final Cutoffs cutoffs;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
@@ -36,6 +38,7 @@ public final class RangeServer {
     public RangeServer(ReplicaContext replica) {
         this.table = replica.table();
         this.rows = replica.rows();
+        this.cutoffs = replica.cutoffs();
     }
 
     /** Registers the handler. */
@@ -78,7 +81,7 @@ public final class RangeServer {
     private Response answer(ListKeys request, OpenSlots servedBefore, KeyListing listing) {
         OpenSlots served = table.stillOpen(servedBefore);
         boolean isBelieved = served.digest() == request.believed();
-        List<KeyEntry> rows = request.since() == 0
+        List<KeyEntry> rows = request.since() == 0 || cutoffs.isBrokenAt(request.since())
                 ? listing.rows()
                 : listing.rows().stream().filter(row -> isSince(request.since(), row)).toList();
         return new KeysListed(isBelieved ? null : served.epochs(), rows, listing.until());

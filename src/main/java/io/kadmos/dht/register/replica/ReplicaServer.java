@@ -22,6 +22,7 @@ import io.kadmos.dht.register.replica.Acceptor.Verdict;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
@@ -36,6 +37,7 @@ public final class ReplicaServer {
     private final SlotTable table;
     private final Rows rows;
     private final PromiseCeiling ceiling;
+    private final Cutoffs cutoffs;
     private final Turns turns;
 
     /**
@@ -47,6 +49,7 @@ public final class ReplicaServer {
         this.table = replica.table();
         this.rows = replica.rows();
         this.ceiling = replica.ceiling();
+        this.cutoffs = replica.cutoffs();
         this.turns = new Turns(loop, patience);
     }
 
@@ -106,9 +109,8 @@ public final class ReplicaServer {
             switch (Acceptor.accept(row, record)) {
                 case Verdict.Refuse(var refusal) -> answer.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
-                case Verdict.Grant() when rows.changes().isTooLate(record) -> // protocol.md R22
-                    answer.accept(new Response.Outbid(
-                            Ballot.ceiling(record.accepted().epoch(), rows.changes().toldUntil())));
+                case Verdict.Grant() when cutoffs.isTooLate(record) -> // protocol.md R22
+                    answer.accept(new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), cutoffs.kept())));
                 case Verdict.Grant() -> {
                     rows.store(row, record, accepted);
                     turns.end(row.key());

@@ -17,6 +17,7 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -52,6 +53,8 @@ final class SlotTransfer {
     private final Consumer<Optional<Set<Key>>> done;
     private final Set<Key> obsolete = new LinkedHashSet<>();
     private @Nullable Gather<CallResult> listing;
+    /** What binds the sources that have answered, and so this node (protocol.md R22). */
+    private Cutoff cutoff = Cutoff.NONE;
     private boolean over;
 
     /**
@@ -103,12 +106,15 @@ final class SlotTransfer {
     }
 
     private void listed(Member member, CallResult result, TakeoverMerge merge, @Nullable Key after) {
-        page(result).flatMap(page -> merge.add(member, page)).ifPresent(merged -> take(merged, after));
+        page(result).ifPresent(page -> {
+            cutoff = cutoff.and(page.cutoff());
+            merge.add(member, page).ifPresent(merged -> take(merged, after));
+        });
     }
 
     private void take(Merged merged, @Nullable Key after) {
         stopListing();
-        compare(merged, after, new ArrayList<>(), indexed(merged));
+        context.cutoffs().takeOver(cutoff, () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
     private void stopListing() {
@@ -125,7 +131,7 @@ final class SlotTransfer {
             case TakeoverPage page -> Optional.of(page);
             case Response.Rows(var rows, var more) when !more || !rows.isEmpty() ->
                 Optional.of(new TakeoverPage(true, rows.stream().filter(row -> !row.isDamaged()).toList(),
-                        rows.stream().filter(RowDigest::isDamaged).map(RowDigest::key).toList(), more));
+                        rows.stream().filter(RowDigest::isDamaged).map(RowDigest::key).toList(), more, Cutoff.NONE));
             case Response.WrongEpoch(var newer) -> {
                 context.table().learn(slot, newer);
                 yield Optional.empty();

@@ -26,6 +26,7 @@ import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
 
@@ -36,10 +37,11 @@ import io.kadmos.dht.storage.Rows;
 public final class TransferServer {
 
     /** The size in bytes at which an answer is full, so that transfers leave room for the messages of clients. */
-    private static final int FULL_BYTES = 256 << 10;
+    static final int FULL_BYTES = 256 << 10;
 
     private final SlotTable table;
     private final Rows rows;
+    private final Cutoffs cutoffs;
     private final TransferProgress progress;
     private final Consumer<NodeEvent> events;
 
@@ -47,6 +49,7 @@ public final class TransferServer {
     public TransferServer(SlotContext context, TransferProgress progress) {
         this.table = context.table();
         this.rows = context.rows();
+        this.cutoffs = context.cutoffs();
         this.progress = progress;
         this.events = context.events();
     }
@@ -89,7 +92,7 @@ public final class TransferServer {
     private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> answer) {
         rows.list(slot, after, Response.Rows.MAX_ROWS, found -> answer.accept(found
                 .<Response>map(listing -> new Response.TakeoverPage(active, digests(listing), listing.damaged(),
-                        listing.more()))
+                        listing.more(), cutoffs.handOver()))
                 .orElseGet(Response.Busy::new)));
     }
 

@@ -19,6 +19,7 @@ import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.SlotSurvey;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
@@ -30,7 +31,8 @@ import io.kadmos.dht.slot.PlayedCluster;
 /** A recovery meets a slot that is getting a new member, while no disk is lost. */
 class BlockedSlotTest {
 
-    private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(Key.of("k")), false);
+    private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(Key.of("k")), false,
+            Cutoff.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final Map<Id, SlotSurvey> surveys = new HashMap<>();
@@ -54,7 +56,7 @@ class BlockedSlotTest {
     @Test
     void itIsLeftAloneIfOnlyAMemberThatMissedTheEpochBeforeHasToWait() {
         says(cluster.second, ReplicaState.INACTIVE, 0);
-        cluster.answer(ListTakeover.class, _ -> new TakeoverPage(false, List.of(), List.of(), false));
+        cluster.answer(ListTakeover.class, _ -> new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
         assertThat(recoveredSlots()).isZero();
     }
 

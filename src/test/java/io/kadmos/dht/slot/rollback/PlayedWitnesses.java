@@ -28,6 +28,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.ManualLoop;
@@ -58,10 +59,13 @@ final class PlayedWitnesses {
     /** A node that has not heard of its cluster yet. */
     PlayedWitnesses() {
         NodeFacts facts = new NodeFacts(disk);
-        Rows rows = new Rows(disk, new PromiseCeiling(facts, loop), 1 << 20, event -> {});
+        PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
+        HybridClock clock = new HybridClock(0);
+        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());
+        Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
         table = new SlotTable(SELF, new SlotStates(disk), rows, trust);
         MemberCalls calls = new MemberCalls(this::call, loop, node -> Optional.of(new Contact(node, ANYWHERE)));
-        SlotContext context = new SlotContext(table, rows, calls, loop, new SplittableRandom(1), new HybridClock(0),
+        SlotContext context = new SlotContext(table, rows, cutoffs, calls, loop, new SplittableRandom(1), clock,
                 SlotSettings.DEFAULT, event -> {});
         witnesses = new DiskWitnesses(context, new DiskWitnesses.OwnDisk(disk, facts, new DiskMarks(disk, loop)),
                 node -> silent.stream().anyMatch(member -> member.node().equals(node)), contradictions::put);

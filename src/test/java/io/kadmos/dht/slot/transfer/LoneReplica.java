@@ -26,6 +26,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.ManualLoop;
 import io.kadmos.dht.storage.NodeFacts;
@@ -51,7 +52,10 @@ public final class LoneReplica {
 
     /** A node that has not heard of its cluster yet, and to which any other one answers so. */
     public LoneReplica(Function<Request, Response> others) {
-        PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), loop);
+        NodeFacts facts = new NodeFacts(disk);
+        PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
+        HybridClock clock = new HybridClock(0);
+        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
         DiskTrust trust = new DiskTrust(SELF, 0);
         trust.seen(OTHER, 0);
@@ -59,9 +63,9 @@ public final class LoneReplica {
         MemberCalls calls = new MemberCalls((to, request, call, done) -> loop.execute(
                 () -> done.accept(new CallResult.Answered(others.apply(request), loop.uptime()))), loop,
                 node -> Optional.of(OTHER_CONTACT));
-        context = new SlotContext(new SlotTable(SELF, new SlotStates(disk), rows, trust), rows, calls, loop,
-                new SplittableRandom(1), new HybridClock(0), SlotSettings.DEFAULT, event -> {});
-        replica = new ReplicaContext(SELF, context.table(), rows, ceiling);
+        context = new SlotContext(new SlotTable(SELF, new SlotStates(disk), rows, trust), rows, cutoffs, calls, loop,
+                new SplittableRandom(1), clock, SlotSettings.DEFAULT, event -> {});
+        replica = new ReplicaContext(SELF, context.table(), rows, ceiling, cutoffs);
     }
 
     /** Has a server of this node answer the other one. */

@@ -11,6 +11,7 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
@@ -32,8 +33,9 @@ public final class StragglerHandedOver {
     public static OptionalInt survivors(long seed) {
         RowDigest straggler = new RowDigest(Key.of("key-" + seed), new Ballot(EPOCH - 1, seed, seed));
         TakeoverMerge merge = new TakeoverMerge(MEMBERS.get(0), new Configuration(EPOCH, MEMBERS), 2);
-        merge.add(MEMBERS.get(0), new TakeoverPage(false, List.of(straggler), List.of(), false));
-        Optional<Merged> merged = merge.add(MEMBERS.get(1), new TakeoverPage(false, List.of(), List.of(), false));
+        merge.add(MEMBERS.get(0), new TakeoverPage(false, List.of(straggler), List.of(), false, Cutoff.NONE));
+        Optional<Merged> merged = merge.add(MEMBERS.get(1),
+                new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
         return merged.map(all -> OptionalInt.of(all.winners().size())).orElseGet(OptionalInt::empty);
     }
 }

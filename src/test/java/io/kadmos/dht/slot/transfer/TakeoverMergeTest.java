@@ -14,6 +14,7 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
@@ -82,7 +83,7 @@ class TakeoverMergeTest {
 
     @Test
     void aKeyThatIsDamagedSomewhereNeedsAQuorumOfTheOthers() {
-        merge.add(A, new TakeoverPage(false, List.of(), List.of(FIRST), false));
+        merge.add(A, new TakeoverPage(false, List.of(), List.of(FIRST), false, Cutoff.NONE));
         assertThat(merge.add(B, page(row(FIRST, EPOCH - 1, 3)))).isEmpty();
         assertThat(merge.add(C, page(row(FIRST, EPOCH - 1, 3)))).map(Merged::winners).get().asInstanceOf(LIST)
                 .hasSize(1);
@@ -92,7 +93,8 @@ class TakeoverMergeTest {
     void ofTwoMembersOneIsEnoughForWhatIsDamagedAtTheOther() {
         TakeoverMerge both = new TakeoverMerge(NEWCOMER, new Configuration(EPOCH, List.of(A, B)), 2);
         assertThat(both.add(A, page(row(FIRST, EPOCH, 1), row(SECOND, EPOCH, 1)))).isEmpty();
-        assertThat(both.add(B, new TakeoverPage(false, List.of(row(SECOND, EPOCH, 2)), List.of(FIRST), false)))
+        assertThat(both.add(B,
+                new TakeoverPage(false, List.of(row(SECOND, EPOCH, 2)), List.of(FIRST), false, Cutoff.NONE)))
                 .contains(new Merged(List.of(new Winner(row(FIRST, EPOCH, 1), A),
                         new Winner(row(SECOND, EPOCH, 2), B)), null));
     }
@@ -100,23 +102,25 @@ class TakeoverMergeTest {
     @Test
     void behindARecoveryEverySurvivorHandsOverItsPage() {
         TakeoverMerge recovering = new TakeoverMerge(NEWCOMER, PREVIOUS, PREVIOUS.members().size());
-        assertThat(recovering.add(A, new TakeoverPage(false, List.of(), List.of(FIRST), false))).isEmpty();
-        assertThat(recovering.add(B, new TakeoverPage(false, List.of(), List.of(FIRST), false))).isEmpty();
+        assertThat(recovering.add(A, new TakeoverPage(false, List.of(), List.of(FIRST), false, Cutoff.NONE))).isEmpty();
+        assertThat(recovering.add(B, new TakeoverPage(false, List.of(), List.of(FIRST), false, Cutoff.NONE))).isEmpty();
         assertThat(recovering.add(C, page(row(FIRST, EPOCH, 1))))
                 .contains(new Merged(List.of(new Winner(row(FIRST, EPOCH, 1), C)), null));
     }
 
     @Test
     void oneMemberThatIsActiveAlreadyIsEnough() {
-        TakeoverPage active = new TakeoverPage(true, List.of(row(FIRST, EPOCH - 3, 1)), List.of(), false);
+        TakeoverPage active = new TakeoverPage(true, List.of(row(FIRST, EPOCH - 3, 1)), List.of(), false, Cutoff.NONE);
         assertThat(merge.add(NEWCOMER, active)).map(Merged::winners).get().asInstanceOf(LIST).hasSize(1);
     }
 
     @Test
     void whatIsDamagedAtOneActiveMemberIsTakenFromAnother() {
-        assertThat(merge.add(A, new TakeoverPage(true, List.of(row(SECOND, EPOCH, 1)), List.of(FIRST), false)))
+        assertThat(merge.add(A,
+                new TakeoverPage(true, List.of(row(SECOND, EPOCH, 1)), List.of(FIRST), false, Cutoff.NONE)))
                 .isEmpty();
-        TakeoverPage other = new TakeoverPage(true, List.of(row(FIRST, EPOCH - 2, 1)), List.of(SECOND), false);
+        TakeoverPage other = new TakeoverPage(true, List.of(row(FIRST, EPOCH - 2, 1)), List.of(SECOND), false,
+                Cutoff.NONE);
         assertThat(merge.add(B, other)).contains(new Merged(List.of(
                 new Winner(row(FIRST, EPOCH - 2, 1), B), new Winner(row(SECOND, EPOCH, 1), A)), null));
     }
@@ -157,7 +161,7 @@ class TakeoverMergeTest {
     void besideKeptDamageAllThatAnActiveMemberHoldsSurvivesUpToTheShortestPage() {
         RowDigest old = row(FIRST, EPOCH - 1, 1);
         TakeoverMerge stuck = stuck(damaged(SECOND), active(damaged(SECOND, old, row(THIRD, EPOCH, 1))),
-                new TakeoverPage(false, List.of(), List.of(SECOND), true));
+                new TakeoverPage(false, List.of(), List.of(SECOND), true, Cutoff.NONE));
         assertThat(stuck.keepingDamage(List.of(A, B)))
                 .contains(new Merged(List.of(new Winner(old, B)), SECOND, Set.of(SECOND)));
     }
@@ -165,7 +169,7 @@ class TakeoverMergeTest {
     @Test
     void besideKeptDamageEnoughSealedMembersStandInForAnActiveOne() {
         TakeoverPage sealed = damaged(FIRST, row(SECOND, EPOCH, 1));
-        TakeoverPage worse = new TakeoverPage(true, List.of(), List.of(FIRST, SECOND), false);
+        TakeoverPage worse = new TakeoverPage(true, List.of(), List.of(FIRST, SECOND), false, Cutoff.NONE);
         assertThat(stuck(sealed, sealed, worse).keepingDamage(PREVIOUS.members()))
                 .contains(new Merged(List.of(new Winner(row(SECOND, EPOCH, 1), A)), null, Set.of(FIRST)));
         assertThat(stuck(sealed, worse, worse).keepingDamage(PREVIOUS.members())).isEmpty();
@@ -181,11 +185,11 @@ class TakeoverMergeTest {
     }
 
     private static TakeoverPage damaged(Key key, RowDigest... rows) {
-        return new TakeoverPage(false, List.of(rows), List.of(key), false);
+        return new TakeoverPage(false, List.of(rows), List.of(key), false, Cutoff.NONE);
     }
 
     private static TakeoverPage active(TakeoverPage page) {
-        return new TakeoverPage(true, page.rows(), page.damaged(), page.more());
+        return new TakeoverPage(true, page.rows(), page.damaged(), page.more(), Cutoff.NONE);
     }
 
     private static RowDigest row(Key key, int epoch, long hlc) {
@@ -193,11 +197,11 @@ class TakeoverMergeTest {
     }
 
     private static TakeoverPage page(RowDigest... rows) {
-        return new TakeoverPage(false, List.of(rows), List.of(), false);
+        return new TakeoverPage(false, List.of(rows), List.of(), false, Cutoff.NONE);
     }
 
     private static TakeoverPage more(RowDigest... rows) {
-        return new TakeoverPage(false, List.of(rows), List.of(), true);
+        return new TakeoverPage(false, List.of(rows), List.of(), true, Cutoff.NONE);
     }
 
     private static Member member(String name) {

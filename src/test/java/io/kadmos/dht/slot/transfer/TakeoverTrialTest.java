@@ -16,6 +16,7 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.record.Succession;
@@ -26,14 +27,16 @@ class TakeoverTrialTest {
 
     private static final List<Key> KEYS = Stream.of("a", "b").map(Key::of).sorted(Key.BY_ID).toList();
     private static final TakeoverPage FIRST = new TakeoverPage(false,
-            List.of(new RowDigest(KEYS.getFirst(), new Ballot(1, 1, 1))), List.of(), true);
-    private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(KEYS.getLast()), false);
+            List.of(new RowDigest(KEYS.getFirst(), new Ballot(1, 1, 1))), List.of(), true, Cutoff.NONE);
+    private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(KEYS.getLast()), false,
+            Cutoff.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
 
     @Test
     void soundPagesBlockNothing() {
-        assertThat(isBlocked(cluster.successors, new TakeoverPage(false, List.of(), List.of(), false))).isFalse();
+        assertThat(isBlocked(cluster.successors, new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE)))
+                .isFalse();
     }
 
     @Test

@@ -12,6 +12,6 @@ final class TransferFromOneMutant {
     private TransferFromOneMutant() {}
 
     static Optional<Merged> add(TakeoverMerge merge, Member member, TakeoverPage page) {
-        return merge.add(member, new TakeoverPage(true, page.rows(), page.damaged(), page.more()));
+        return merge.add(member, new TakeoverPage(true, page.rows(), page.damaged(), page.more(), page.cutoff()));
     }
 }

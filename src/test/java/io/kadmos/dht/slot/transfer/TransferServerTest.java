@@ -16,6 +16,7 @@ import io.kadmos.dht.message.Request.ListTakeover;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.record.StoredRecord;
@@ -45,7 +46,8 @@ class TransferServerTest {
         ask(new FetchRecords(WHERE, List.of(Key.of("absent"), KEY)));
         replica.pass();
         assertThat(answers).containsExactlyInAnyOrder(
-                new Response.TakeoverPage(false, List.of(new RowDigest(KEY, RECORD.accepted())), List.of(), false),
+                new Response.TakeoverPage(false, List.of(new RowDigest(KEY, RECORD.accepted())), List.of(), false,
+                        Cutoff.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, RECORD))));
     }
 
@@ -81,7 +83,7 @@ class TransferServerTest {
         replica.pass();
         ask(takingOver(staying));
         replica.pass();
-        assertThat(answers).containsExactly(new Response.TakeoverPage(true, List.of(), List.of(), false));
+        assertThat(answers).containsExactly(new Response.TakeoverPage(true, List.of(), List.of(), false, Cutoff.NONE));
     }
 
     @Test
@@ -90,7 +92,7 @@ class TransferServerTest {
         ask(QUESTION);
         assertThat(answers).isEmpty();
         replica.pass();
-        assertThat(answers).containsExactly(new Response.TakeoverPage(false, List.of(), List.of(), false));
+        assertThat(answers).containsExactly(new Response.TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
     }
 
     /** It still counts as sealed, but the activation has erased rows of the sealed epoch already. */

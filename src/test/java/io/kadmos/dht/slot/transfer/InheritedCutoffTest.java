@@ -1,0 +1,78 @@
+package io.kadmos.dht.slot.transfer;
+
+import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.Trio.SECOND_EPOCH;
+import static io.kadmos.dht.register.Trio.SLOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.ChangePoint;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.KeyPrefixes;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.gateway.Samples;
+
+/** A follower has its position from the giver of a slot, and goes on when a newcomer serves it (protocol.md R22). */
+class InheritedCutoffTest {
+
+    private final Handover handover = new Handover(new SlotSpace(1));
+    private final TrioMember newcomer = handover.newcomer;
+    private final long now = newcomer.context.clock().latest();
+
+    @Test
+    void theNewcomerAcceptsNothingLongBeforeThePosition() {
+        long position = positionOfTheGiver();
+        moveTheSlot();
+        assertThat(accept(position - HybridClock.span(ChangePoint.LATENESS) - 1)).isInstanceOf(Response.Outbid.class);
+        assertThat(accept(position)).isInstanceOf(Response.Accepted.class);
+    }
+
+    @Test
+    void aNewcomerThatIsFarBehindThePositionTakesWritesAndListsThem() {
+        handover.giver.context.clock().resume(now + HybridClock.span(Duration.ofDays(17)));
+        long position = positionOfTheGiver();
+        moveTheSlot();
+        assertThat(accept(now)).isInstanceOf(Response.Accepted.class);
+        assertThat(changedSince(position)).extracting(KeyEntry::key).containsExactly(KEY);
+        newcomer.context.clock().resume(position + 1);
+        assertThat(changedSince(position)).extracting(KeyEntry::key).containsExactly(KEY);
+        assertThat(changedSince(position + 1)).isEmpty();
+    }
+
+    private long positionOfTheGiver() {
+        FollowKeys question = new FollowKeys(ChangePoint.NONE, KeyPrefixes.covering(List.of(Bytes.EMPTY)), 0);
+        long until = ((Response.KeysChanged) handover.giver.ask(question).getFirst()).changes().until();
+        newcomer.context.clock().observe(until);
+        return until;
+    }
+
+    private void moveTheSlot() {
+        newcomer.context.rows().keyOrder().start(handover.trio, 1);
+        newcomer.context.table().onChange(new Takeovers(newcomer.context, new TransferProgress(), _ -> {})::changed);
+        handover.appoint(SLOT, 2);
+        handover.trio.pass(Duration.ofSeconds(1));
+    }
+
+    private Response accept(long reading) {
+        return newcomer.ask(new Accept(SECOND_EPOCH, KEY,
+                Samples.record(new Ballot(2, reading, 7), 1, "value", Outline.NEVER))).getFirst();
+    }
+
+    private List<KeyEntry> changedSince(long reading) {
+        return ((Response.KeysListed) newcomer.ask(new ListKeys(KeyRange.of("", ""), 10, 0, reading)).getFirst())
+                .rows();
+    }
+}
