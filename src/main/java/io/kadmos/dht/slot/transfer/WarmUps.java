@@ -26,17 +26,17 @@ import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 /**
  * Warm-ups of this node: it fetches the rows of slots of which it may become a member while the present members serve
  * operations. The rows are a cache: the replica answers nothing with them, and only those that the takeover confirms
- * survive (protocol.md T9). So many slots warm up at a time that they fetch little together, and each rests after every
- * answer with records, so that clients come first. A slot about which no proposer has asked for a minute is forgotten.
- * Event loop only.
+ * survive (protocol.md T9). So many slots warm up at a time that their answers together are like one full answer, and
+ * each rests after every answer with records, so that clients come first. A slot about which no proposer has asked for
+ * a minute is forgotten. Event loop only.
  */
 public final class WarmUps {
 
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
     /** The most slots that warm up at a time. */
     private static final int MAX_RUNNING = 32;
-    /** How many bytes the slots that warm up at a time may have together, if each is like the largest of late. */
-    private static final long FEW_BYTES = 128L << 10;
+    /** With each slot a large answer fades by this part only: a few empty slots say nothing about the next. */
+    private static final int FADING = 16;
 
     private final SlotContext context;
     private final TransferProgress progress;
@@ -45,8 +45,10 @@ public final class WarmUps {
     /** When a fetch from a member last failed; forgotten after a minute or two. */
     private final Map<Member, Duration> failed = new HashMap<>();
     private int running;
-    /** The size of a slot, as far as the newest ones tell: it rises at once and falls slowly. */
-    private long slotBytes = FEW_BYTES;
+    /** How many slots may warm up at a time while little is known of their sizes: it doubles with each that ends. */
+    private int tried = 1;
+    /** The size of an answer with records, as far as the newest ones tell: it rises at once and falls slowly. */
+    private long answerBytes = 1;
     private boolean isDraining;
 
     /** The warm-up of one slot. */
@@ -57,7 +59,6 @@ public final class WarmUps {
         /** Whether it waits for its turn, or has it. */
         private boolean queued;
         private boolean complete;
-        private long bytes;
 
         private Entry(SlotEpoch where, List<Member> members, Duration asked) {
             this.where = where;
@@ -147,7 +148,7 @@ public final class WarmUps {
     }
 
     private void next() {
-        while (running < Math.clamp(FEW_BYTES / slotBytes, 1, MAX_RUNNING) && !waiting.isEmpty()) {
+        while (running < Math.clamp(TransferServer.FULL_BYTES / answerBytes, 1, tried) && !waiting.isEmpty()) {
             Entry entry = waiting.remove();
             if (isWanted(entry)) {
                 running++;
@@ -161,7 +162,8 @@ public final class WarmUps {
     private void ended(Entry entry) {
         running--;
         entry.queued = false;
-        slotBytes = Math.max(Math.max(entry.bytes, slotBytes / 2), 1);
+        tried = Math.min(2 * tried, MAX_RUNNING);
+        answerBytes -= answerBytes / FADING;
         next();
     }
 
@@ -186,7 +188,7 @@ public final class WarmUps {
         TransferPlan plan = new TransferPlan(List.of(source), present, present.quorum(),
                 after -> new ListRows(entry.where, after), () -> isWanted(entry));
         new SlotTransfer(context, entry.where.slot(), plan, Pace.BELOW_CLIENTS, (rows, bytes) -> {
-            entry.bytes += bytes;
+            answerBytes = Math.max(answerBytes, bytes);
             progress.moved(rows, bytes);
         }, complete -> {
             if (complete.isPresent()) {

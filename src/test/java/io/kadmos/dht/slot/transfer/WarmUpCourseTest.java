@@ -48,10 +48,23 @@ class WarmUpCourseTest {
 
     @Test
     void largeSlotsWarmUpOneAfterTheOther() {
-        warmUpSlotsOf(100_000);
+        warmUpSlotsOf(200_000);
         trio.pass(ofSeconds(1));
         assertThat(warmUps.expected()).isEqualTo(handover.slots.size());
         assertThat(handover.mostSlotsAtOnce()).isOne();
+    }
+
+    /** Else the giver is asked for more than its channel takes, and fetches wait for their timeouts. */
+    @Test
+    void aFewEmptySlotsBetweenLargeOnesDoNotLetManyWarmUpTogether() {
+        Handover sparse = new Handover(new SlotSpace(6));
+        WarmUps many = new WarmUps(sparse.newcomer.context, progress);
+        many.register(sparse.newcomer);
+        sparse.slots.stream().filter(slot -> slot.index() % 16 == 0).forEach(slot -> sparse.offer(slot, 1_000_000));
+        warmUp(sparse, sparse.slots);
+        sparse.trio.pass(ofSeconds(5));
+        assertThat(many.expected()).isEqualTo(sparse.slots.size());
+        assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(2);
     }
 
     /** The takeover may have compared the rows already, so that nothing would confirm or erase this one. */
@@ -91,7 +104,11 @@ class WarmUpCourseTest {
     }
 
     private void warmUp(List<Slot> slots) {
-        handover.newcomer.ask(new WarmUp(slots.stream().map(slot -> new SlotEpoch(slot, 1)).toList(),
-                List.of(handover.giver.member)));
+        warmUp(handover, slots);
+    }
+
+    private static void warmUp(Handover between, List<Slot> slots) {
+        between.newcomer.ask(new WarmUp(slots.stream().map(slot -> new SlotEpoch(slot, 1)).toList(),
+                List.of(between.giver.member)));
     }
 }
