@@ -1,5 +1,10 @@
 package io.kadmos.dht.slot.departure;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
@@ -10,45 +15,68 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.Listing;
 
 /**
- * Erases all rows of a slot that this node does not need any more, page by page (protocol.md T10). It checks before
- * every row that the replica is inactive and this node is not a member, and leaves the row otherwise.
+ * Erases the rows of slots in which this node has no part (protocol.md T10), and spares them if it has one again. It
+ * takes one slot after the other, and one page when the page before is erased: each row is read first, and the reads of
+ * clients wait behind those. Event loop only.
  */
 final class Eraser {
 
     private final SlotContext context;
-    private final Slot slot;
+    private final Predicate<Slot> isKept;
+    /** The first one is being erased. */
+    private final SequencedSet<Slot> slots = new LinkedHashSet<>();
+    /** How many rows of the present page are not read yet. */
+    private int unread;
 
-    Eraser(SlotContext context, Slot slot) {
+    /** @param isKept whether the rows of a slot stay although this node has no part in it (protocol.md T11) */
+    Eraser(SlotContext context, Predicate<Slot> isKept) {
         this.context = context;
-        this.slot = slot;
+        this.isKept = isKept;
     }
 
-    void start(Runnable done) {
-        eraseBehind(null, done);
+    /** Erases the rows of a slot when its turn has come. */
+    void erase(Slot slot) {
+        if (slots.add(slot) && slots.size() == 1) {
+            eraseBehind(slot, null);
+        }
     }
 
-    private void eraseBehind(@Nullable Key after, Runnable done) {
+    private void eraseBehind(Slot slot, @Nullable Key after) {
         context.rows().list(slot, after, Response.Rows.MAX_ROWS, found -> {
-            Listing listing = found.orElse(Listing.NOTHING);
-            listing.items().forEach(item -> erase(item.key()));
-            listing.damaged().forEach(this::erase);
-            if (listing.more()) {
-                eraseBehind(listing.last(), done);
-            } else {
-                done.run();
+            Listing page = found.orElse(Listing.NOTHING);
+            List<Key> keys = new ArrayList<>(page.damaged());
+            page.items().forEach(item -> keys.add(item.key()));
+            unread = keys.size();
+            if (keys.isEmpty()) {
+                goOn(slot, page);
+            }
+            keys.forEach(key -> context.rows().load(slot, key, row -> {
+                if (isUseless(slot)) {
+                    context.rows().erase(row);
+                }
+                if (--unread == 0) {
+                    goOn(slot, page);
+                }
+            }));
+        });
+    }
+
+    private void goOn(Slot slot, Listing page) {
+        context.loop().execute(() -> {
+            if (page.more() && isUseless(slot)) {
+                eraseBehind(slot, page.last());
+                return;
+            }
+            slots.remove(slot);
+            if (!slots.isEmpty()) {
+                eraseBehind(slots.getFirst(), null);
             }
         });
     }
 
-    private void erase(Key key) {
-        context.rows().load(slot, key, row -> {
-            boolean isUseless = context.table().state(slot)
-                    .filter(state -> state.replica() == ReplicaState.INACTIVE
-                            && !state.current().contains(context.self()))
-                    .isPresent();
-            if (isUseless) {
-                context.rows().erase(row);
-            }
-        });
+    private boolean isUseless(Slot slot) {
+        return !isKept.test(slot) && context.table().state(slot)
+                .filter(state -> state.replica() == ReplicaState.INACTIVE && !state.current().contains(context.self()))
+                .isPresent();
     }
 }

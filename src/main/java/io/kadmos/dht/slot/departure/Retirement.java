@@ -30,14 +30,12 @@ import io.kadmos.dht.storage.NodeFacts;
  * passed; then it becomes inactive, durably, and its rows are erased. A node that drains reads its values back first,
  * and keeps a slot with a value that it does not find (protocol.md T11). The configuration of the slot stays for ever,
  * so this node refuses a late message with the newer succession. The question to the members tells them the succession,
- * so a member that has not heard of it learns it. At most 16 leftover slots begin to be erased at a tick. Event loop
- * only.
+ * so a member that has not heard of it learns it. Event loop only.
  */
 public final class Retirement {
 
     private static final Logger LOG = LoggerFactory.getLogger(Retirement.class);
 
-    private static final int MAX_ERASERS = 16;
     /** How many times per tick of the slots this node looks which replicas may go. */
     private static final int TICKS = 5;
 
@@ -45,8 +43,7 @@ public final class Retirement {
     private final WarmUps warmUps;
     private final IntConsumer retired;
     private final Map<Slot, Duration> since = new HashMap<>();
-    /** Asked for membership only, never iterated. */
-    private final Set<Slot> erasing = new HashSet<>();
+    private final Eraser eraser;
     /** Asked for membership only, never iterated. */
     private final Set<Slot> readingBack = new HashSet<>();
     private final NodeFacts facts;
@@ -66,6 +63,7 @@ public final class Retirement {
         this.facts = facts;
         this.warmUps = warmUps;
         this.retired = retired;
+        this.eraser = new Eraser(context, slot -> facts.kept().contains(slot));
     }
 
     /** Begins; ends with the loop. */
@@ -89,7 +87,7 @@ public final class Retirement {
                 ask(members, slots.subList(from, Math.min(slots.size(), from + Request.MAX_BATCH)));
             }
         });
-        context.table().foreign().stream().filter(this::hasLeftovers).limit(MAX_ERASERS).forEach(this::erase);
+        context.table().foreign().stream().filter(this::hasLeftovers).forEach(eraser::erase);
         start();
     }
 
@@ -108,12 +106,6 @@ public final class Retirement {
     private boolean hasLeftovers(Slot slot) {
         return context.rows().digest(slot) != 0 && !warmUps.isWarmingUp(slot) && !facts.kept().contains(slot)
                 && context.table().state(slot).filter(state -> state.replica() == ReplicaState.INACTIVE).isPresent();
-    }
-
-    private void erase(Slot slot) {
-        if (erasing.add(slot)) {
-            new Eraser(context, slot).start(() -> erasing.remove(slot));
-        }
     }
 
     private void ask(List<Member> members, List<Slot> slots) {
@@ -141,11 +133,7 @@ public final class Retirement {
 
     private void letGo(Slot slot, SlotState state) {
         retired.accept(--toGo);
-        context.table().replace(Map.of(slot, state.retired()), () -> {
-            if (!facts.kept().contains(slot)) {
-                erase(slot);
-            }
-        });
+        context.table().replace(Map.of(slot, state.retired()), () -> eraser.erase(slot));
     }
 
     /** The note is durable before the slot is let go, since the disk writes in order. */

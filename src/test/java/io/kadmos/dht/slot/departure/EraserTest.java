@@ -3,7 +3,9 @@ package io.kadmos.dht.slot.departure;
 import static io.kadmos.dht.slot.PlayedCluster.SLOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.record.Slot;
@@ -11,20 +13,23 @@ import io.kadmos.dht.slot.PlayedCluster;
 
 class EraserTest {
 
+    private static final Slot NEXT = new Slot(1);
+    private static final Duration A_MOMENT = Duration.ofMillis(100);
+
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final AtomicInteger ended = new AtomicInteger();
+    private final Set<Slot> kept = new HashSet<>();
+    private final Eraser eraser = new Eraser(cluster.context, kept::contains);
 
     @Test
     void erasesAllPagesOfItsSlotWithTombstonesAndDamagedRows() {
         rows.storeValues(SLOT, 200);
         rows.storeTombstone(SLOT);
         rows.storeDamaged(SLOT);
-        rows.storeValues(new Slot(1), 1);
+        rows.storeValues(NEXT, 1);
         erase();
         assertThat(rows.onDisk(SLOT)).isZero();
-        assertThat(rows.onDisk(new Slot(1))).isOne();
-        assertThat(ended).hasValue(1);
+        assertThat(rows.onDisk(NEXT)).isOne();
     }
 
     @Test
@@ -35,7 +40,6 @@ class EraserTest {
         cluster.move(SLOT, cluster.present);
         cluster.disk.answer();
         assertThat(rows.onDisk(SLOT)).isOne();
-        assertThat(ended).hasValue(1);
     }
 
     @Test
@@ -47,7 +51,38 @@ class EraserTest {
         assertThat(rows.onDisk(SLOT)).isOne();
     }
 
+    /** Else the reads of clients wait behind those of all rows of all slots that were handed over. */
+    @Test
+    void takesOnePageAndOneSlotAfterTheOther() {
+        rows.storeValues(SLOT, 200);
+        rows.storeValues(NEXT, 1);
+        cluster.disk.keepNextAnswer();
+        eraser.erase(SLOT);
+        eraser.erase(NEXT);
+        cluster.pass(A_MOMENT);
+        assertThat(rows.onDisk(NEXT)).isOne();
+        cluster.disk.answer();
+        assertThat(rows.onDisk(SLOT)).isPositive();
+        cluster.pass(A_MOMENT);
+        assertThat(rows.onDisk(SLOT)).isZero();
+        assertThat(rows.onDisk(NEXT)).isZero();
+    }
+
+    @Test
+    void leavesTheRowsOfASlotThatIsKeptByItsTurnAndGoesOnToTheNext() {
+        rows.storeValues(SLOT, 1);
+        rows.storeValues(NEXT, 1);
+        eraser.erase(new Slot(2));
+        eraser.erase(SLOT);
+        eraser.erase(NEXT);
+        kept.add(SLOT);
+        cluster.pass(A_MOMENT);
+        assertThat(rows.onDisk(SLOT)).isOne();
+        assertThat(rows.onDisk(NEXT)).isZero();
+    }
+
     private void erase() {
-        new Eraser(cluster.context, SLOT).start(ended::incrementAndGet);
+        eraser.erase(SLOT);
+        cluster.pass(A_MOMENT);
     }
 }
