@@ -1,0 +1,78 @@
+package io.kadmos.dht.slot.transfer;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.gateway.Samples;
+
+/**
+ * A property: whichever way a row comes to a node, and however far its ballot is ahead, the durable promise ceiling
+ * covers it. Else the node would count less as promised than it has accepted once the row is unreadable (protocol.md
+ * R3).
+ */
+class CoveredRowsTest {
+
+    private static final int STEPS = 60;
+    private static final List<Key> KEYS = IntStream.range(0, 16).mapToObj(i -> Key.of("key-" + i)).toList();
+
+    private final Handover handover = new Handover(new SlotSpace(2));
+    private final TrioMember newcomer = handover.newcomer;
+    private long reading = newcomer.context.clock().latest();
+
+    static LongStream seeds() {
+        return LongStream.range(0, 50);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void noWarmUpTakeoverOrAcceptanceStoresARowAboveTheCeiling(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        new WarmUps(newcomer.context, new TransferProgress()).register(newcomer);
+        newcomer.context.table().onChange(new Takeovers(newcomer.context, new TransferProgress(), _ -> {})::changed);
+        KEYS.forEach(key -> handover.giver.hold(key, later(1, random)));
+        for (int step = 0; step < STEPS; step++) {
+            Key key = KEYS.get(random.nextInt(KEYS.size()));
+            Slot slot = newcomer.context.table().slotOf(key);
+            switch (random.nextInt(8)) {
+                case 0 -> handover.appoint(slot, 2);
+                case 1, 2 -> newcomer.ask(new WarmUp(List.of(new SlotEpoch(slot, 1)), List.of(handover.giver.member)));
+                case 3, 4 -> handover.giver.hold(key, later(1, random));
+                default -> newcomer.ask(new Accept(new SlotEpoch(slot, 2), key, later(2, random)));
+            }
+            passAndCheck(ofMillis(1));
+        }
+        handover.slots.forEach(slot -> handover.appoint(slot, 2));
+        passAndCheck(Duration.ofSeconds(1));
+        assertThat(KEYS).allSatisfy(key -> assertThat(newcomer.held(key)).isPresent());
+    }
+
+    private StoredRecord later(int epoch, SplittableRandom random) {
+        reading += 1 + random.nextLong(HybridClock.span(Duration.ofMinutes(1)));
+        return Samples.record(new Ballot(epoch, reading, 7), 1, "value", Outline.NEVER);
+    }
+
+    private void passAndCheck(Duration time) {
+        handover.trio.pass(time);
+        assertThat(KEYS.stream().flatMap(key -> newcomer.held(key).stream()).map(record -> record.accepted().hlc()))
+                .allMatch(accepted -> accepted <= newcomer.replica.ceiling().durable());
+    }
+}
