@@ -46,7 +46,7 @@ public final class Outcomes {
             case OVERLOADED -> "too many operations wait for this key or this node";
             case NO_MEMORY -> "this node holds as many bytes for clients as its memory allows; smaller requests still"
                     + " work";
-            case STORAGE_FULL -> "the replicas' disks are above their high-water mark; deletes still work";
+            case STORAGE_FULL -> "the replicas' disks have too little room; delete keys, or give them more";
             case CLOCK_SKEW ->
                 "this node takes no write that expires while its clock is too far off, or no other node has"
                         + " confirmed the time yet";

@@ -97,7 +97,7 @@ public final class Problem extends RuntimeException {
         OUTCOME_UNKNOWN(503, "outcome-unknown", "The write may or may not appear"),
         /** Some writes of an import failed; the answer gives their number. */
         INCOMPLETE(503, "incomplete", "Not everything was done"),
-        /** The disks are above their high-water mark; deletes still work. */
+        /** The disks have too little room for values to grow; deletes still work. */
         STORAGE_FULL(507, "storage-full", "The disks are too full");
 
         private final int status;

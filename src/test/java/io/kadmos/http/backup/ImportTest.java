@@ -112,7 +112,7 @@ final class ImportTest {
         running.read(lines(HEADER + entry("exists", "") + entry("full", "") + entry("a", "") + "{\"keys\":3}"));
         assertTally(running, 1, 1, 1);
         assertThat(running.tally().firstFailure())
-                .hasValueSatisfying(why -> assertThat(why).contains("high-water mark"));
+                .hasValueSatisfying(why -> assertThat(why).contains("too little room"));
     }
 
     @Test
