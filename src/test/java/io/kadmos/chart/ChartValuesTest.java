@@ -39,6 +39,7 @@ final class ChartValuesTest {
             scaleDownDetection.drainTimeout | soon   | at '/scaleDownDetection/drainTimeout': 'soon' does not match
             persistence.accessModes[0]    | ReadOnlyMany | at '/persistence/accessModes/0': value must be one of
             persistence.size              | big      | at '/persistence/size': 'big' does not match pattern
+            readinessProbe.terminationGracePeriodSeconds | 5 | at '/readinessProbe/terminationGracePeriodSeconds': false
             tls.enabled                   | true     | at '/tls/existingSecret': minLength: got 0, want 1
             httpRoute.enabled             | true     | at '/httpRoute/parentRefs': minItems: got 0, want 1
             auth.tokens[0].name           | web      | at '/auth/tokens/0': missing properties 'sha256', 'rules'
