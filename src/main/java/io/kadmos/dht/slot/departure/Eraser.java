@@ -28,7 +28,7 @@ final class Eraser {
     /** How many rows of the present page are not read yet. */
     private int unread;
 
-    /** @param isKept whether the rows of a slot stay although this node has no part in it (protocol.md T11) */
+    /** @param isKept whether the rows of a slot stay although this node has no part in it (protocol.md T9, T11) */
     Eraser(SlotContext context, Predicate<Slot> isKept) {
         this.context = context;
         this.isKept = isKept;

@@ -63,7 +63,7 @@ public final class Retirement {
         this.facts = facts;
         this.warmUps = warmUps;
         this.retired = retired;
-        this.eraser = new Eraser(context, slot -> facts.kept().contains(slot));
+        this.eraser = new Eraser(context, this::isKept);
     }
 
     /** Begins; ends with the loop. */
@@ -104,8 +104,12 @@ public final class Retirement {
     }
 
     private boolean hasLeftovers(Slot slot) {
-        return context.rows().digest(slot) != 0 && !warmUps.isWarmingUp(slot) && !facts.kept().contains(slot)
+        return context.rows().digest(slot) != 0 && !isKept(slot)
                 && context.table().state(slot).filter(state -> state.replica() == ReplicaState.INACTIVE).isPresent();
+    }
+
+    private boolean isKept(Slot slot) {
+        return warmUps.isWarmingUp(slot) || facts.kept().contains(slot);
     }
 
     private void ask(List<Member> members, List<Slot> slots) {

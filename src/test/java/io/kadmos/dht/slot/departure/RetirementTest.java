@@ -13,10 +13,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Request.TellSuccessions;
+import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.slot.PlayedCluster;
+import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.slot.transfer.TransferProgress;
 import io.kadmos.dht.slot.transfer.WarmUps;
 
@@ -108,6 +112,22 @@ class RetirementTest {
         cluster.move(SLOT, cluster.successors);
         cluster.pass(TICK);
         assertThat(rows.onDisk(SLOT)).isZero();
+    }
+
+    /** Else the takeover would have to fetch them while the slot is sealed. */
+    @Test
+    void rowsThatWaitToBeErasedStayIfTheirSlotWarmsUpMeanwhile() {
+        Slot returning = new Slot(1);
+        rows.storeValues(SLOT, 1);
+        rows.storeValues(returning, 1);
+        cluster.disk.keepNextAnswer();
+        cluster.pass(ONE_LOOK);
+        new LoneReplica(_ -> new Response.Busy()).ask(warmUps::register,
+                new WarmUp(List.of(new SlotEpoch(returning, 1)), List.of(cluster.second)), _ -> {});
+        cluster.disk.answer();
+        cluster.pass(MOMENT);
+        assertThat(rows.onDisk(SLOT)).isZero();
+        assertThat(rows.onDisk(returning)).isOne();
     }
 
     /** The node is replaced in slots with one value each. */
