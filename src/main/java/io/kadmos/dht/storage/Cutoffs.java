@@ -7,7 +7,6 @@ import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.EventLoop;
-import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
  * Keeps the {@link Cutoff} of this node: once gateways were told that they have heard all up to a clock reading, a
@@ -26,12 +25,13 @@ public final class Cutoffs {
     /** All rows count as promised up to this reading, which covers the cutoffs of earlier starts (protocol.md R3). */
     private final long beforeStart;
     private long kept;
-    private Timer forgetting = () -> {};
+    /** The uptime at which this node last learned that a cutoff is broken; a start counts as that. */
+    private Duration brokenAt;
 
     /**
      * The cutoffs of a node that starts. The facts must be loaded.
      *
-     * @param forgetAfter how long a broken cutoff is remembered, in uptime: no follower goes on from an older position
+     * @param forgetAfter the age from which gateways refuse a position
      */
     public Cutoffs(NodeFacts facts, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
         this.facts = facts;
@@ -40,9 +40,7 @@ public final class Cutoffs {
         this.loop = loop;
         this.forgetAfter = forgetAfter;
         this.beforeStart = ceiling.durable();
-        if (facts.brokenCutoff() > 0) {
-            forgetLater();
-        }
+        this.brokenAt = loop.uptime();
     }
 
     /** Raises the cutoff to a reading of this node's clock at once. Runs {@code durable} when it outlasts a crash. */
@@ -61,10 +59,11 @@ public final class Cutoffs {
      * has run is durable no sooner than the cutoff, since the disk writes in order.
      */
     public void takeOver(Cutoff inherited, Runnable durable) {
-        long broken = Math.max(inherited.broken(), inherited.kept() > clock.latest() ? inherited.kept() : 0);
-        if (broken > facts.brokenCutoff()) {
-            facts.rememberBrokenCutoff(broken);
-            forgetLater();
+        if (inherited.kept() > clock.latest()) {
+            noteBroken(inherited.kept());
+        }
+        if (inherited.broken() > facts.brokenCutoff()) {
+            noteBroken(inherited.broken());
         }
         long reached = Math.min(inherited.kept(), clock.latest());
         if (reached > beforeStart) {
@@ -74,9 +73,11 @@ public final class Cutoffs {
         }
     }
 
-    private void forgetLater() {
-        forgetting.cancel();
-        forgetting = loop.schedule(forgetAfter, () -> facts.rememberBrokenCutoff(0));
+    private void noteBroken(long cutoff) {
+        brokenAt = loop.uptime();
+        if (cutoff > facts.brokenCutoff()) {
+            facts.rememberBrokenCutoff(cutoff);
+        }
     }
 
     /** The greatest cutoff since the start. */
@@ -89,8 +90,14 @@ public final class Cutoffs {
         return record.accepted().hlc() < kept - HybridClock.span(ChangePoint.LATENESS);
     }
 
-    /** Whether a row whose ballot lies before a reading may have been written after a gateway was told that reading. */
+    /**
+     * Whether a row whose ballot lies before a reading may have been written after a gateway was told that reading. Far
+     * below a broken cutoff that is believed only while positions of before are young: the cutoff may lie years ahead,
+     * and all later positions below it.
+     */
     public boolean isBrokenAt(long reading) {
-        return reading <= facts.brokenCutoff() || reading > clock.latest();
+        long below = facts.brokenCutoff() - reading;
+        boolean isRecent = loop.uptime().minus(brokenAt).compareTo(forgetAfter) < 0;
+        return reading > clock.latest() || (below >= 0 && (isRecent || below <= HybridClock.span(forgetAfter)));
     }
 }

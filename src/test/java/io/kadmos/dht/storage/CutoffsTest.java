@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Cutoff;
@@ -20,11 +21,12 @@ class CutoffsTest {
     private static final long NOW = HybridClock.at(ManualLoop.NOW);
     private static final long LATENESS = HybridClock.span(ChangePoint.LATENESS);
     private static final long FAR_AHEAD = NOW + HybridClock.span(Duration.ofDays(17));
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
     private final ManualDisk disk = new ManualDisk();
     private final HybridClock clock = new HybridClock(NOW);
     private final List<String> durable = new ArrayList<>();
-    private ManualLoop loop = new ManualLoop();
+    private final Stage loop = new Stage(1);
     private Cutoffs cutoffs = start();
 
     @Test
@@ -47,10 +49,10 @@ class CutoffsTest {
     @Test
     void aTakeoverGoesOnWhenTheInheritedCutoffIsDurable() {
         cutoffs.takeOver(new Cutoff(NOW, 0), () -> durable.add("cutoff"));
-        loop.run();
+        loop.run(Duration.ZERO);
         assertThat(durable).isEmpty();
         disk.sync();
-        loop.run();
+        loop.run(Duration.ZERO);
         assertThat(durable).containsExactly("cutoff");
         assertThat(cutoffs.handOver()).isEqualTo(new Cutoff(NOW, 0));
     }
@@ -72,30 +74,46 @@ class CutoffsTest {
     }
 
     @Test
-    void aBrokenCutoffIsInheritedAndOutlastsAStartButNotAllPositions() {
+    void aBrokenCutoffIsInheritedAndOutlastsAStart() {
+        cutoffs.takeOver(new Cutoff(0, FAR_AHEAD), () -> {});
         cutoffs.takeOver(new Cutoff(0, NOW), () -> {});
-        cutoffs.takeOver(new Cutoff(0, NOW - 1), () -> {});
+        loop.run(FORGET_AFTER);
         cutoffs = start();
+        assertThat(cutoffs.handOver().broken()).isEqualTo(FAR_AHEAD);
         assertThat(cutoffs.isBrokenAt(NOW)).isTrue();
-        loop.pass();
-        assertThat(cutoffs.isBrokenAt(NOW)).isFalse();
-        assertThat(start().isBrokenAt(NOW)).isFalse();
+    }
+
+    /** Readings that are ahead of all clocks nearly stand still, so such a position may look young for years. */
+    @Test
+    void inTheLongRunOnlyPositionsNearABrokenCutoffCountAsBroken() {
+        cutoffs.takeOver(new Cutoff(FAR_AHEAD, 0), () -> {});
+        clock.resume(FAR_AHEAD);
+        loop.run(FORGET_AFTER.minusMillis(1));
+        assertThat(cutoffs.isBrokenAt(NOW)).isTrue();
+        loop.run(Duration.ofMillis(1));
+        assertThat(cutoffs.isBrokenAt(FAR_AHEAD - HybridClock.span(FORGET_AFTER))).isTrue();
+        assertThat(cutoffs.isBrokenAt(FAR_AHEAD - HybridClock.span(FORGET_AFTER) - 1)).isFalse();
     }
 
     @Test
-    void aBrokenCutoffIsForgottenWithoutAStart() {
-        cutoffs.takeOver(new Cutoff(0, NOW), () -> {});
-        loop.pass();
-        assertThat(cutoffs.handOver()).isEqualTo(Cutoff.NONE);
+    void aCutoffThatBreaksIsNewsAndOneThatComesBackIsNot() {
+        loop.run(FORGET_AFTER);
+        cutoffs.takeOver(new Cutoff(0, FAR_AHEAD), () -> {});
+        assertThat(cutoffs.isBrokenAt(NOW)).isTrue();
+        loop.run(FORGET_AFTER);
+        cutoffs.takeOver(new Cutoff(0, FAR_AHEAD), () -> {});
+        assertThat(cutoffs.isBrokenAt(NOW)).isFalse();
+        cutoffs.takeOver(new Cutoff(NOW + 1, 0), () -> {});
+        assertThat(cutoffs.isBrokenAt(NOW)).isTrue();
+        assertThat(cutoffs.handOver().broken()).isEqualTo(FAR_AHEAD);
     }
 
     private Cutoffs start() {
         disk.sync();
-        loop = new ManualLoop();
         NodeFacts facts = new NodeFacts(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        return new Cutoffs(facts, new PromiseCeiling(facts, loop), clock, loop, Duration.ofMinutes(10));
+        return new Cutoffs(facts, new PromiseCeiling(facts, loop), clock, loop, FORGET_AFTER);
     }
 
     private static StoredRecord record(long reading) {
