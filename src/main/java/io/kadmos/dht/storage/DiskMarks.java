@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.runtime.Disk;
@@ -36,8 +34,6 @@ public final class DiskMarks {
     static final int MAX_MARKS = 1_024;
     static final Duration WRITE_AFTER = Duration.ofSeconds(2);
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiskMarks.class);
-
     private final Disk disk;
     private final EventLoop loop;
     /** The disk that this node heard of last comes last. */
@@ -52,17 +48,17 @@ public final class DiskMarks {
     }
 
     /**
-     * Reads all marks. A damaged mark counts as none, and the next one replaces it. Fails if the disk cannot be read.
+     * Reads all marks. Fails if one cannot be read or is damaged: without it this node would confirm a disk that was
+     * put back, or given up (protocol.md B3).
      */
     public void load(Consumer<Optional<StorageException>> loaded) {
         byte[][] range = Layout.marks();
         disk.scan(range[0], range[1], Bounds.of(MAX_MARKS), scanned -> loaded.accept(switch (scanned) {
             case Scanned.Unreadable(var reason) ->
                 Optional.of(StorageException.damaged("marks of other disks: " + reason));
-            case Scanned.Entries(var entries, _) -> {
-                entries.forEach(this::take);
-                yield Optional.empty();
-            }
+            case Scanned.Entries(var entries, _) -> entries.stream().allMatch(this::take)
+                    ? Optional.empty()
+                    : Optional.of(StorageException.damaged("marks of other disks: a checksum is wrong"));
         }));
     }
 
@@ -131,11 +127,10 @@ public final class DiskMarks {
         disk.write(batch, () -> {});
     }
 
-    private void take(Entry entry) {
-        Member member = Layout.memberOf(entry.key());
-        Checksum.verify(entry.value()).map(ByteBuffer::getLong).ifPresentOrElse(
-                edits -> marks.put(member, edits),
-                () -> LOG.warn("the mark of the disk {} of node {} is damaged and was dropped", member.disk().hex(),
-                        member.node()));
+    /** Returns whether the mark is intact. */
+    private boolean take(Entry entry) {
+        Optional<ByteBuffer> intact = Checksum.verify(entry.value());
+        intact.ifPresent(edits -> marks.put(Layout.memberOf(entry.key()), edits.getLong()));
+        return intact.isPresent();
     }
 }

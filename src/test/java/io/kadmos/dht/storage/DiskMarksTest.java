@@ -72,11 +72,13 @@ class DiskMarksTest {
     }
 
     @Test
-    void aDamagedMarkIsAsGoodAsNone() {
+    void aDamagedMarkStopsTheStart() {
         load().seen(ONE, 9);
         loop.pass();
         disk.damage('m');
-        assertThat(load().of(ONE)).isZero();
+        List<StorageException> problems = new ArrayList<>();
+        new DiskMarks(disk, loop).load(problem -> problem.ifPresent(problems::add));
+        assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).hasMessageContaining("marks"));
     }
 
     @Test
