@@ -238,14 +238,19 @@ final class Nemesis {
         }
     }
 
-    /** The process crashes so many times, each time soon after it has started. */
+    /**
+     * The process crashes so many times, each time soon after it has started. Like every fault, a crash does not happen
+     * while a copy of a disk has not noticed that it is one ({@link DiskCopies#start}).
+     */
     private void crashAgain(Machine victim, int times) {
         if (!active || times == 0 || victim.hasDeparted()) {
             return;
         }
-        inject(Fault.CRASH_LOOPS, "node-" + victim.index() + " crashes, and will " + times + " times");
-        victim.crash();
-        bootLater(victim);
+        if (!copies.isOneRunning()) {
+            inject(Fault.CRASH_LOOPS, "node-" + victim.index() + " crashes, and will " + times + " times");
+            victim.crash();
+            bootLater(victim);
+        }
         world.scheduler().after(random.nextLong(LONGEST_LIFE_NANOS), () -> crashAgain(victim, times - 1));
     }
 
