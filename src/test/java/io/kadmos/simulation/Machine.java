@@ -316,6 +316,11 @@ final class Machine {
         return isServing() && process != null && process.readiness != null && process.readiness.isReady();
     }
 
+    /** Whether the running node said that its clock is wrong, with this advice, when it was last asked. */
+    boolean advisesAboutItsClock(String advice) {
+        return says(Readiness.Reason.CLOCK_SKEW) && toString().contains(advice);
+    }
+
     /** What the running node said of its readiness when it was last asked. */
     @Override
     public String toString() {

@@ -63,6 +63,22 @@ final class Operator {
                 .toList();
     }
 
+    /**
+     * Starts the nodes again that ask for it: they have followed a clock that was far ahead, but promised nothing by
+     * it. Returns whether there was one.
+     */
+    boolean restartThoseLedAstray() {
+        List<Machine> asking = cluster.present().stream()
+                .filter(machine -> options.has(Fault.CLOCK_JUMPS) && machine.advisesAboutItsClock("start it again"))
+                .toList();
+        for (Machine machine : asking) {
+            world.timeline().add("an operator starts node-" + machine.index() + " again");
+            machine.crash();
+            cluster.boot(machine);
+        }
+        return !asking.isEmpty();
+    }
+
     /** The machines that have promised so far ahead of most others that they can vote for none of their ballots. */
     List<Machine> farAhead() {
         if (!options.has(Fault.CLOCK_JUMPS)) {

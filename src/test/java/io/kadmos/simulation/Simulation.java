@@ -100,7 +100,8 @@ final class Simulation {
         if (!replaceDisks(unfit)) {
             return;
         }
-        if (!areReady && (unfit.isEmpty() || !until(LIVENESS_BOUND, this::isEachReadyAndIdle))) {
+        boolean isHelped = !areReady && (!unfit.isEmpty() || operator.restartThoseLedAstray());
+        if (!areReady && (!isHelped || !until(LIVENESS_BOUND, this::isEachReadyAndIdle))) {
             world.findings().add("not all nodes are ready and idle " + LIVENESS_BOUND + " after healing: "
                     + cluster.present() + " " + cluster.unsettled());
             return;
