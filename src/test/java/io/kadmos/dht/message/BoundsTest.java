@@ -13,6 +13,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
@@ -44,6 +45,8 @@ class BoundsTest {
                 new Request.PrepareChange(List.of(WHERE), new Ballot(0, reading, 1)),
                 new Request.AcceptChange(List.of(WHERE), new Decree(new Ballot(0, reading, 1), MEMBERS)),
                 new Response.Outbid(new Ballot(1, reading, 1)),
+                page(new Cutoff(reading, 0)),
+                page(new Cutoff(0, reading)),
                 new Response.Rows(List.of(new RowDigest(Key.of("k"), new Ballot(1, reading, 1))), false)));
     }
 
@@ -72,6 +75,10 @@ class BoundsTest {
 
     private static Decoded decoded(Message message) {
         return MessageCodec.decode(ByteBuffer.wrap(new MessageCodec().encode(new Envelope(1, 1, 1, message))));
+    }
+
+    private static Message page(Cutoff cutoff) {
+        return new Response.TakeoverPage(true, List.of(), List.of(), false, cutoff);
     }
 
     private static Message accept(Ballot ballot, Version version, long expiresAtMillis, long chainCount) {

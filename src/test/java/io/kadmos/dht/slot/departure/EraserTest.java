@@ -81,6 +81,38 @@ class EraserTest {
         assertThat(rows.onDisk(NEXT)).isZero();
     }
 
+    @Test
+    void goesOnOnlyWhenEveryRowOfAPageIsRead() {
+        rows.storeValues(SLOT, 2);
+        rows.storeValues(NEXT, 1);
+        eraseUpToTheReadOfADamagedRow();
+        eraser.erase(NEXT);
+        cluster.pass(A_MOMENT);
+        assertThat(rows.onDisk(NEXT)).isOne();
+        cluster.disk.answer();
+        cluster.pass(A_MOMENT);
+        assertThat(rows.onDisk(SLOT)).isZero();
+        assertThat(rows.onDisk(NEXT)).isZero();
+    }
+
+    @Test
+    void leavesARowWhoseSlotIsKeptByTheTimeItIsRead() {
+        eraseUpToTheReadOfADamagedRow();
+        kept.add(SLOT);
+        cluster.disk.answer();
+        cluster.pass(A_MOMENT);
+        assertThat(rows.onDisk(SLOT)).isOne();
+    }
+
+    /** The disk lists the slot, and keeps back the one row that is not in memory. */
+    private void eraseUpToTheReadOfADamagedRow() {
+        rows.storeDamaged(SLOT);
+        cluster.disk.keepNextAnswer();
+        erase();
+        cluster.disk.keepNextAnswer();
+        cluster.disk.answer();
+    }
+
     private void erase() {
         eraser.erase(SLOT);
         cluster.pass(A_MOMENT);
