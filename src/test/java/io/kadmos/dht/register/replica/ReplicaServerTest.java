@@ -37,6 +37,29 @@ class ReplicaServerTest {
     }
 
     @Test
+    void aRepeatedPrepareIsPromisedAgain() {
+        StoredRecord value = trio.value(1);
+        prepare(value);
+        assertThat(prepare(value)).containsExactly(new Response.Promised(null, null, false));
+    }
+
+    @Test
+    void aPromiseRefusesEarlierRounds() {
+        prepare(trio.value(1));
+        trio.pass(ofMinutes(1));
+        StoredRecord earlier = trio.value(1);
+        StoredRecord later = trio.value(1);
+        prepare(later);
+        assertThat(accept(earlier)).containsExactly(new Response.Outbid(later.accepted()));
+    }
+
+    @Test
+    void aRoundOfAnEarlierEpochIsToldThePresentOne() {
+        trio.beginSecondEpoch();
+        assertThat(accept(trio.value(1))).singleElement().isInstanceOf(Response.WrongEpoch.class);
+    }
+
+    @Test
     void aQueryIsShownARecordOnlyWhenItIsDurable() {
         StoredRecord value = acceptWithoutSync();
         List<Response> answers = new ArrayList<>();

@@ -18,6 +18,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.Succession;
@@ -214,6 +215,27 @@ class DiskWitnessesTest {
         node.answer(NEWCOMER, SAW_NO_MORE);
         node.nextQuestions();
         assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isTrue();
+    }
+
+    @Test
+    void aDiskThatIsDoubtedInAnotherSlotWaitsForANewcomer() {
+        begin(SELF, ONE, TWO, member("three", 5));
+        node.answer(ONE, SAW_NO_MORE);
+        change(0, SELF, ONE);
+        node.nextQuestions();
+        assertThat(isBelievedAmong(SELF, ONE)).isTrue();
+        change(0, SELF, NEWCOMER);
+        assertThat(isBelievedAmong(SELF, NEWCOMER)).isFalse();
+    }
+
+    @Test
+    void asksAtOnceWhenANodeComesBack() {
+        begin(SELF, ONE);
+        node.nextQuestions();
+        node.witnesses.entered(NodeState.SUSPECT);
+        assertThat(node.questions()).isEmpty();
+        node.witnesses.entered(NodeState.ACTIVE);
+        assertThat(node.questions()).containsOnlyKeys(ONE.disk());
     }
 
     private void begin(Member... members) {

@@ -56,8 +56,12 @@ final class Handover {
                 new Configuration(epoch, List.of(newcomer.member))));
     }
 
-    /** Lets time pass until the giver is asked for records; its answer has not arrived then. */
     void untilRecordsAreOnTheirWay() {
+        untilAskedForRecords(trio, giver);
+    }
+
+    /** Lets time pass until a giver is asked for records; its answer has not arrived then. */
+    static void untilAskedForRecords(Trio trio, TrioMember giver) {
         for (int i = 0; i < 100 && giver.asked.stream().noneMatch(FetchRecords.class::isInstance); i++) {
             trio.pass(ofMillis(1));
         }

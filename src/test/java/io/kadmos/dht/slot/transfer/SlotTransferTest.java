@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
@@ -81,6 +82,38 @@ class SlotTransferTest {
     }
 
     @Test
+    void aDamagedRowThatTheGiverHasIsMended() {
+        taker.holdDamaged(KEY, older);
+        giver.hold(KEY, older);
+        assertThat(transfer(withTaker)).contains(Set.of());
+        assertThat(taker.held(KEY)).contains(older);
+    }
+
+    @Test
+    void aRowOfAPreviousMemberThatRisesDuringTheFetchStays() {
+        giver.hold(KEY, older);
+        List<Optional<Set<Key>>> outcomes = start(withTaker);
+        Handover.untilAskedForRecords(trio, giver);
+        taker.hold(KEY, newer);
+        trio.pass(ofSeconds(1));
+        assertThat(outcomes).containsExactly(Optional.of(Set.of()));
+        assertThat(taker.held(KEY)).contains(newer);
+    }
+
+    @Test
+    void recordsThatDoNotComeFailTheTransfer() {
+        giver.hold(KEY, older);
+        giver.refused.add(FetchRecords.class);
+        assertThat(transfer(withoutTaker)).isEmpty();
+    }
+
+    @Test
+    void aRangeThatTheTakerCannotReadFailsTheTransfer() {
+        taker.disk.unreadable(true);
+        assertThat(transfer(withoutTaker)).isEmpty();
+    }
+
+    @Test
     void aRowThatTheOnlyGiverCannotReadFailsTheTransfer() {
         giver.holdDamaged(KEY, older);
         assertThat(transfer(withoutTaker)).isEmpty();
@@ -110,12 +143,18 @@ class SlotTransferTest {
 
     /** Returns the obsolete keys, or nothing if it fails. */
     private Optional<Set<Key>> transfer(Configuration previous) {
+        List<Optional<Set<Key>>> outcomes = start(previous);
+        trio.pass(ofSeconds(1));
+        assertThat(outcomes).hasSize(1);
+        return outcomes.getFirst();
+    }
+
+    /** Returns the list that the outcome will join. */
+    private List<Optional<Set<Key>>> start(Configuration previous) {
         List<Optional<Set<Key>>> outcomes = new ArrayList<>();
         TransferPlan plan = new TransferPlan(List.of(giver.member), previous, 1,
                 after -> new ListRows(FIRST_EPOCH, after), () -> isWanted);
         new SlotTransfer(taker.context, SLOT, plan, Pace.AT_ONCE, received::moved, outcomes::add).start();
-        trio.pass(ofSeconds(1));
-        assertThat(outcomes).hasSize(1);
-        return outcomes.getFirst();
+        return outcomes;
     }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -67,6 +68,28 @@ class WarmUpCourseTest {
         assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(2);
     }
 
+    @Test
+    void behindALargeSlotSmallOnesWarmUpManyAtATimeAgain() {
+        Handover mixed = new Handover(new SlotSpace(7));
+        new WarmUps(mixed.newcomer.context, progress).register(mixed.newcomer);
+        mixed.offer(SLOT, 200_000);
+        warmUp(mixed, mixed.slots);
+        mixed.trio.pass(ofSeconds(5));
+        assertThat(mixed.mostSlotsAtOnce()).isGreaterThan(8);
+    }
+
+    /** Else a member that is dead would cost every slot a timeout. */
+    @Test
+    void aMemberThatFailedIsAskedLastForAMinuteOrTwo() {
+        trio.third.refused.add(ListRows.class);
+        trio.pass(ofSeconds(30));
+        assertThat(isThirdAskedFor(handover.slots.get(0))).isTrue();
+        trio.pass(ofSeconds(58));
+        assertThat(isThirdAskedFor(handover.slots.get(1))).isFalse();
+        trio.pass(ofMinutes(1));
+        assertThat(isThirdAskedFor(handover.slots.get(2))).isTrue();
+    }
+
     /** The takeover may have compared the rows already, so that nothing would confirm or erase this one. */
     @Test
     void aRecordThatComesAfterTheNodeHasBecomeAMemberIsNotStored() {
@@ -96,6 +119,15 @@ class WarmUpCourseTest {
         trio.pass(ofSeconds(1));
         assertThat(warmUps.isDraining()).isTrue();
         assertThat(handover.giver.asked).isEmpty();
+    }
+
+    /** Warms up a slot whose first member is the third node. */
+    private boolean isThirdAskedFor(Slot slot) {
+        trio.third.asked.clear();
+        handover.newcomer.ask(new WarmUp(List.of(new SlotEpoch(slot, 1)),
+                List.of(trio.third.member, handover.giver.member)));
+        trio.pass(ofSeconds(1));
+        return !trio.third.asked.isEmpty();
     }
 
     private void warmUpSlotsOf(int bytes) {
