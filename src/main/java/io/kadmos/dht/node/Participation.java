@@ -14,6 +14,7 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.WatchedDisk;
 
 /**
@@ -57,9 +58,11 @@ final class Participation {
     void rolledBack(Member by, long edits) {
         events.accept(new NodeEvent.DiskRolledBack());
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
-        LOG.error("{} (it had {} edits at the start, node {} saw it with {}: a snapshot was restored, or the log lost"
-                + " its end)", ReadinessRule.ROLLED_BACK.message(), table.trust().startedWith(), name(by.node()),
-                edits);
+        String cause = edits == DiskMarks.GIVEN_UP
+                ? "node " + name(by.node()) + " says that an operator gave it up"
+                : "it had " + table.trust().startedWith() + " edits at the start, node " + name(by.node())
+                        + " saw it with " + edits + ": a snapshot was restored, or the log lost its end";
+        LOG.error("{} ({})", ReadinessRule.ROLLED_BACK.message(), cause);
     }
 
     /**

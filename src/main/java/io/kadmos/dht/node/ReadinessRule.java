@@ -58,7 +58,8 @@ final class ReadinessRule {
     static Readiness duplicateDisk(String rival) {
         return new Readiness(Reason.DUPLICATE_DISK, "the other nodes know this node as " + rival + ", which has the"
                 + " same data directory or a copy of it, so this process answers for none of its slots: stop this one;"
-                + " or, if it is the one to keep, stop the other one and start this one again");
+                + " or, if it is the one to keep and the other has written nothing since the copy was made, stop the"
+                + " other one and start this one again");
     }
 
     /**
