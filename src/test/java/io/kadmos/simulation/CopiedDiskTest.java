@@ -43,17 +43,32 @@ class CopiedDiskTest {
     /** What the original has written since is not on the copy. */
     @Test
     void theCopyDoesNotTakeThePlaceOfAnOriginalThatWentOn() {
-        three.put(0, "key", "later than the copy");
-        three.pass(Duration.ofSeconds(10));
-        original.crash();
-        copy.boot(copy.endpoint());
+        startTheCopyAfterTheOriginalWentOn();
         untilTheCopySays(Reason.ROLLED_BACK);
+    }
+
+    @Test
+    void aDiskThatIsNotBelievedMakesNoMajority() {
+        startTheCopyAfterTheOriginalWentOn();
+        untilTheCopySays(Reason.ROLLED_BACK);
+        three.machine(2).crash();
+        three.pass(Duration.ofSeconds(15));
+        three.machine(1).askReadiness();
+        three.pass(Duration.ofMillis(10));
+        assertThat(three.machine(1).says(Reason.ISOLATED)).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"COPIED_WHILE_IT_RUNS", "REPLACED_BY_A_COPY"})
     void noClientIsAnsweredByBoth(Shape story) {
         assertThat(story.ending(2)).isEqualTo(Ending.HELD);
+    }
+
+    private void startTheCopyAfterTheOriginalWentOn() {
+        three.put(0, "key", "later than the copy");
+        three.pass(Duration.ofSeconds(10));
+        original.crash();
+        copy.boot(copy.endpoint());
     }
 
     private void untilTheCopySays(Reason reason) {

@@ -35,6 +35,20 @@ class HangingDiskTest {
         assertThat(slotsOfTheHanging()).as("a short trouble moves no slot").isPositive();
     }
 
+    /** An operator who is told that all copies are there empties the next disk. */
+    @Test
+    void noNodeCountsItAsACopy() {
+        Scenario three = new Scenario(SimulationOptions.calm(3, 3));
+        three.machine(1).disk().hang(true);
+        three.put(1, KEY, "hello");
+        three.pass(Duration.ofSeconds(6));
+        for (int node = 0; node < 3; node++) {
+            var status = three.machine(node).node().orElseThrow().status();
+            three.until(status::isDone);
+            assertThat(status.join().slots().underReplicated()).isEqualTo(SimulationOptions.FEW_SLOTS.count());
+        }
+    }
+
     @Test
     void itsSlotsGoToOthersAndAnotherNodeCanDrainMeanwhile() {
         for (int i = 0; i < 20; i++) {

@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.rpc.Rpc;
 
@@ -178,7 +177,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     /** The other nodes that take part. */
     private List<Id> voters() {
         return book.peers().stream()
-                .filter(peer -> peer.state() == NodeState.ACTIVE || peer.state() == NodeState.DRAINING)
+                .filter(peer -> peer.state().serves())
                 .map(Peer::id).toList();
     }
 

@@ -42,7 +42,7 @@ public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, 
      *
      * @param active with no change under way
      * @param moving with a change under way
-     * @param underReplicated with fewer members alive than the replication factor
+     * @param underReplicated with fewer members that serve than the replication factor
      */
     public record Slots(int total, int active, int moving, int underReplicated) {}
 

@@ -1,7 +1,7 @@
 package io.kadmos.dht.node;
 
 /**
- * How many slots this node reaches: a quorum of their members is alive, as far as this node knows.
+ * How many slots this node reaches: a quorum of their members serves, as far as this node knows.
  *
  * @param slots how many
  * @param total of how many known slots

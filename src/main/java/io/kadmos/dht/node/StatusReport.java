@@ -166,7 +166,7 @@ final class StatusReport {
 
     private NodeStatus.Slots slots() {
         int replicas = replicationFactor();
-        int incomplete = table.count(configuration -> alive(configuration) < replicas);
+        int incomplete = table.count(configuration -> serving(configuration) < replicas);
         int moving = table.moving().size();
         return new NodeStatus.Slots(table.space().count(), table.count(_ -> true) - moving, moving, incomplete);
     }
@@ -184,20 +184,20 @@ final class StatusReport {
     }
 
     private Reach reach() {
-        return new Reach(table.count(each -> Votes.cast(each, member -> isAlive(member, each)).isWon()),
+        return new Reach(table.count(each -> Votes.cast(each, member -> serves(member, each)).isWon()),
                 table.count(_ -> true));
     }
 
-    private long alive(Configuration configuration) {
-        return configuration.members().stream().filter(member -> isAlive(member, configuration)).count();
+    private long serving(Configuration configuration) {
+        return configuration.members().stream().filter(member -> serves(member, configuration)).count();
     }
 
-    private boolean isAlive(Member member, Configuration configuration) {
+    private boolean serves(Member member, Configuration configuration) {
         if (member.equals(self.asMember())) {
-            return table.trust().covers(configuration);
+            return state().serves() && table.trust().covers(configuration);
         }
         return membership.peer(member.node())
-                .filter(peer -> !peer.isSuspect() && peer.asMember().equals(member)).isPresent();
+                .filter(peer -> peer.state().serves() && peer.asMember().equals(member)).isPresent();
     }
 
     private NodeState state() {

@@ -2,7 +2,7 @@ package io.kadmos.dht.record;
 
 /** The state of a node in its cluster, as the node reports it or as another node sees it. */
 public enum NodeState {
-    /** The node is forming a cluster, joining one, or not yet serving. */
+    /** The node is forming a cluster or joining one, or its disk keeps it from serving. */
     JOINING,
     /** The node takes part. */
     ACTIVE,
@@ -11,5 +11,13 @@ public enum NodeState {
     /** The node is known but does not answer. */
     SUSPECT,
     /** The node has left for good. */
-    GONE
+    GONE;
+
+    /**
+     * Whether such a node answers for its slots. One whose disk hangs or is not believed still answers other questions,
+     * as {@link #JOINING}.
+     */
+    public boolean serves() {
+        return this == ACTIVE || this == DRAINING;
+    }
 }

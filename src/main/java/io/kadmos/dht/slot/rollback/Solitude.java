@@ -44,8 +44,7 @@ public final class Solitude {
 
     /** Another node has entered this state. If it takes part, this node may ask it. */
     public void entered(Contact peer, NodeState state) {
-        boolean takesPart = state == NodeState.ACTIVE || state == NodeState.DRAINING;
-        if (takesPart && asked < MAX_ASKED) {
+        if (state.serves() && asked < MAX_ASKED) {
             asked++;
             gossip.ask(peer, trust()::believeAlone);
         }
