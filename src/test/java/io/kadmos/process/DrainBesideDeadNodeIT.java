@@ -51,7 +51,7 @@ final class DrainBesideDeadNodeIT {
         HttpResponse<String> answer = gateway
                 .post("/cluster/nodes/" + listed.get("id").asString() + "/give-up?confirm=" + clusterId, "");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).contains(listed.get("disk").asString());
+        assertThat(answer.body()).contains(listed.get("disk").asString(), "\"preview\":false");
         assertThat(gateway.output()).contains("An operator gave up a disk for good");
     }
 }

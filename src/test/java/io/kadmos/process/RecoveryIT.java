@@ -37,6 +37,7 @@ final class RecoveryIT {
             assertThat(preview.get("missing").findValuesAsString("disk")).containsExactlyInAnyOrderElementsOf(lost);
             assertThat(preview.get("slots").size()).isPositive();
             assertThat(preview.get("recovered").asInt()).isZero();
+            assertThat(preview.get("preview").asBoolean()).isTrue();
             String body = "{\"lost\":" + json.writeValueAsString(preview.get("missing")) + "}";
 
             String giveUp = "/cluster/nodes/" + preview.at("/missing/0/node").asString() + "/give-up";

@@ -61,7 +61,7 @@ final class RecoveryController {
         LostDisks lost = lostDisks(request);
         NodeStatus status = operations.status();
         Intent intent = isConfirmed(confirmed, status) ? Intent.ACT : Intent.PREVIEW;
-        return RecoveryView.of(run(lost.members(), intent), status);
+        return RecoveryView.of(run(lost.members(), intent), confirmed.isEmpty(), status);
     }
 
     @PostMapping("/cluster/nodes/{id}/give-up")
@@ -78,7 +78,7 @@ final class RecoveryController {
         }
         RecoveryOutcome.Report report = run(disks, intent);
         return RecoveryView.of(new RecoveryOutcome.Report(report.clusterId(), List.copyOf(disks), report.losses(), 0),
-                status);
+                confirmed.isEmpty(), status);
     }
 
     private static Id node(String id) {

@@ -9,8 +9,12 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.RecoveryOutcome;
 
-/** The JSON of {@code POST /cluster/recover}. */
-record RecoveryView(String clusterId, List<Member> missing, List<Loss> slots, int recovered) {
+/**
+ * The JSON of {@code POST /cluster/recover} and {@code POST /cluster/nodes/{id}/give-up}.
+ *
+ * @param preview whether nothing was done, because the request had no {@code confirm}
+ */
+record RecoveryView(String clusterId, boolean preview, List<Member> missing, List<Loss> slots, int recovered) {
 
     /**
      * A node with a disk.
@@ -27,10 +31,10 @@ record RecoveryView(String clusterId, List<Member> missing, List<Loss> slots, in
      */
     record Loss(int slot, long epoch, List<Member> members, List<Member> survivors, String mayBeLost) {}
 
-    static RecoveryView of(RecoveryOutcome.Report report, NodeStatus status) {
+    static RecoveryView of(RecoveryOutcome.Report report, boolean preview, NodeStatus status) {
         Map<Id, String> names = new HashMap<>();
         status.nodes().forEach(node -> names.put(node.id(), node.name()));
-        return new RecoveryView(report.clusterId().hex(), members(report.missing(), names),
+        return new RecoveryView(report.clusterId().hex(), preview, members(report.missing(), names),
                 report.losses().stream().map(loss -> loss(loss, names)).toList(), report.recovered());
     }
 

@@ -66,7 +66,7 @@ public final class Problem extends RuntimeException {
         /** The answer names the methods that are allowed. */
         METHOD_NOT_ALLOWED(405, "method-not-allowed", "The method is not allowed here"),
         /** The node refuses a recovery, or has not finished it; the detail says why. */
-        RECOVERY_REFUSED(409, "recovery-refused", "Nothing, or not everything, was recovered"),
+        RECOVERY_REFUSED(409, "recovery-refused", "The order was not carried out, or only in part"),
         /** A change that this value does not allow. */
         UNSUITABLE_VALUE(409, "unsuitable-value", "The value cannot be changed in this way"),
         /** Nodes remember changes for some minutes; the detail says how to go on. */
