@@ -174,8 +174,8 @@ public final class StorageDirectory implements AutoCloseable {
         }
         if (!Files.exists(path.resolve(DATABASE).resolve(NEWEST_STATE))) {
             throw refusal(path, "is damaged: there is the file \"" + IDENTITY + "\", but no database in \"" + DATABASE
-                    + "\": bring it back (is its volume mounted?), or empty the directory and let the node join as a"
-                    + " new one");
+                    + "\": bring it back (is its volume mounted?), or empty the directory: the node then joins as a"
+                    + " new one or, if it was the only one, begins empty and needs an import of your backup");
         }
         return Optional.of(found);
     }
