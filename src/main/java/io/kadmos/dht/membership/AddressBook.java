@@ -77,7 +77,7 @@ final class AddressBook {
         if (hasOtherDisk || (isElsewhere && known.introduction().isOfAnotherProcess(introduction))) {
             return new Acquaintance.Rival(known);
         }
-        if (introduction.incarnation() < known.introduction().incarnation()) {
+        if (isOutdated(introduction, known)) {
             return new Acquaintance.Outdated(known);
         }
         Peer renewed = known.answeredAt(better(known, contact.endpoint(), introduction), introduction, now);
@@ -165,8 +165,16 @@ final class AddressBook {
     }
 
     private static boolean isNewer(Introduction introduction, Peer known) {
-        return known.disk().equals(introduction.disk())
-                && introduction.incarnation() >= known.introduction().incarnation();
+        return known.disk().equals(introduction.disk()) && !isOutdated(introduction, known);
+    }
+
+    /**
+     * Whether an earlier start speaks. The start that has the place is none, whatever it counts: its disk may have been
+     * put back, or copied, before the last restart (protocol.md B8).
+     */
+    private static boolean isOutdated(Introduction introduction, Peer known) {
+        boolean hasThePlace = introduction.start() != 0 && introduction.start() == known.introduction().start();
+        return !hasThePlace && introduction.incarnation() < known.introduction().incarnation();
     }
 
     private static boolean isSame(Peer before, Peer after) {

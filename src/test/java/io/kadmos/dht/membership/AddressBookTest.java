@@ -44,6 +44,24 @@ class AddressBookTest {
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, HOME));
     }
 
+    /** Its disk was put back. Else what the process before it said last would stand for ever. */
+    @Test
+    void believesAStartThatHasWonItsPlaceThoughItCountsFewerStarts() {
+        answered(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
+        Introduction putBack = introduction(DISK, 2, HOME).ofStart(2);
+        assertThat(answered(HOME, putBack, 1)).isInstanceOf(Acquaintance.Outdated.class);
+        book.succeed(new Contact(ADA, HOME), putBack.start());
+        assertThat(answered(HOME, putBack, 2)).isInstanceOf(Acquaintance.Changed.class);
+        assertThat(book.peer(ADA)).map(Peer::state).contains(NodeState.ACTIVE);
+    }
+
+    @Test
+    void hearsWhatSuchAStartSaysWithoutBeingAsked() {
+        answered(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
+        book.succeed(new Contact(ADA, HOME), 2);
+        assertThat(book.introduced(ADA, introduction(DISK, 2, HOME).ofStart(2), at(1))).isTrue();
+    }
+
     @Test
     void doesNotCompareTheIncarnationsOfTwoDisks() {
         answered(HOME, introduction(DISK, 9, HOME), 0);
