@@ -7,6 +7,9 @@ import io.kadmos.dht.message.Response;
 /** How a call ended. Every call ends exactly once (protocol.md W8). */
 public sealed interface CallResult {
 
+    /** The other node does not know the request: it is of an older release. */
+    CallResult UNSUPPORTED = new Refused("unsupported");
+
     /** The other node answered. The round trip includes the time that the other node worked on the request. */
     record Answered(Response response, Duration roundTrip) implements CallResult {}
 

@@ -48,7 +48,6 @@ final class RpcClient {
     private static final CallResult TOO_MANY = new CallResult.Refused("too many calls to this node are open");
     private static final CallResult BUSY = new CallResult.Refused("busy");
     private static final CallResult CONTESTED = new CallResult.Refused("another process has this node's disk");
-    private static final CallResult UNSUPPORTED = new CallResult.Refused("unsupported");
 
     private final Channel channel;
     private final RpcServer server;
@@ -176,7 +175,7 @@ final class RpcClient {
         }
         end(call, switch (response) {
             case Response.Busy() -> BUSY;
-            case Response.Unsupported() -> UNSUPPORTED;
+            case Response.Unsupported() -> CallResult.UNSUPPORTED;
             default -> new CallResult.Answered(response, elapsed(call));
         });
     }

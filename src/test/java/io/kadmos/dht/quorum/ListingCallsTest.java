@@ -52,7 +52,7 @@ class ListingCallsTest {
 
     @Test
     void asksANodeOfTheReleaseBeforeOneByOne() {
-        askThrough(request -> request instanceof ListSlots ? new CallResult.Refused("unsupported") : ROWS);
+        askThrough(request -> request instanceof ListSlots ? CallResult.UNSUPPORTED : ROWS);
         assertThat(asked).hasSize(4).endsWith(QUESTIONS.toArray(Request[]::new));
         assertThat(results).containsExactly(ROWS, ROWS, ROWS);
     }

@@ -238,7 +238,7 @@ class RpcTest {
     void saysUnsupportedToAQuestionWithoutHandler() {
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
-        assertThat(results).containsExactly(new CallResult.Refused("unsupported"));
+        assertThat(results).containsExactly(CallResult.UNSUPPORTED);
     }
 
     @Test

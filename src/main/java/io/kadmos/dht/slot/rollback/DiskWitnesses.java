@@ -175,16 +175,8 @@ public final class DiskWitnesses {
     }
 
     private void answered(Member witness, CallResult result) {
-        if (trust().isContradicted() || !(result instanceof CallResult.Answered(Response response, _))) {
-            return;
-        }
-        switch (response) {
-            case Response.DiskSeen(var edits) -> seen(witness, edits);
-            // A witness of an older release counts no edits, so it cannot have seen more.
-            case Response.Unsupported() -> seen(witness, 0);
-            case Response _ -> {
-                // The witness did not answer this question: it is asked again.
-            }
+        if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)) {
+            seen(witness, edits);
         }
     }
 

@@ -58,11 +58,11 @@ class DiskWitnessesTest {
     }
 
     @Test
-    void oneOfAnOlderReleaseHasSeenNoMore() {
+    void oneThatDoesNotSayWhatItHasSeenConfirmsNothing() {
         begin(SELF, ONE);
-        node.answer(ONE, new Response.Unsupported());
+        node.answer(ONE, new Response.Disagrees("has another disk by now"));
         node.nextQuestions();
-        assertThat(isBelievedAmong(SELF, ONE)).isTrue();
+        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
