@@ -9,8 +9,8 @@ import io.kadmos.dht.record.DrainStatus.State;
 /**
  * Decides how long a pod waits for its drain: as long as the drain makes progress, and then for a timeout. The pod
  * waits beyond that while slots would lose their majority without the nodes that drain, or their next members still
- * take them over, so that of several pods each goes only when the rest can do without it. The end of all waiting is the
- * grace period, which Kubernetes enforces. For one thread.
+ * take them over, or a member has yet to release this node, so that of several pods each goes only when the rest can do
+ * without it. The end of all waiting is the grace period, which Kubernetes enforces. For one thread.
  */
 final class DrainPatience {
 
@@ -47,7 +47,7 @@ final class DrainPatience {
         if (status.state() == State.DRAINED) {
             return Verdict.DRAINED;
         }
-        int needing = status.endangered() + status.underReplicated();
+        int needing = status.endangered() + status.underReplicated() + status.awaited();
         Progress progress = new Progress(status.moved(), needing, status.readBack(), rowsSent);
         if (!progress.equals(last)) {
             last = progress;

@@ -48,14 +48,21 @@ final class DrainPatienceTest {
 
     @Test
     void waitsUntilTheNextMembersHaveTakenItsSlotsOver() {
-        DrainStatus sealed = new DrainStatus(State.FAILED, 100, 99, 0, 1, new ReadBack(0, 0), "");
+        DrainStatus sealed = new DrainStatus(State.FAILED, 100, 99, 0, 1, 0, new ReadBack(0, 0), "");
         assertThat(after(Duration.ZERO, sealed, 0)).isEqualTo(Verdict.MOVING);
         assertThat(after(TIMEOUT, sealed, 0)).isEqualTo(Verdict.NEEDED);
     }
 
     @Test
+    void waitsUntilItIsReleased() {
+        DrainStatus empty = new DrainStatus(State.FAILED, 100, 100, 0, 0, 1, new ReadBack(0, 0), "");
+        assertThat(after(Duration.ZERO, empty, 0)).isEqualTo(Verdict.MOVING);
+        assertThat(after(TIMEOUT, empty, 0)).isEqualTo(Verdict.NEEDED);
+    }
+
+    @Test
     void endsAtOnceWhenAllIsHandedOver() {
-        assertThat(after(Duration.ZERO, new DrainStatus(State.DRAINED, 100, 100, 0, 0, new ReadBack(0, 0), ""), 0))
+        assertThat(after(Duration.ZERO, new DrainStatus(State.DRAINED, 100, 100, 0, 0, 0, new ReadBack(0, 0), ""), 0))
                 .isEqualTo(Verdict.DRAINED);
     }
 
@@ -65,6 +72,6 @@ final class DrainPatienceTest {
     }
 
     private static DrainStatus draining(int moved, int endangered, long readBack) {
-        return new DrainStatus(State.DRAINING, 100, moved, endangered, 0, new ReadBack(readBack, 0), "");
+        return new DrainStatus(State.DRAINING, 100, moved, endangered, 0, 0, new ReadBack(readBack, 0), "");
     }
 }

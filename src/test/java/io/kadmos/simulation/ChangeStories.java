@@ -3,6 +3,7 @@ package io.kadmos.simulation;
 import static io.kadmos.simulation.Facts.areActive;
 import static io.kadmos.simulation.Facts.hasAccepted;
 import static io.kadmos.simulation.Facts.hasBegun;
+import static io.kadmos.simulation.Facts.hasLeft;
 import static io.kadmos.simulation.Facts.hasWritten;
 import static io.kadmos.simulation.Facts.holds;
 import static io.kadmos.simulation.Facts.isActive;
@@ -188,6 +189,34 @@ final class ChangeStories {
             story.passUntil(areActive(List.of(0, 1), 3), Duration.ofSeconds(40));
             story.mustRead(0, "hello");
             story.mustRead(1, "hello");
+        });
+    }
+
+    /**
+     * The only member of a slot decides on a newcomer and crashes before it tells anybody. The newcomer, which has
+     * forgotten its warm-up in a restart, is asked to leave. If it does, nobody can confirm the other disk again.
+     */
+    static Ending newcomerUntold(long seed) {
+        int newcomer = 2;
+        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(1, 2), story -> {
+            story.put(0, "hello");
+            story.drain(1);
+            story.within(Duration.ofSeconds(30), hasLeft(1));
+            story.slowDisk(0, SLOW_SYNC);
+            story.boot(newcomer);
+            story.within(Duration.ofSeconds(30), hasAccepted(0, newcomer));
+            story.crash(0);
+            story.goodDisk(0);
+            story.restart(newcomer);
+            story.pass(Duration.ofSeconds(1));
+            story.drain(newcomer);
+            story.pass(Duration.ofSeconds(70));
+            story.boot(0);
+            story.pass(Duration.ofSeconds(30));
+            story.restart(0);
+            story.pass(Duration.ofSeconds(5));
+            story.mustRead(0, "hello");
+            story.expect(hasLeft(newcomer));
         });
     }
 

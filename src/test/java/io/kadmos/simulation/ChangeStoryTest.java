@@ -22,6 +22,12 @@ class ChangeStoryTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    void aNewcomerDoesNotLeaveBeforeItHasHeardThatItWasDecidedUpon(long seed) {
+        assertThat(ChangeStories.newcomerUntold(seed)).isEqualTo(Ending.HELD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
     void ofTwoHalvesOneGoesOn(long seed) {
         assertThat(ChangeStories.twoHalves(seed)).isEqualTo(Ending.HELD);
     }

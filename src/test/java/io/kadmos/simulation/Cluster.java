@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -273,25 +271,6 @@ final class Cluster {
                 || machines(newest).stream().filter(machine -> !machine.hasDeparted())
                         .allMatch(machine -> state(machine,
                                 slot).filter(state -> state.isActiveIn(newest.epoch())).isPresent()));
-    }
-
-    /**
-     * The machines that have left for good and are one of two members of a slot all the same, in an epoch that they
-     * never served: it was decided upon before, and finished afterwards.
-     */
-    Set<Member> goneBeforeTheyKnew() {
-        return IntStream.range(0, options.slots().count()).mapToObj(Slot::new).filter(slot -> !isSettled(slot))
-                .flatMap(slot -> configurations(slot).stream().flatMap(each -> goneBeforeTheyKnew(slot, each)))
-                .collect(Collectors.toSet());
-    }
-
-    private Stream<Member> goneBeforeTheyKnew(Slot slot, Configuration configuration) {
-        return configuration.members().size() == 2
-                ? machines(configuration).stream().filter(Machine::hasDeparted)
-                        .filter(machine -> state(machine, slot)
-                                .filter(state -> state.replicaEpoch() == configuration.epoch()).isEmpty())
-                        .map(Machine::member)
-                : Stream.empty();
     }
 
     /** Whether a disk may be lost: nothing else is lost or damaged. */

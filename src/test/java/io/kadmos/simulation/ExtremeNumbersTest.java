@@ -163,6 +163,7 @@ class ExtremeNumbersTest {
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(members.getFirst().disk(), new DiskId(1, 2), 5),
                 new Request.AskRoutingTable(), new Request.SurveySlots(SLOT),
+                new Request.AskRelease(new DiskId(1, 2)),
                 new Request.GiveUpDisks(List.of(stranger)));
     }
 }

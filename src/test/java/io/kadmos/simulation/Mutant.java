@@ -93,6 +93,9 @@ enum Mutant {
             "slot.change.SlotChange#staying"),
     /** A slot cannot go on without the newcomer of its present epoch. */
     NEWCOMER_NEEDED(Shape.NEWCOMER_LOST, "slot.change.NewcomerNeededMutant", "slot.change.ChangeProposal#noVotes"),
+    /** A node that has drained leaves without asking whether it was decided upon. */
+    LEAVES_UNRELEASED(Shape.NEWCOMER_UNTOLD, "slot.departure.LeavesUnreleasedMutant",
+            "slot.departure.Releases#awaited"),
     /** Two halves of the members decide on different next ones. */
     ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.change.AnyHalfDecidesMutant", "slot.change.ChangeProposal#noVotes"),
     /** A member takes an offer of an initiator that has another disk by now. */

@@ -3,17 +3,11 @@ package io.kadmos.simulation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.IntStream;
 
-import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness.Reason;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.RecoveryOrder;
-import io.kadmos.dht.record.RecoveryOrder.Intent;
-import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.storage.DurableRows;
@@ -29,25 +23,6 @@ final class Operator {
         this.world = world;
         this.cluster = cluster;
         this.options = options;
-    }
-
-    /**
-     * Asks what is missing and names it, where members drained and left before they heard that a slot of two was
-     * theirs.
-     */
-    void recoverFrom(Set<Member> gone) {
-        if (!gone.isEmpty()) {
-            world.timeline().add("an operator recovers from " + gone);
-            Node through = cluster.present().getFirst().node().orElseThrow();
-            var _ = through.recover(new RecoveryOrder(Set.of(), Intent.PREVIEW)).thenAccept(outcome -> {
-                world.timeline().add("missing: " + outcome);
-                if (outcome instanceof RecoveryOutcome.Report report) {
-                    Set<Member> missing = Set.copyOf(report.missing());
-                    var _ = through.recover(new RecoveryOrder(missing, Intent.ACT))
-                            .thenAccept(ended -> world.timeline().add("recovered: " + ended));
-                }
-            });
-        }
     }
 
     /**

@@ -48,6 +48,8 @@ enum Shape {
     NEWCOMER_LOST(ChangeStories::newcomerLost),
     /** A newcomer leaves before it hears that it was decided upon. */
     NEWCOMER_GONE(ChangeStories::newcomerGone),
+    /** A newcomer drains while the only member, which has decided upon it, is down. */
+    NEWCOMER_UNTOLD(ChangeStories::newcomerUntold),
     /** Two members take each other for lost, and each of them sees a newcomer. */
     TWO_HALVES(ChangeStories::twoHalves),
     /** Of those that accepted a write only one survives a disaster. */

@@ -110,9 +110,6 @@ final class Simulation {
             return;
         }
         if (!until(LIVENESS_BOUND, cluster::isSettled)) {
-            operator.recoverFrom(cluster.goneBeforeTheyKnew());
-        }
-        if (!until(LIVENESS_BOUND, cluster::isSettled)) {
             world.findings().add("not every slot is at home " + LIVENESS_BOUND + " after healing: "
                     + cluster.unsettled());
             return;

@@ -110,10 +110,7 @@ public sealed interface Request extends Message {
     /** A node asks, in a lookup, for the contacts closest to an id (Kademlia §2.3). Answer: {@link Response.Nodes}. */
     record FindNode(Id target) implements Request {}
 
-    /**
-     * A node asks, in a lookup, for the members of a slot when the members that it knows do not answer. Answer:
-     * {@link Response.SlotFound}.
-     */
+    /** A node asks, in a lookup, for a slot whose known members are silent. Answer: {@link Response.SlotFound}. */
     record FindSlot(Slot slot) implements Request {}
 
     /**
@@ -371,9 +368,12 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A node of which an operator wants another node's routing table asks that node for it. Answer:
-     * {@link Response.RoutingTable}.
+     * A node that has drained asks a member whether it may leave with this disk (protocol.md T12). Answer:
+     * {@link Response.Released}, or {@link Response.Disagrees} while a slot of the member may need it.
      */
+    record AskRelease(DiskId disk) implements Request {}
+
+    /** A node asks another one for its routing table, for an operator. Answer: {@link Response.RoutingTable}. */
     record AskRoutingTable() implements Request {}
 
     /**

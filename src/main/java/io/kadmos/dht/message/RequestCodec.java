@@ -4,6 +4,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.Accept;
 import io.kadmos.dht.message.Request.AcceptChange;
 import io.kadmos.dht.message.Request.AskFormation;
+import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Request.CompareConfigurations;
 import io.kadmos.dht.message.Request.CompareDisk;
@@ -65,6 +66,7 @@ final class RequestCodec {
             case FetchRecords(var where, var keys) -> out.where(where).list(keys, Writer::key);
             case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
+            case AskRelease(var disk) -> out.disk(disk);
             case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
             case ProbePath(var paddingBytes) -> out.padding(paddingBytes);
             case ListSlots(var questions) -> out.list(questions, new QuestionsCodec()::write);
@@ -103,6 +105,7 @@ final class RequestCodec {
             case COMPARE_DISK -> new CompareDisk(in.disk(), in.disk(), in.u64());
             case ASK_ROUTING_TABLE -> new AskRoutingTable();
             case SURVEY_SLOTS -> new SurveySlots(in.slot());
+            case ASK_RELEASE -> new AskRelease(in.disk());
             case GIVE_UP_DISKS -> new GiveUpDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());
             case LIST_SLOTS -> new ListSlots(in.list(ListSlots.MAX_QUESTIONS, new QuestionsCodec()::read));

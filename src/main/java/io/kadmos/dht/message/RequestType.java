@@ -38,7 +38,8 @@ public enum RequestType {
     PROBE_PATH(0x18, "probe-path"),
     LIST_SLOTS(0x19, "list-slots"),
     LIST_KEYS(0x1a, "list-keys"),
-    FOLLOW_KEYS(0x1b, "follow-keys");
+    FOLLOW_KEYS(0x1b, "follow-keys"),
+    ASK_RELEASE(0x1c, "ask-release");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -86,6 +87,7 @@ public enum RequestType {
             case Request.CompareDisk _ -> COMPARE_DISK;
             case Request.AskRoutingTable _ -> ASK_ROUTING_TABLE;
             case Request.SurveySlots _ -> SURVEY_SLOTS;
+            case Request.AskRelease _ -> ASK_RELEASE;
             case Request.GiveUpDisks _ -> GIVE_UP_DISKS;
             case Request.ProbePath _ -> PROBE_PATH;
             case Request.ListSlots _ -> LIST_SLOTS;

@@ -105,7 +105,7 @@ public sealed interface Response extends Message {
 
     /**
      * The answerer does not do or take what the question asks for. It is an answer to a greeting, to a question of
-     * forming or recovery, or to one about a disk.
+     * forming, leaving or recovery, or to one about a disk.
      *
      * @param cause for the node that asked, which may act on it
      * @param reason for operators
@@ -352,6 +352,9 @@ public sealed interface Response extends Message {
             slots = Bounds.atMost(Request.MAX_BATCH, slots, "slots");
         }
     }
+
+    /** Answers {@link Request.AskRelease}: no slot of the answerer needs the asker, or will (protocol.md T12). */
+    record Released() implements Response {}
 
     /** Answers {@link Request.GiveUpDisks}: the answerer's marks of the disks are durable (protocol.md B7). */
     record DisksGivenUp() implements Response {}

@@ -21,6 +21,7 @@ import io.kadmos.dht.message.Response.PathProbed;
 import io.kadmos.dht.message.Response.Pong;
 import io.kadmos.dht.message.Response.Promised;
 import io.kadmos.dht.message.Response.Records;
+import io.kadmos.dht.message.Response.Released;
 import io.kadmos.dht.message.Response.RoutingTable;
 import io.kadmos.dht.message.Response.Rows;
 import io.kadmos.dht.message.Response.SalvagedRows;
@@ -81,7 +82,7 @@ final class ResponseCodec {
             case RoutingTable(var report) -> RoutingReportCodec.write(out, report);
             case Surveyed(var slots) -> out.list(slots, ResponseCodec::writeSurvey);
             case WrongEpoch(var newer) -> out.succession(newer);
-            case Accepted(), DisksGivenUp(), NotActive(), Damaged(), Busy(), Unsupported() -> {
+            case Accepted(), Released(), DisksGivenUp(), NotActive(), Damaged(), Busy(), Unsupported() -> {
                 // These have no fields.
             }
         }
@@ -121,6 +122,7 @@ final class ResponseCodec {
             case DISK_SEEN -> new DiskSeen(in.u64());
             case ROUTING_TABLE -> new RoutingTable(RoutingReportCodec.read(in));
             case SURVEYED -> new Surveyed(in.list(Request.MAX_BATCH, ResponseCodec::readSurvey));
+            case RELEASED -> new Released();
             case DISKS_GIVEN_UP -> new DisksGivenUp();
             case OUTBID -> new Outbid(in.ballot());
             case WRONG_EPOCH -> new WrongEpoch(in.succession());

@@ -39,6 +39,7 @@ public enum ResponseType {
     SLOTS_LISTED(0x99, "slots-listed"),
     KEYS_LISTED(0x9a, "keys-listed"),
     KEYS_CHANGED(0x9b, "keys-changed"),
+    RELEASED(0x9c, "released"),
     OUTBID(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -96,6 +97,7 @@ public enum ResponseType {
             case Response.DiskSeen _ -> DISK_SEEN;
             case Response.RoutingTable _ -> ROUTING_TABLE;
             case Response.Surveyed _ -> SURVEYED;
+            case Response.Released _ -> RELEASED;
             case Response.DisksGivenUp _ -> DISKS_GIVEN_UP;
             case Response.Outbid _ -> OUTBID;
             case Response.WrongEpoch _ -> WRONG_EPOCH;

@@ -18,6 +18,7 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.change.ChangeAcceptor;
 import io.kadmos.dht.slot.change.Rebalancing;
 import io.kadmos.dht.slot.departure.Drain;
+import io.kadmos.dht.slot.departure.Releases;
 import io.kadmos.dht.slot.departure.Retirement;
 import io.kadmos.dht.slot.recovery.Recovery;
 import io.kadmos.dht.slot.recovery.RecoveryServer;
@@ -46,6 +47,7 @@ final class SlotParts {
     private final SlotLocator locator;
     private final DiskMarks marks;
     private final Rebalancing rebalancing;
+    private final Releases releases;
     private final Drain drain;
     private final DiskWitnesses witnesses;
     private final Solitude solitude;
@@ -75,7 +77,8 @@ final class SlotParts {
         locator = new SlotLocator(context.table(), membership);
         marks = storage.marks();
         rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, marks::isGivenUp);
-        drain = new Drain(context, membership, warmUps, retirement, rebalancing::lookSoon);
+        releases = new Releases(context, rebalancing::proposed);
+        drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::lookSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.marks());
         recovery = new Recovery(context, membership);
         witnesses = new DiskWitnesses(context, storage, membership::isSuspect, contradicted);
@@ -99,6 +102,7 @@ final class SlotParts {
         warmUps.register(server);
         gossip.register(server);
         locator.register(server);
+        releases.register(server);
         witnesses.register(server);
         recoveryServer.register(server);
     }

@@ -29,6 +29,11 @@ public record Configuration(int epoch, List<Member> members) {
         return members / 2 + 1;
     }
 
+    /** Whether a slot with these members needs every one of them for a quorum: they are one or two. */
+    public static boolean needsAll(List<Member> members) {
+        return quorumOf(members.size()) == members.size();
+    }
+
     /** How many members it takes so that every quorum has one of them: a quorum, or half of an even number. */
     public int half() {
         return members.size() - quorum() + 1;

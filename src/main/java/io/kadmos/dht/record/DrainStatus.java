@@ -7,11 +7,12 @@ package io.kadmos.dht.record;
  * @param moved how many of these slots the node does not hold any more
  * @param endangered how many slots would be without a majority if this node and all others that drain stopped now
  * @param underReplicated how many slots are handed over but not yet complete at all of their new members
+ * @param awaited how many members have yet to release the node, once it holds no slot (protocol.md T12)
  * @param readBack what the node read back from the new members before it let the rows go (protocol.md T11)
  * @param detail a sentence for an operator
  */
-public record DrainStatus(State state, int total, int moved, int endangered, int underReplicated, ReadBack readBack,
-        String detail) {
+public record DrainStatus(State state, int total, int moved, int endangered, int underReplicated, int awaited,
+        ReadBack readBack, String detail) {
 
     /**
      * Values that the node held when it handed their slots over.

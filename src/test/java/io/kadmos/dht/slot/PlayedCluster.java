@@ -24,6 +24,7 @@ import io.kadmos.dht.membership.Village;
 import io.kadmos.dht.message.ChangeVerdict;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.AcceptChange;
+import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Request.PrepareChange;
@@ -177,7 +178,9 @@ public final class PlayedCluster {
             village.loop().schedule(timeout, () -> done.accept(new CallResult.TimedOut()));
         } else {
             Response answer = answers.getOrDefault(request.getClass(), PlayedCluster::agree).apply(request);
-            village.loop().schedule(roundTrip, () -> done.accept(new CallResult.Answered(answer, roundTrip)));
+            village.loop().schedule(roundTrip, () -> done.accept(answer instanceof Response.Unsupported
+                    ? CallResult.UNSUPPORTED
+                    : new CallResult.Answered(answer, roundTrip)));
         }
     }
 
@@ -189,6 +192,7 @@ public final class PlayedCluster {
             case TellSuccessions(var told) -> new Response.Standings(told.stream()
                     .map(each -> new SlotStanding(new SlotEpoch(each.slot(), each.succession().epoch()), true))
                     .toList());
+            case AskRelease _ -> new Response.Released();
             case ListRows _ -> new Response.Rows(List.of(), false);
             case ListSlots(var questions) -> new Response.SlotsListed(
                     questions.stream().<Response>map(_ -> new Response.Rows(List.of(), false)).toList());

@@ -21,7 +21,9 @@ import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Decree;
+import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -41,6 +43,8 @@ import io.kadmos.dht.slot.change.ChangeProposal.State;
 final class ChangeRun {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+    /** How long a newcomer has to make the present members durable: a disk that takes longer counts as stalled. */
+    private static final Duration INTRODUCTION = Duration.ofSeconds(5);
     private static final int TELLING_ATTEMPTS = 5;
     /** How long the run waits before it asks the newcomer again: twice as long each time, up to the bound. */
     private static final Duration WARM_UP_PAUSE = Duration.ofMillis(10);
@@ -78,9 +82,28 @@ final class ChangeRun {
         if (change.newcomers().isEmpty()) {
             new ReadableSlots(context, this::decide).find(places(),
                     change.present().stream().filter(change.staying()::contains).toList());
+        } else if (Configuration.needsAll(change.next())
+                && places().stream().anyMatch(where -> where.epoch() != Formation.EPOCH)) {
+            introduce();
         } else {
             warmUp();
         }
+    }
+
+    /**
+     * A newcomer that the slots cannot do without has to know whom to ask before it leaves (protocol.md T12). The
+     * members of the first epoch it knows from the formation.
+     */
+    private void introduce() {
+        List<SlotSuccession> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()
+                .map(state -> new SlotSuccession(slot, state.succession()))).toList();
+        context.calls().ask(change.newcomers().getFirst(), new TellSuccessions(present), INTRODUCTION, result -> {
+            if (result instanceof CallResult.Answered(Response.Standings _, _)) {
+                warmUp();
+            } else {
+                end();
+            }
+        });
     }
 
     /** Begins with the decision: the slots are sealed, so the time of a warm-up would only prolong the pause. */

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,12 +62,12 @@ public final class Rebalancing {
     /** Asked for membership only, never iterated. */
     private final Set<Slot> busy = new HashSet<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
+    private final List<SlotChange> running = new ArrayList<>();
     /** The slots that need no other members under the conditions of the last look, and their configurations. */
     private final Map<Slot, Configuration> satisfied = new HashMap<>();
     private Map<Member, Condition> seen = Map.of();
     private @Nullable Timer nextLook;
     private boolean isSoon;
-    private int running;
     private int activating;
 
     /** Slots that get the same members in one run. */
@@ -131,6 +132,11 @@ public final class Rebalancing {
             nextLook.cancel();
             nextLook = context.loop().schedule(jittered(haste()), this::tick);
         }
+    }
+
+    /** The next members in each change that this node has begun, and that has not ended. */
+    public Stream<List<Member>> proposed() {
+        return running.stream().map(SlotChange::next);
     }
 
     private Duration haste() {
@@ -277,18 +283,18 @@ public final class Rebalancing {
      */
     private boolean mayRun(Batch batch) {
         return switch (batch) {
-            case Batch.Due _ -> running + activating < MAX_RUNNING;
-            case Batch.Undecided _ -> running < MAX_RUNNING;
+            case Batch.Due _ -> running.size() + activating < MAX_RUNNING;
+            case Batch.Undecided _ -> running.size() < MAX_RUNNING;
         };
     }
 
     private void run(Batch batch) {
         SlotChange change = batch.change();
-        running++;
+        running.add(change);
         busy.addAll(change.slots());
         Duration began = context.loop().uptime();
         ChangeRun run = new ChangeRun(context, change, proposer, decided -> {
-            running--;
+            running.remove(change);
             change.slots().forEach(busy::remove);
             ended(change, batch.reason(), decided, context.loop().uptime().minus(began));
             awaitActivation(decided);
@@ -304,7 +310,7 @@ public final class Rebalancing {
         new ActivationWait(context, decided, () -> {
             activating--;
             context.loop().execute(this::next);
-            if (running + activating == 0 && waiting.isEmpty() && !decided.isEmpty()) {
+            if (running.isEmpty() && activating == 0 && waiting.isEmpty() && !decided.isEmpty()) {
                 lookSoon();
             }
         }).start();

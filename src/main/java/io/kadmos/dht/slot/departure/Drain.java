@@ -23,9 +23,9 @@ import io.kadmos.dht.slot.transfer.WarmUps;
 
 /**
  * The drain of this node: it tells the other nodes that it wants to leave for good, so that the other members of its
- * slots replace it, and watches until it holds no slot (protocol.md T11). A drain is not durable: a node
- * that starts wants to take part. A drain does not end by failing: it reports {@code FAILED} while no slot moves, and
- * goes on. Event loop only.
+ * slots replace it, and watches until it holds no slot and is released (protocol.md T11, T12). A drain is not durable:
+ * a node that starts wants to take part. A drain does not end by failing: it reports {@code FAILED} while no slot
+ * moves, and goes on. Event loop only.
  */
 public final class Drain {
 
@@ -44,6 +44,7 @@ public final class Drain {
     private final Membership membership;
     private final WarmUps warmUps;
     private final Retirement retirement;
+    private final Releases releases;
     private final Runnable begun;
     private State state = State.IDLE;
     private int total;
@@ -56,13 +57,17 @@ public final class Drain {
      *
      * @param begun called when it begins, after the others were told
      */
-    public Drain(SlotContext context, Membership membership, WarmUps warmUps, Retirement retirement, Runnable begun) {
+    public Drain(SlotContext context, Membership membership, Steps steps, Runnable begun) {
         this.begun = begun;
         this.context = context;
         this.membership = membership;
-        this.warmUps = warmUps;
-        this.retirement = retirement;
+        this.warmUps = steps.warmUps();
+        this.retirement = steps.retirement();
+        this.releases = steps.releases();
     }
+
+    /** What a drain waits for: that its warm-ups are void, its rows are read back, and the others let it go. */
+    public record Steps(WarmUps warmUps, Retirement retirement, Releases releases) {}
 
     /** Begins the drain. Another call changes nothing. */
     public void begin() {
@@ -80,7 +85,7 @@ public final class Drain {
     public DrainStatus status() {
         int incomplete = context.table().which(known -> isHandedOver(known) && known.replica() == ReplicaState.SEALED)
                 .size();
-        return new DrainStatus(state, total, moved, endangered().size(), incomplete,
+        return new DrainStatus(state, total, moved, endangered().size(), incomplete, unreleasedBy().size(),
                 new DrainStatus.ReadBack(retirement.valuesConfirmed(),
                         retirement.valuesMissing()),
                 detail());
@@ -92,12 +97,16 @@ public final class Drain {
         moved = Math.max(0, total - held);
         idleLooks = moved > before ? 0 : idleLooks + 1;
         emptyLooks = held == 0 && membership.formation().isPresent() ? emptyLooks + 1 : 0;
-        if (emptyLooks == EMPTY) {
+        if (emptyLooks > 0) {
+            releases.ask();
+        }
+        if (emptyLooks >= EMPTY && releases.awaited().isEmpty()) {
             enter(State.DRAINED);
             membership.enter(NodeState.GONE);
             return;
         }
-        enter(held > 0 && idleLooks > PATIENCE ? State.FAILED : State.DRAINING);
+        boolean isWaiting = held > 0 || !unreleasedBy().isEmpty();
+        enter(isWaiting && idleLooks > PATIENCE ? State.FAILED : State.DRAINING);
         context.loop().schedule(context.settings().tick().dividedBy(LOOKS), this::watch);
     }
 
@@ -124,11 +133,17 @@ public final class Drain {
     private String detail() {
         return switch (state) {
             case IDLE -> "this node was not asked to leave";
-            case DRAINING -> moved + " of " + total + " slots are handed over" + danger();
+            case DRAINING -> progress();
             case DRAINED -> "all " + total + " slots are handed over, " + retirement.valuesConfirmed()
                     + " values were read back" + missing() + ": stopping this node loses nothing";
-            case FAILED -> String.join("; ", waiting()) + "; other nodes that are ready: " + ready() + danger();
+            case FAILED -> emptyLooks > 0
+                    ? progress()
+                    : String.join("; ", waiting()) + "; other nodes that are ready: " + ready() + danger();
         };
+    }
+
+    private String progress() {
+        return moved + " of " + total + " slots are handed over" + danger() + release();
     }
 
     /** What the slots wait for that still name this node, with their numbers. */
@@ -151,6 +166,19 @@ public final class Drain {
             waiting.add(others + " slots wait for a node that can take them over");
         }
         return waiting;
+    }
+
+    /** The members that are all that the drain still waits for. */
+    private List<Member> unreleasedBy() {
+        return emptyLooks >= EMPTY && state != State.DRAINED ? releases.awaited() : List.of();
+    }
+
+    private String release() {
+        String names = unreleasedBy().stream().map(this::name).collect(Collectors.joining(" and "));
+        return names.isEmpty()
+                ? ""
+                : "; waiting for " + names + " to say that no slot of one or two members needs this node: start a"
+                        + " node that is down, or recover from one that is lost (POST /cluster/recover)";
     }
 
     /** The slots of this node of which no majority takes part besides the nodes that drain. */

@@ -45,6 +45,19 @@ class ChangeRunTest {
     }
 
     @Test
+    void oneOfTwoNextMembersIsToldThePresentOnesFirst() {
+        cluster.move(SLOT, cluster.present);
+        Succession present = cluster.state(SLOT).succession();
+        cluster.silence(cluster.newcomer);
+        propose(List.of(cluster.self, cluster.newcomer));
+        cluster.pass(ofSeconds(5));
+        assertThat(told(cluster.newcomer))
+                .containsExactly(new TellSuccessions(List.of(new SlotSuccession(SLOT, present))));
+        assertThat(cluster.asked(cluster.newcomer, WarmUp.class)).isEmpty();
+        assertThat(ended).containsExactly(List.of());
+    }
+
+    @Test
     void aSilentMemberIsToldFiveTimes() {
         cluster.silence(cluster.third);
         propose(cluster.successors);

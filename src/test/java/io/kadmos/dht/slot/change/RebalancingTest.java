@@ -43,6 +43,18 @@ class RebalancingTest {
     }
 
     @Test
+    void tellsWhomItProposesUntilTheChangeHasEnded() {
+        toRenew.addAll(cluster.place(1, cluster.present));
+        assertThat(rebalancing.proposed()).isEmpty();
+        cluster.delayAnswers(TICK.dividedBy(4));
+        rebalancing.start();
+        cluster.untilAsked(cluster.self, PrepareChange.class);
+        assertThat(rebalancing.proposed()).containsExactly(cluster.present);
+        cluster.pass(TICK);
+        assertThat(rebalancing.proposed()).isEmpty();
+    }
+
+    @Test
     void aMemberWaitsATickForEachNearerOne() {
         toRenew.addAll(cluster.place(1, cluster.present.reversed()));
         assertThat(untilProposed()).isBetween(ticks(4), ticks(5));

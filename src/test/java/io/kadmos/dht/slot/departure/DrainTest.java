@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.membership.Hermit;
 import io.kadmos.dht.membership.Membership;
+import io.kadmos.dht.message.Request.AskRelease;
+import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.slot.PlayedCluster;
 import io.kadmos.dht.slot.transfer.TransferProgress;
@@ -27,6 +30,7 @@ class DrainTest {
     private final HandedRows rows = new HandedRows(cluster);
     private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
     private final Retirement retirement = new Retirement(cluster.context, cluster.facts, warmUps, _ -> {});
+    private final Releases releases = new Releases(cluster.context, Stream::empty);
     private final AtomicInteger begun = new AtomicInteger();
     private final Drain drain = drainOf(cluster.membership);
 
@@ -63,6 +67,19 @@ class DrainTest {
     }
 
     @Test
+    void doesNotEndBeforeItIsReleasedAndSaysByWhom() {
+        cluster.answer(AskRelease.class, _ -> new Response.Disagrees("not yet"));
+        drain.begin();
+        cluster.pass(BEYOND_PATIENCE);
+        assertThat(drain.status().state()).isEqualTo(DrainStatus.State.FAILED);
+        assertThat(drain.status().detail()).startsWith("0 of 0 slots are handed over; waiting for second to say");
+        assertThat(drain.status().awaited()).isOne();
+        cluster.answer(AskRelease.class, _ -> new Response.Released());
+        cluster.pass(TICK);
+        assertThat(drain.status().state()).isEqualTo(DrainStatus.State.DRAINED);
+    }
+
+    @Test
     void namesAMemberThatItHasNeverMetByItsId() {
         cluster.place(2, List.of(cluster.self, STRANGER));
         drain.begin();
@@ -88,6 +105,7 @@ class DrainTest {
     }
 
     private Drain drainOf(Membership membership) {
-        return new Drain(cluster.context, membership, warmUps, retirement, begun::incrementAndGet);
+        return new Drain(cluster.context, membership, new Drain.Steps(warmUps, retirement, releases),
+                begun::incrementAndGet);
     }
 }

@@ -1,0 +1,121 @@
+package io.kadmos.dht.slot.departure;
+
+import static io.kadmos.dht.slot.PlayedCluster.MOMENT;
+import static io.kadmos.dht.slot.PlayedCluster.SLOT;
+import static io.kadmos.dht.slot.PlayedCluster.TICK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Request.AskRelease;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Decree;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.rpc.RequestHandler;
+import io.kadmos.dht.slot.PlayedCluster;
+
+/** Unless a test places a slot, the only member of it is the second node. */
+class ReleasesTest {
+
+    private final PlayedCluster cluster = new PlayedCluster();
+    private final Member leaver = cluster.newcomer;
+    private final List<List<Member>> proposed = new ArrayList<>();
+    private final Releases releases = new Releases(cluster.context, proposed::stream);
+
+    @Test
+    void awaitsTheOtherMembersOfSlotsOfOneOrTwo() {
+        cluster.place(2, cluster.successors);
+        assertThat(releases.awaited()).containsExactly(cluster.second);
+        cluster.place(1, List.of(cluster.self, cluster.third));
+        assertThat(releases.awaited()).containsExactlyInAnyOrder(cluster.second, cluster.third);
+    }
+
+    @Test
+    void asksASilentMemberOneQuestionAtATimeAndGoesOnWaiting() {
+        cluster.silence(cluster.second);
+        releases.ask();
+        releases.ask();
+        cluster.pass(TICK.plus(MOMENT));
+        releases.ask();
+        assertThat(cluster.asked(cluster.second, AskRelease.class)).hasSize(2)
+                .containsOnly(new AskRelease(cluster.self.disk()));
+        assertThat(releases.awaited()).containsExactly(cluster.second);
+    }
+
+    @Test
+    void needsTwoReleasesOfEachMember() {
+        for (int round = 0; round < 2; round++) {
+            releases.ask();
+            assertThat(releases.awaited()).containsExactly(cluster.second);
+            cluster.pass(MOMENT);
+        }
+        releases.ask();
+        assertThat(releases.awaited()).isEmpty();
+    }
+
+    @Test
+    void doesNotWaitForAMemberOfAnOlderRelease() {
+        cluster.answer(AskRelease.class, _ -> new Response.Unsupported());
+        releases.ask();
+        cluster.pass(MOMENT);
+        assertThat(releases.awaited()).isEmpty();
+    }
+
+    @Test
+    void keepsTheOtherMemberOfASlotOfTwoButNotAnotherDiskOfItsNode() {
+        cluster.place(1, List.of(cluster.self, leaver));
+        assertThat(isReleased(leaver)).isFalse();
+        assertThat(isReleased(new Member(leaver.node(), new DiskId(7, 7)))).isTrue();
+    }
+
+    @Test
+    void keepsTheOnlySuccessorOfItsRows() {
+        cluster.place(1, List.of(cluster.self));
+        cluster.move(SLOT, List.of(leaver));
+        assertThat(isReleased(leaver)).isFalse();
+    }
+
+    @Test
+    void keepsANodeThatItHasAcceptedAsANextMember() {
+        cluster.place(1, List.of(cluster.self));
+        assertThat(isReleased(leaver)).isTrue();
+        cluster.change(SLOT, state -> state.accepting(new Decree(Decree.ballot(1, 1), List.of(cluster.self, leaver))));
+        assertThat(isReleased(leaver)).isFalse();
+    }
+
+    @Test
+    void keepsANodeThatItIsProposing() {
+        proposed.add(List.of(cluster.self, leaver));
+        assertThat(isReleased(leaver)).isFalse();
+    }
+
+    @Test
+    void releasesOneOfThreeMembers() {
+        cluster.place(1, List.of(cluster.self, cluster.second, leaver));
+        assertThat(isReleased(leaver)).isTrue();
+    }
+
+    /** What it knows of other slots may be long out of date. */
+    @Test
+    void leavesSlotsInWhichItHasNoPartToTheirMembers() {
+        cluster.place(1, List.of(cluster.second, leaver));
+        assertThat(isReleased(leaver)).isTrue();
+    }
+
+    private boolean isReleased(Member asker) {
+        List<Response> given = new ArrayList<>();
+        releases.register(new HandlerRegistry() {
+            @Override
+            public <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
+                handler.handle(type.cast(new AskRelease(asker.disk())),
+                        cluster.membership.contact(asker.node()).orElseThrow(), given::add);
+            }
+        });
+        return given.getFirst() instanceof Response.Released;
+    }
+}
