@@ -17,9 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.testcontainers.junit.jupiter.Testcontainers;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -28,8 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  * nothing else may have them meanwhile.
  */
 @Testcontainers(disabledWithoutDocker = true)
-@ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 1)
+@Isolated("five nodes start at once, and Docker gives up on one that is not ready within the image's start period")
 final class ComposeIT {
 
     /** Apart from a cluster that a developer may have here. */
@@ -112,7 +110,7 @@ final class ComposeIT {
 
     /**
      * Asks again behind a 503, as the answer tells clients to. Five nodes that have just started, and hand slots over,
-     * may miss a deadline on a machine that they share with other tests.
+     * may miss a deadline on a slow machine.
      */
     private static HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<String> answer = CLIENT.send(request, BodyHandlers.ofString());

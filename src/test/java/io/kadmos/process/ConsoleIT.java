@@ -23,7 +23,7 @@ import io.kadmos.container.HostNetwork;
 
 /** The console in a real browser, before five nodes in processes. */
 @ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN - 2)
+@Order(HostNetwork.FIRST_TURN - 1)
 final class ConsoleIT {
 
     private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "node-4", "node-5");
