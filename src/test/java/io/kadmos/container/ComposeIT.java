@@ -1,5 +1,6 @@
 package io.kadmos.container;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -41,15 +42,14 @@ final class ComposeIT {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     @BeforeAll
-    static void up() throws Exception {
+    static void begin() throws Exception {
         assumeTrue(run("version").succeeded(), "docker compose is not installed");
         KadmosImage.build();
-        Run up = run("up", "--no-build", "--detach", "--wait");
-        assertThat(up.succeeded()).as(up.output()).isTrue();
+        up();
     }
 
     @AfterAll
-    static void down() throws Exception {
+    static void end() throws Exception {
         run("down", "--volumes", "--timeout", "20");
     }
 
@@ -68,8 +68,7 @@ final class ComposeIT {
         assertThat(run("stop", "kadmos-3").succeeded()).isTrue();
         assertThat(run("ps", "--all", "--format", "{{.Service}} {{.ExitCode}}").output()).contains("kadmos-3 143");
         assertThat(put(4, "while-stopped", "written")).isIn(201, 204);
-        Run start = run("up", "--detach", "--wait", "kadmos-3");
-        assertThat(start.succeeded()).as(start.output()).isTrue();
+        up();
         assertThat(get(2, "while-stopped").body()).isEqualTo("written");
     }
 
@@ -78,8 +77,7 @@ final class ComposeIT {
         assertThat(put(1, "kept", "value")).isIn(201, 204);
         awaitHandOver();
         assertThat(run("down").succeeded()).isTrue();
-        Run up = run("up", "--no-build", "--detach", "--wait");
-        assertThat(up.succeeded()).as(up.output()).isTrue();
+        up();
         assertThat(get(3, "kept").body()).isEqualTo("value");
     }
 
@@ -88,6 +86,20 @@ final class ComposeIT {
         Run config = run("--profile", "observability", "config");
         assertThat(config.output()).contains("/charts/kadmos/files/prometheus.yml",
                 "/charts/kadmos/files/alerts.yml", "/charts/kadmos/files/dashboard.json");
+    }
+
+    /**
+     * Starts the nodes that do not run, and waits until all are healthy. Compose says "unhealthy" of a slow node, of
+     * one that does not get ready, and of one that crashed and starts again; a failure shows which it was.
+     */
+    private static void up() throws IOException, InterruptedException {
+        Run up = run("up", "--no-build", "--detach", "--wait");
+        if (!up.succeeded()) {
+            String states = run("ps", "--all", "--format", "{{.Service}} {{.Status}}").output();
+            String logs = run("logs", "--timestamps").output().lines()
+                    .filter(line -> !line.contains(" INFO ") || line.contains("readiness=")).collect(joining("\n"));
+            throw new AssertionError(up.output() + states + logs);
+        }
     }
 
     /** Waits until the first three nodes alone have too few slots to be ready: with these names, half of them. */
