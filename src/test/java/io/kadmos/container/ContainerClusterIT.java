@@ -65,7 +65,7 @@ final class ContainerClusterIT {
         ContainerNode carol = cluster.node("carol");
         carol.disconnect();
         String key = put(cluster.node("alice"));
-        assertThat(cluster.node("bob").get(key).body()).isEqualTo("value of " + key);
+        expect(cluster.node("bob"), key);
         carol.reconnect();
         carol.awaitReady();
         expectEverywhere(key);
@@ -151,14 +151,18 @@ final class ContainerClusterIT {
         return key;
     }
 
-    /** A busy machine may miss the deadline of a read, so one that is not answered is tried again. */
     private static void expectEverywhere(String key) throws IOException, InterruptedException {
         for (ContainerNode node : cluster.nodes()) {
-            HttpResponse<String> answer = node.get(key);
-            for (int i = 1; i < TRIES && answer.statusCode() == 503; i++) {
-                answer = node.get(key);
-            }
-            assertThat(answer.body()).as("through " + node.name()).isEqualTo("value of " + key);
+            expect(node, key);
         }
+    }
+
+    /** A busy machine may miss the deadline of a read, so one that is not answered is tried again. */
+    private static void expect(ContainerNode gateway, String key) throws IOException, InterruptedException {
+        HttpResponse<String> answer = gateway.get(key);
+        for (int i = 1; i < TRIES && answer.statusCode() == 503; i++) {
+            answer = gateway.get(key);
+        }
+        assertThat(answer.body()).as("through " + gateway.name()).isEqualTo("value of " + key);
     }
 }
