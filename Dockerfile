@@ -47,6 +47,7 @@ USER 10001:10001
 # HTTP for clients, management (probes and metrics), and UDP between nodes.
 EXPOSE 8080 9080 7400/udp
 VOLUME /data
-# Healthy is what answers ready; the output says why it does not.
-HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["bash", "healthcheck.sh"]
+# Healthy is what answers ready; the output says why it does not. A start has as long as in the chart: the period ends
+# with the first success, so a longer one keeps nobody waiting but those whose node does not get ready.
+HEALTHCHECK --interval=5s --timeout=3s --start-period=120s --retries=3 CMD ["bash", "healthcheck.sh"]
 ENTRYPOINT ["java", "-XX:AOTCache=kadmos.aot", "@java.options", "io.kadmos.Kadmos"]
