@@ -142,11 +142,6 @@ final class ContainerNode {
         return inspect().getNetworkSettings().getNetworks().values().iterator().next().getIpAddress();
     }
 
-    /** What Docker's own health check says: starting, healthy or unhealthy. */
-    String dockerHealth() {
-        return inspect().getState().getHealth().getStatus();
-    }
-
     /** What a command in it prints. */
     String run(String... command) throws IOException, InterruptedException {
         return container.execInContainer(command).getStdout();
