@@ -3,7 +3,6 @@ package io.kadmos.container;
 /**
  * The network interfaces of this machine, as a resource for which test classes take turns. Docker adds and removes one
  * with each container, and Chromium then ends requests with {@code ERR_NETWORK_CHANGED}, even those to loopback.
- * Besides, five containers are enough for a machine.
  */
 public final class HostNetwork {
 
