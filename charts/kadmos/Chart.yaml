@@ -4,7 +4,7 @@ description: A replicated key-value store, a REST gateway in front of an embedde
 type: application
 # The sleep before the end of a container.
 kubeVersion: ">=1.30.0-0"
-version: 0.1.0
+version: 0.3.0
 # The version of the image, unless values say otherwise.
-appVersion: 0.1.0
+appVersion: 0.3.0
 keywords: [key-value, database, kademlia, http]

@@ -69,7 +69,7 @@ final class ChartTest {
 
     /** Helm makes a number of a value of digits. */
     @ParameterizedTest
-    @CsvSource({"1, 1", "20261201, 20261201", "v1, v1", "1.10, 1.10", "'', 0.1.0"})
+    @CsvSource({"1, 1", "20261201, 20261201", "v1, v1", "1.10, 1.10", "'', 0.3.0"})
     void takesATagHoweverHelmReadsIt(String tag, String image) throws IOException {
         assertThat(RenderedChart.of(Map.of("image.tag", tag)).nodePod().getContainers().getFirst().getImage())
                 .isEqualTo("kadmos:" + image);
