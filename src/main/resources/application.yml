@@ -98,7 +98,7 @@ kadmos:
       # none: a client that reaches the port may do everything. token: every request but those for the console, health
       # and the API's description needs a token, "Authorization: Bearer ...".
       mode: none
-      # YAML: the tokens and their rights, see operations.md. Read again every 3 seconds; a bad file is reported, and the
+      # YAML: the tokens and their rights, see configuration.md. Read again every 3 seconds; a bad file is reported, and the
       # last good one stays in force.
       tokens-file:
   tracing:
@@ -123,7 +123,7 @@ kadmos:
 
 server:
   port: 8080
-  # HTTPS: server.ssl.bundle names a bundle of spring.ssl.bundle, see operations.md.
+  # HTTPS: server.ssl.bundle names a bundle of spring.ssl.bundle, see configuration.md.
   shutdown: graceful
   # X-Forwarded-For is not trusted, because clients can write it too; in Kubernetes Spring Boot would trust it. native:
   # the client's address is the one that a proxy with a private address reports, for the rate limit as well.

@@ -53,7 +53,7 @@ class DocumentsTest {
     void everySettingStandsInTheTable() throws IOException {
         YamlPropertiesFactoryBean settings = new YamlPropertiesFactoryBean();
         settings.setResources(new FileSystemResource("src/main/resources/application.yml"));
-        String table = Files.readString(DOCUMENTS.resolve("operations.md"));
+        String table = Files.readString(DOCUMENTS.resolve("configuration.md"));
         assertThat(Objects.requireNonNull(settings.getObject()).keySet().stream().map(Object::toString)
                 .filter(name -> name.startsWith("kadmos."))
                 .map(name -> name.substring("kadmos.".length()))).isNotEmpty()
