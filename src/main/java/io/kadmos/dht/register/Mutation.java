@@ -25,7 +25,7 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
     public Optional<Duration> timeToLive() {
         return switch (effect) {
             case Effect.Put(_, var timeToLive) -> Optional.ofNullable(timeToLive);
-            case Effect.Update(_, var timeToLive) -> Optional.ofNullable(timeToLive);
+            case Effect.Update(_, var timeToLive, _) -> Optional.ofNullable(timeToLive);
             case Effect.Delete() -> Optional.empty();
         };
     }
@@ -39,9 +39,16 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
         /**
          * Makes a new value of the present one in one step, whatever else is written (protocol.md R20).
          *
-         * @param timeToLive begins when the gateway takes the request; null keeps the end of the present value
+         * @param timeToLive begins when the gateway takes the request; null for none
+         * @param keepsExpiry whether an existing value keeps its expiry, so that the TTL applies to a new key only
          */
-        record Update(Function function, @Nullable Duration timeToLive) implements Effect {}
+        record Update(Function function, @Nullable Duration timeToLive, boolean keepsExpiry) implements Effect {
+
+            /** An update that replaces the expiry if it has a TTL, and keeps the expiry otherwise. */
+            public Update(Function function, @Nullable Duration timeToLive) {
+                this(function, timeToLive, timeToLive == null);
+            }
+        }
 
         /** Removes the value. It succeeds also if the key holds none. */
         record Delete() implements Effect {}

@@ -56,8 +56,9 @@ final class JointUpdate implements Function {
 
     /** Whether a write may be made together with others: it has no condition, no end and is never tried again. */
     static boolean suits(Mutation mutation) {
-        return mutation.effect() instanceof Effect.Update(Function function, Duration timeToLive) && function.isSmall()
-                && timeToLive == null && !mutation.op().isKeyed() && mutation.conditions().equals(Conditions.NONE);
+        return mutation.effect() instanceof Effect.Update update && update.function().isSmall()
+                && update.timeToLive() == null && update.keepsExpiry() && !mutation.op().isKeyed()
+                && mutation.conditions().equals(Conditions.NONE);
     }
 
     /** The write that stands for all of them. */

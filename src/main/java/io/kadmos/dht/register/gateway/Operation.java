@@ -284,7 +284,7 @@ final class Operation {
                     small.put(version, new Made(base, body));
                 }
                 Lineage lineage = lineage(current, ballot.epoch());
-                long end = update.timeToLive() == null && isThere
+                long end = update.keepsExpiry() && isThere
                         ? Objects.requireNonNull(current.outline()).expiresAtMillis()
                         : expiresAtMillis;
                 AppliedOp applied = new AppliedOp(Objects.requireNonNull(mutation).op(), version, !isThere, updates);

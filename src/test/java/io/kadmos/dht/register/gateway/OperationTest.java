@@ -300,6 +300,23 @@ class OperationTest {
         assertThat(propose(write(appending("b")), Held.NOTHING).record().body()).isEqualTo(body("b"));
     }
 
+    @Test
+    void anInitialTtlAppliesOnlyIfTheUpdateCreatesTheKey() {
+        long initial = NOW.plusSeconds(60).toEpochMilli();
+        long running = NOW.plusSeconds(9).toEpochMilli();
+        assertThat(expiryWithInitialTtl(Held.NOTHING)).isEqualTo(initial);
+        assertThat(expiryWithInitialTtl(held(record(ballot(3), 3, "a", running)))).isEqualTo(running);
+        assertThat(expiryWithInitialTtl(held(record(1, "a")))).isEqualTo(Outline.NEVER);
+        assertThat(expiryWithInitialTtl(held(record(ballot(3), 3, "a", NOW.minusSeconds(9).toEpochMilli()))))
+                .isEqualTo(initial);
+    }
+
+    private static long expiryWithInitialTtl(Held present) {
+        Effect update = new Effect.Update(_ -> new Next.Value(body("1")), Duration.ofSeconds(60), true);
+        return propose(Operation.apply(new Mutation(OP, Conditions.NONE, update), VERSION,
+                Optional.of(NOW.plusSeconds(60))), present).record().outline().expiresAtMillis();
+    }
+
     /** What was proposed before may still be there, so one version would name two values. */
     @Test
     void aFunctionHasAVersionInEachRound() {
