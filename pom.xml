@@ -40,6 +40,7 @@
         <playwright.version>1.62.0</playwright.version>
         <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
         <archunit.version>1.5.0</archunit.version>
+        <jimfs.version>1.3.1</jimfs.version>
         <helm-java.version>0.0.21</helm-java.version>
         <kubernetes-client.version>27.0.0</kubernetes-client.version>
 
@@ -107,6 +108,11 @@
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-sdk</artifactId>
         </dependency>
+        <!-- Reads the standard OTEL_* variables. -->
+        <dependency>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-exporter-otlp</artifactId>
@@ -160,6 +166,13 @@
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit-junit5</artifactId>
             <version>${archunit.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <!-- A file system with the rules of Windows. -->
+        <dependency>
+            <groupId>com.google.jimfs</groupId>
+            <artifactId>jimfs</artifactId>
+            <version>${jimfs.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -506,21 +519,6 @@
                                         <exclude>META-INF/native-image/**</exclude>
                                         <!-- Schemas of web.xml, which an embedded Tomcat does not read. -->
                                         <exclude>jakarta/servlet/resources/**</exclude>
-                                    </excludes>
-                                </filter>
-                                <!--
-                                  Of RocksDB's fifteen native libraries, 92 MB together, these stay: Linux on x64 and
-                                  arm64, with either C library. Elsewhere nodes run from the sources, for development.
-                                -->
-                                <filter>
-                                    <artifact>org.rocksdb:rocksdbjni</artifact>
-                                    <excludes>
-                                        <exclude>*.dll</exclude>
-                                        <exclude>*.jnilib</exclude>
-                                        <exclude>*-linux32*.so</exclude>
-                                        <exclude>*-ppc64le*.so</exclude>
-                                        <exclude>*-riscv64*.so</exclude>
-                                        <exclude>*-s390x*.so</exclude>
                                     </excludes>
                                 </filter>
                             </filters>
