@@ -57,7 +57,7 @@ public final class OwnSecret {
     }
 
     private static String read(Path file) throws IOException {
-        if (isPosix(file) && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
+        if (PrivateFiles.isPosix(file) && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
             Files.setPosixFilePermissions(file, OWNER_ONLY);
         }
         String text = Files.size(file) > 4 * BYTES ? "" : Files.readString(file, StandardCharsets.ISO_8859_1).strip();
@@ -71,7 +71,7 @@ public final class OwnSecret {
     private static void write(Path directory, String secret) throws IOException {
         Path temporary = directory.resolve(FILE + ".new");
         Files.deleteIfExists(temporary);
-        FileAttribute<?>[] mode = isPosix(directory)
+        FileAttribute<?>[] mode = PrivateFiles.isPosix(directory)
                 ? new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(OWNER_ONLY)}
                 : new FileAttribute<?>[0];
         try (FileChannel file = FileChannel.open(temporary,
@@ -83,14 +83,6 @@ public final class OwnSecret {
             file.force(true);
         }
         Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        if (isPosix(directory)) {
-            try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-                entries.force(true);
-            }
-        }
-    }
-
-    private static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        Directories.sync(directory);
     }
 }

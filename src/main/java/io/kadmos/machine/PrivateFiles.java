@@ -109,7 +109,14 @@ public final class PrivateFiles {
         }
     }
 
-    private static boolean isPosix(Path path) {
+    /** Whether any user may create and replace files in a directory. */
+    static boolean isWorldWritable(Path directory) throws IOException {
+        return isPosix(directory)
+                && Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
+    }
+
+    /** Whether the file system of a path has POSIX permissions. */
+    static boolean isPosix(Path path) {
         return Files.getFileAttributeView(path, PosixFileAttributeView.class) != null;
     }
 }

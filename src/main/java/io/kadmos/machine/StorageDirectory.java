@@ -103,9 +103,7 @@ public final class StorageDirectory implements AutoCloseable {
         }
         try {
             Files.move(path.resolve(DRAWN), path.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-                directory.force(true);
-            }
+            Directories.sync(path);
         } catch (IOException e) {
             throw refusal(path, "cannot be written: " + describe(e));
         }

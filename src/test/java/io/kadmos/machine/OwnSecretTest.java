@@ -10,6 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +25,7 @@ final class OwnSecretTest {
     private Path path;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void keepsWhatItDrewInAFileThatOnlyTheUserMayRead() throws IOException {
         String drawn = OwnSecret.of(path.resolve("new"), random);
         assertThat(drawn).matches("[0-9a-f]{64}").isEqualTo(OwnSecret.of(path.resolve("new"), random));
@@ -37,6 +40,7 @@ final class OwnSecretTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void beginsAnewAfterACrashWhileItWrote() throws IOException {
         Files.writeString(path.resolve("peer-secret.new"), "half");
         Files.setPosixFilePermissions(path.resolve("peer-secret.new"), PosixFilePermissions.fromString("rw-rw-rw-"));
@@ -45,6 +49,7 @@ final class OwnSecretTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void takesTheFileBackFromOtherUsers() throws IOException {
         String drawn = OwnSecret.of(path, random);
         Files.setPosixFilePermissions(path.resolve("peer-secret"), PosixFilePermissions.fromString("rw-r--r--"));

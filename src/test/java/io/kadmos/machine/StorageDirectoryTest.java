@@ -13,6 +13,8 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.dht.record.DiskId;
@@ -42,6 +44,7 @@ final class StorageDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void isClosedToOtherUsers() throws IOException {
         Path made = path.resolve("above").resolve("data");
         claimed(made, "kadmos", "alice");
@@ -55,6 +58,7 @@ final class StorageDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void closesADirectoryOfANodeThatIsOpenToOthers() throws IOException {
         claimed("kadmos", "alice");
         Path database = path.resolve("db");
@@ -71,6 +75,7 @@ final class StorageDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
     void leavesADirectoryThatIsNoNodesAsItIs() throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxr-x"));
         Path other = Files.createFile(path.resolve("of-another-program"));
