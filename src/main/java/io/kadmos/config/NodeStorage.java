@@ -14,6 +14,7 @@ import io.kadmos.machine.DiskListener;
 import io.kadmos.machine.MemoryDisk;
 import io.kadmos.machine.OwnSecret;
 import io.kadmos.machine.RocksDisk;
+import io.kadmos.machine.RocksLibrary;
 import io.kadmos.machine.StorageDirectory;
 
 /**
@@ -51,6 +52,7 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
         try {
             String nodeName = nodeName(settings, directory.storedNodeName());
             DiskId diskId = directory.claim(settings.cluster().name(), nodeName, random);
+            RocksLibrary.load(settings.node().dataDir());
             RocksDisk disk = RocksDisk.open(directory.database(), new RocksDisk.Settings(settings.storage().sync(),
                     settings.storage().highWatermark().fraction(), shares.diskQueueBytes(),
                     shares.blockCacheBytes()), loop, listener);

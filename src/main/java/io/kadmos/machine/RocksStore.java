@@ -100,7 +100,7 @@ final class RocksStore implements AutoCloseable {
 
     /** Opens the database, which is created if there is none. @throws StorageException if it cannot be trusted */
     static RocksStore open(Path path, boolean sync, long cacheBytes) {
-        loadLibrary();
+        RocksDB.loadLibrary();
         try {
             return new RocksStore(path, sync, cacheBytes);
         } catch (RocksDBException e) {
@@ -123,19 +123,6 @@ final class RocksStore implements AutoCloseable {
     /** Whether a write failed only because the volume has no space. RocksDB goes on by itself when there is some. */
     static boolean isOutOfSpace(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
-    }
-
-    /** The jar has RocksDB's native library for the platforms that servers run on, not for all. */
-    private static void loadLibrary() {
-        try {
-            RocksDB.loadLibrary();
-        } catch (RuntimeException | UnsatisfiedLinkError e) { // RocksDB declares no exception of its own
-            throw new StorageException(
-                    "the native library of RocksDB cannot be loaded on " + System.getProperty("os.name")
-                            + " " + System.getProperty("os.arch") + ": " + e.getMessage()
-                            + " The jar has it for Linux on x64 and"
-                            + " arm64; elsewhere use ./mvnw spring-boot:run, or kadmos.storage.engine=memory");
-        }
     }
 
     /** Applies batches in their order, all in one write; once it returns they are as durable as the settings ask. */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.condition.OS;
 
 /** A small volume that a test has for itself. Only root may mount one: for others the test is skipped. */
 public final class TestVolume implements AutoCloseable {
@@ -65,6 +66,16 @@ public final class TestVolume implements AutoCloseable {
         run("mount", "-o", "loop", imageOf(path), path.toString());
     }
 
+    /** Remounts the volume with {@code noexec}. */
+    public void forbidExecution() throws IOException {
+        run("mount", "-o", "remount,noexec", path.toString());
+    }
+
+    /** Remounts the volume with {@code exec}. */
+    public void allowExecution() throws IOException {
+        run("mount", "-o", "remount,exec", path.toString());
+    }
+
     public long freeBytes() throws IOException {
         return Files.getFileStore(path).getUsableSpace();
     }
@@ -95,6 +106,7 @@ public final class TestVolume implements AutoCloseable {
     }
 
     private static void assumeRoot() {
+        Assumptions.assumeTrue(OS.LINUX.isCurrentOs(), "test volumes need the mount command of Linux");
         Assumptions.assumeTrue(System.getProperty("user.name").equals("root"), "only root may mount a volume");
     }
 
