@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * A directory of files as Kubernetes mounts a secret: each file is a link to {@code ..data/file}, and {@code ..data} is
@@ -32,6 +34,7 @@ public final class MountedSecret {
 
     /** Mounts other content. */
     public void mount(Map<String, String> files) throws IOException {
+        Assumptions.assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows cannot replace a symbolic link atomically");
         Path version = Path.of("..version-" + versions++);
         Files.createDirectories(directory.resolve(version));
         for (Map.Entry<String, String> each : files.entrySet()) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * What Java has loaded, linked and found to be hot in a run of the packaged jar: with it a node starts as one of the
@@ -24,6 +25,9 @@ final class AotCache {
     }
 
     private static List<String> optionsFor(Path jar) {
+        if (OS.WINDOWS.isCurrentOs()) {
+            return List.of(); // training must end with SIGTERM
+        }
         Path cache = jar.resolveSibling("kadmos-" + Runtime.version() + ".aot");
         try {
             if (!isOf(jar, cache)) {

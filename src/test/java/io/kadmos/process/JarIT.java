@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Test;
@@ -20,21 +19,20 @@ import tools.jackson.databind.json.JsonMapper;
 /** What is in the packaged jar, and what is not. */
 final class JarIT {
 
-    private static final long MAX_BYTES = 60_000_000;
+    private static final long MAX_BYTES = 140_000_000;
     private static final Path JAR = ProcessNode.jar();
 
     @TempDir
     private Path directory;
 
     @Test
-    void hasTheNativesOfServersAndNoOthers() throws Exception {
+    void hasTheNativeLibraryForServersAndLaptops() throws Exception {
         assertThat(Files.size(JAR)).isLessThan(MAX_BYTES);
         try (JarFile jar = new JarFile(JAR.toFile())) {
-            List<String> natives = jar.stream().map(ZipEntry::getName).filter(each -> each.contains("rocksdbjni"))
-                    .toList();
-
-            assertThat(natives).containsExactlyInAnyOrder("librocksdbjni-linux64.so", "librocksdbjni-linux64-musl.so",
-                    "librocksdbjni-linux-aarch64.so", "librocksdbjni-linux-aarch64-musl.so");
+            assertThat(jar.stream().map(ZipEntry::getName)).contains("librocksdbjni-linux64.so",
+                    "librocksdbjni-linux64-musl.so", "librocksdbjni-linux-aarch64.so",
+                    "librocksdbjni-linux-aarch64-musl.so", "librocksdbjni-osx-arm64.jnilib",
+                    "librocksdbjni-osx-x86_64.jnilib", "librocksdbjni-win64.dll");
         }
     }
 

@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -83,7 +85,6 @@ final class ProcessNode {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JAVA_OPTIONS);
         command.addAll(options);
-        // What a node that was killed leaves in there goes with its directory.
         command.addAll(List.of("-Djava.io.tmpdir=" + directory, "-jar", jar().toString(), "--server.port=" + httpPort,
                 "--management.server.port=" + managementPort, "--kadmos.peer.port=" + peerPort,
                 "--kadmos.node.name=" + name(), "--kadmos.node.data-dir=" + data()));
@@ -123,6 +124,7 @@ final class ProcessNode {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
+        assumeSignals();
         int status = new ProcessBuilder("kill", "-" + name, Long.toString(started().pid())).start().waitFor();
         if (status != 0) {
             throw new AssertionError("kill -" + name + " ended with " + status);
@@ -131,7 +133,12 @@ final class ProcessNode {
 
     /** SIGTERM, which may make it leave first. */
     void askToStop() {
+        assumeSignals();
         started().destroy();
+    }
+
+    private static void assumeSignals() {
+        Assumptions.assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows has no SIGTERM or SIGSTOP");
     }
 
     /** Asks it to stop, and returns the exit status. */
