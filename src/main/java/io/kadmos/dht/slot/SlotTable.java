@@ -269,23 +269,34 @@ public final class SlotTable {
     /**
      * Makes the replica of a slot active in its current epoch. The same batch erases the rows that the takeover did not
      * confirm, so both happen or neither (protocol.md T5). The gate opens, and {@code active} runs, when the batch is
-     * durable, unless this node has learned a newer succession meanwhile.
+     * durable.
+     *
+     * <p>The activation waits for the disk twice, to load the rows and to write the batch. If the state of the slot
+     * changes during either wait, the newer state wins, in memory and on the disk, and the replica stays inactive.
      */
     public void activate(Slot slot, Succession complete, Set<Key> obsolete, Runnable active) {
         SlotState state = states[slot.index()];
         if (!state.succession().equals(complete) || !activating.add(slot)) {
             return;
         }
-        SlotState activated = state.activated();
-        rows.replaceState(slot, activated, obsolete, () -> {
-            activating.remove(slot);
-            if (states[slot.index()].succession().equals(complete)) {
-                states[slot.index()] = activated;
-                statesChanged();
-                active.run();
+        Runnable finish = () -> finishActivation(slot, state, active);
+        rows.loadAll(slot, obsolete, loaded -> {
+            if (states[slot.index()].equals(state)) {
+                rows.replaceState(slot, state.activated(), loaded, finish);
+            } else {
+                finish.run();
             }
-            listener.accept(slot);
         });
+    }
+
+    private void finishActivation(Slot slot, SlotState before, Runnable active) {
+        activating.remove(slot);
+        if (states[slot.index()].equals(before)) {
+            states[slot.index()] = before.activated();
+            statesChanged();
+            active.run();
+        }
+        listener.accept(slot);
     }
 
     /** Whether the activation of a slot is on its way to the disk. */

@@ -134,27 +134,30 @@ public final class Rows {
     }
 
     /**
-     * Replaces the state of a slot and erases rows of the slot, all or nothing (protocol.md T5): in memory as soon as
-     * the rows are loaded, and soon after on the disk. Runs {@code durable} when it is durable.
+     * Loads several rows: at once from memory, or later from the disk. Other events may run before the callback, so
+     * the caller must check its preconditions again before it writes.
      */
-    public void replaceState(Slot slot, SlotState state, Set<Key> erased, Runnable durable) {
-        Edit edit = SlotStates.edit(slot, state);
-        if (erased.isEmpty()) {
-            disk.write(List.of(edit), durable);
+    public void loadAll(Slot slot, Set<Key> keys, Consumer<List<Row>> loaded) {
+        if (keys.isEmpty()) {
+            loaded.accept(List.of());
             return;
         }
-        List<Row> loaded = new ArrayList<>(erased.size());
-        erased.forEach(key -> load(slot, key, row -> {
-            loaded.add(row);
-            if (loaded.size() == erased.size()) {
-                eraseWith(edit, loaded, durable);
+        List<Row> rows = new ArrayList<>(keys.size());
+        keys.forEach(key -> load(slot, key, row -> {
+            rows.add(row);
+            if (rows.size() == keys.size()) {
+                loaded.accept(rows);
             }
         }));
     }
 
-    private void eraseWith(Edit edit, List<Row> erased, Runnable durable) {
+    /**
+     * Replaces the state of a slot and erases loaded rows of the slot in one atomic batch (protocol.md T5). Runs
+     * {@code durable} when the batch is durable.
+     */
+    public void replaceState(Slot slot, SlotState state, List<Row> erased, Runnable durable) {
         List<Edit> batch = new ArrayList<>();
-        batch.add(edit);
+        batch.add(SlotStates.edit(slot, state));
         boolean mended = erased.stream().map(this::inMemory).anyMatch(Row::isDamaged);
         List<Row.PendingWrite> writes = erased.stream().map(row -> replace(inMemory(row), null, batch)).toList();
         disk.write(batch, () -> {
@@ -162,7 +165,7 @@ public final class Rows {
             durable.run();
         });
         if (mended) {
-            recount(erased.getFirst().slot());
+            recount(slot);
         }
         trim();
     }

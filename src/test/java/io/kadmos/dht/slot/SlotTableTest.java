@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
@@ -150,6 +156,39 @@ class SlotTableTest {
         table.learn(SLOT, succession(3, SELF, OTHER));
         disk.sync();
         assertThat(table.state(SLOT).map(SlotState::isActive)).contains(false);
+        assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
+    }
+
+    @Test
+    void anActivationDoesNotOverwriteAnEpochLearnedWhileItsRowsWereLoading() {
+        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        Succession second = succession(2, SELF);
+        table.learn(SLOT, second);
+        disk.keepNextAnswer();
+        table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
+        Succession third = succession(3, OTHER);
+        table.learn(SLOT, third);
+        disk.answer();
+        disk.sync();
+        assertThat(reloaded().state(SLOT).map(SlotState::succession)).contains(third);
+        assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
+        assertThat(table.isActivating(SLOT)).isFalse();
+    }
+
+    /** A recovery asks every node, so it can change the state of a replica within one epoch. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anActivationDoesNotOverwriteAConcurrentRecoveryDecree(boolean whileRowsAreLoading) {
+        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        Succession second = succession(2, SELF);
+        table.learn(SLOT, second);
+        Runnable recover = () -> table.replace(Map.of(SLOT, table.state(SLOT).orElseThrow()
+                .recovering(new Decree(new Ballot(1, 5, 5), List.of(SELF)), SELF)), () -> {});
+        disk.keepNextAnswer();
+        table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
+        (whileRowsAreLoading ? List.of(recover, disk::answer) : List.of(disk::answer, recover)).forEach(Runnable::run);
+        disk.sync();
+        assertThat(table.state(SLOT).map(SlotState::replica)).contains(ReplicaState.SEALED);
         assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
     }
 

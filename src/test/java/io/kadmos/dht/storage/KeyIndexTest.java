@@ -58,7 +58,7 @@ class KeyIndexTest {
                 case 4, 5 -> store(rows, key, record(KeyIndex.SMALL_BYTES + random.nextInt(2), false));
                 case 6, 7, 8 -> store(rows, key, record(0, true));
                 case 9 -> rows.load(slot(key), key, rows::erase);
-                case 10 -> rows.replaceState(slot(key), state(), Set.of(key), () -> {});
+                case 10 -> eraseByActivation(rows, key);
                 case 11 -> loop.pass();
                 case 12 -> disk.sync();
                 default -> {
@@ -79,6 +79,10 @@ class KeyIndexTest {
     }
 
     /** What every key has in the index, and what it must have: its summary, or a word that the row has to tell. */
+    private static void eraseByActivation(Rows rows, Key key) {
+        rows.loadAll(slot(key), Set.of(key), loaded -> rows.replaceState(slot(key), state(), loaded, () -> {}));
+    }
+
     private Map<String, String> indexed() {
         Map<String, String> indexed = new TreeMap<>();
         entries(Layout.index()).forEach(entry -> indexed.put(Layout.keyOfIndexed(entry.key()).text(),

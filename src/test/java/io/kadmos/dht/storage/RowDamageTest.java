@@ -130,7 +130,7 @@ class RowDamageTest extends RowsFixture {
         disk.damage('r');
         store(record(1, "value"));
         rows = restart(1 << 20);
-        rows.replaceState(SLOT, STATE, Set.of(other), () -> {});
+        rows.loadAll(SLOT, Set.of(other), loaded -> rows.replaceState(SLOT, STATE, loaded, () -> {}));
         assertThat(rows.digest(SLOT)).isEqualTo(digestOf(record(1, "value")));
     }
 
@@ -263,7 +263,7 @@ class RowDamageTest extends RowsFixture {
         disk.keepNextAnswer();
         rows.load(SLOT, slow, _ -> {});
         disk.unreadable(true);
-        rows.replaceState(SLOT, STATE, Set.of(KEY, slow), () -> {});
+        rows.loadAll(SLOT, Set.of(KEY, slow), loaded -> rows.replaceState(SLOT, STATE, loaded, () -> {}));
         disk.unreadable(false);
         disk.keepNextAnswer();
         List<Row> loaded = new ArrayList<>();

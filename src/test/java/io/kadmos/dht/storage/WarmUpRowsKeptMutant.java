@@ -1,8 +1,7 @@
 package io.kadmos.dht.storage;
 
-import java.util.Set;
+import java.util.List;
 
-import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 
@@ -11,7 +10,7 @@ final class WarmUpRowsKeptMutant {
 
     private WarmUpRowsKeptMutant() {}
 
-    static void replaceState(Rows rows, Slot slot, SlotState state, Set<Key> erased, Runnable durable) {
-        rows.replaceState(slot, state, Set.of(), durable);
+    static void replaceState(Rows rows, Slot slot, SlotState state, List<Row> erased, Runnable durable) {
+        rows.replaceState(slot, state, List.of(), durable);
     }
 }
