@@ -60,8 +60,8 @@ final class Participation {
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
         String cause = edits == DiskMarks.GIVEN_UP
                 ? "node " + name(by.node()) + " says that an operator gave it up"
-                : "it had " + table.trust().startedWith() + " edits at the start, node " + name(by.node())
-                        + " saw it with " + edits + ": a snapshot was restored, or the log lost its end";
+                : "node " + name(by.node()) + " has seen " + edits + " writes of this disk, more than the disk holds:"
+                        + " a snapshot of the disk or of the virtual machine was restored, or the log lost its end";
         LOG.error("{} ({})", ReadinessRule.ROLLED_BACK.message(), cause);
     }
 

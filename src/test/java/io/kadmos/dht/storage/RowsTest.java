@@ -130,7 +130,8 @@ class RowsTest extends RowsFixture {
         keys(3).forEach(key -> store(SLOT, key, record(1, "value")));
         rows = restart(cacheBytes);
         List<String> told = new ArrayList<>();
-        rows.loadAll(SLOT, Set.copyOf(keys(3)), loaded -> rows.replaceState(SLOT, STATE, loaded, () -> told.add("replaced")));
+        rows.loadAll(SLOT, Set.copyOf(keys(3)),
+                loaded -> rows.replaceState(SLOT, STATE, loaded, () -> told.add("replaced")));
         keys(3).forEach(key -> rows.load(SLOT, key, row -> row.whenDurable(() -> told.add("erased"))));
         assertThat(told).isEmpty();
         disk.sync();

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,9 +32,10 @@ import io.kadmos.dht.storage.NodeFacts;
 /**
  * The witnesses of this node's disk: the members that share slots with this node (protocol.md B1–B4). After a start
  * this node asks each of them until it answers once; the answer counts for all slots shared with it. When this start is
- * confirmed for every slot, this node tells its witnesses every two seconds how many edits its disk has, if the number
- * rose. Before that it tells them no new number, so that no witness can count the edits of the present start against
- * it. This node also answers as a witness of other disks. Event loop only.
+ * confirmed for every slot, this node reports its current number of edits to the witnesses every two seconds. Before
+ * that it repeats the number that it started with, so that no witness can count the edits of the present start against
+ * it. Every response is checked, which detects a rollback under a running process (protocol.md B9). This node also
+ * answers as a witness of other disks. Event loop only.
  */
 public final class DiskWitnesses {
 
@@ -58,11 +58,10 @@ public final class DiskWitnesses {
     private boolean isConfirmed;
     /** Whether the disk knows that, too. Only then may this node tell its witnesses greater numbers. */
     private boolean mayTell;
-    /**
-     * The edits of the disk, without those of the marks, when all witnesses were last told; empty while one of them may
-     * not know.
-     */
-    private OptionalLong told = OptionalLong.empty();
+    /** The number of edits that this node reports to its witnesses. */
+    private long reportedEdits;
+    /** The edits at the time of that number, excluding writes of marks: those alone must not cause a new number. */
+    private long reportedOwnEdits = -1;
 
     /**
      * Witnesses of this node's disk.
@@ -77,6 +76,7 @@ public final class DiskWitnesses {
         this.own = own;
         this.isSilent = isSilent;
         this.contradicted = contradicted;
+        this.reportedEdits = context.table().trust().startedWith();
     }
 
     /** The disk of this node, the facts that it stores about itself, and its marks of other disks. */
@@ -126,10 +126,9 @@ public final class DiskWitnesses {
         }
     }
 
-    /** Another node has entered this state. Unless it is suspect, this node asks and tells its witnesses again. */
+    /** Another node has entered this state. Unless it is suspect, this node asks its witnesses again. */
     public void entered(NodeState state) {
         if (state != NodeState.SUSPECT) {
-            told = OptionalLong.empty();
             ask();
         }
     }
@@ -186,7 +185,6 @@ public final class DiskWitnesses {
             own.facts.rememberUnconfirmed(trust().startedWith());
             contradicted.accept(witness, edits);
         } else {
-            told = OptionalLong.empty();
             confirm();
         }
     }
@@ -211,9 +209,12 @@ public final class DiskWitnesses {
     }
 
     private void tellAgain() {
-        OptionalLong worthTelling = OptionalLong.of(own.disk.durableEdits() - own.marks.writtenEdits());
-        if (mayTell && !trust().isContradicted() && !told.equals(worthTelling)) {
-            told = worthTelling;
+        long ownEdits = own.disk.durableEdits() - own.marks.writtenEdits();
+        if (mayTell && ownEdits != reportedOwnEdits) {
+            reportedOwnEdits = ownEdits;
+            reportedEdits = own.disk.durableEdits();
+        }
+        if (!trust().isContradicted()) {
             List.copyOf(witnesses).stream()
                     .filter(witness -> trust().isConfirmedBy(witness) && !isSilent.test(witness.node()))
                     .forEach(this::tell);
@@ -221,10 +222,12 @@ public final class DiskWitnesses {
         context.loop().schedule(TELL_INTERVAL, this::tellAgain);
     }
 
+    /** An unchanged number is sent too: an idle node whose memory was restored has nothing new to report. */
     private void tell(Member witness) {
-        context.calls().ask(witness, question(witness, own.disk.durableEdits()), CALL_TIMEOUT, result -> {
-            if (!(result instanceof CallResult.Answered)) {
-                told = OptionalLong.empty();
+        context.calls().ask(witness, question(witness, reportedEdits), CALL_TIMEOUT, result -> {
+            if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)
+                    && edits > own.disk.durableEdits()) {
+                seen(witness, edits);
             }
         });
     }

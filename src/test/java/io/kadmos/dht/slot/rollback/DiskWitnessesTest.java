@@ -73,7 +73,7 @@ class DiskWitnessesTest {
         write();
         long edits = node.disk.durableEdits();
         assertThat(node.nextQuestions()).isEqualTo(Map.of(ONE.disk(), edits, TWO.disk(), STARTED_WITH));
-        assertThat(node.nextQuestions()).as("nothing new").containsOnlyKeys(TWO.disk());
+        assertThat(node.nextQuestions()).as("nothing new").containsEntry(ONE.disk(), edits);
     }
 
     /** Two nodes would else write for ever, each because the other one did. */
@@ -82,24 +82,28 @@ class DiskWitnessesTest {
         begin(SELF, ONE);
         node.answer(ONE, SAW_NO_MORE);
         node.nextQuestions();
-        node.nextQuestions();
+        Map<DiskId, Long> reported = node.nextQuestions();
         node.answerTo(ONE, new CompareDisk(SELF.disk(), ONE.disk(), 1));
         long before = node.disk.durableEdits();
         node.nextQuestions();
         assertThat(node.disk.durableEdits()).isGreaterThan(before);
-        assertThat(node.nextQuestions()).isEmpty();
+        assertThat(node.nextQuestions()).isNotEmpty().isEqualTo(reported);
     }
 
     @Test
-    void tellsAgainWhatAMemberMayNotHaveHeard() {
+    void aMarkAboveTheOwnCountIsARollbackAtAnyTime() {
         begin(SELF, ONE);
         node.answer(ONE, SAW_NO_MORE);
         node.nextQuestions();
-        node.noAnswer(ONE);
-        assertThat(node.nextQuestions()).containsOnlyKeys(ONE.disk());
-        node.answer(ONE, SAW_NO_MORE);
-        assertThat(node.nextQuestions()).containsOnlyKeys(ONE.disk());
-        assertThat(node.nextQuestions()).isEmpty();
+        LongStream.rangeClosed(0, STARTED_WITH).forEach(_ -> write());
+        long edits = node.disk.durableEdits();
+        node.answer(ONE, new Response.DiskSeen(edits));
+        node.nextQuestions();
+        assertThat(node.contradictions).isEmpty();
+        node.answer(ONE, new Response.DiskSeen(edits + 1));
+        node.nextQuestions();
+        assertThat(node.contradictions).isEqualTo(Map.of(ONE, edits + 1));
+        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
