@@ -15,6 +15,7 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.event.NodeEvent.ChangeReason;
 import io.kadmos.dht.event.NodeEvent.Direction;
+import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.event.NodeEvent.Phase;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
@@ -46,6 +47,8 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     private final Timer lookups;
     private final DistributionSummary lookupHops;
     private final Counter damagedRecords;
+    private final MeterTable<Discard, Counter> discardedValues;
+    private final Counter missingRows;
     private final Counter rollbacks;
     private final Counter bugs;
     private final Timer reconfigurations;
@@ -92,6 +95,11 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         lookupHops = DistributionSummary.builder("kadmos.lookup.hops").description("Hops of a lookup")
                 .register(registry);
         damagedRecords = counter("kadmos.storage.damaged.records", "Records that failed their checksum");
+        discardedValues = new MeterTable<>(Discard.class, by -> counter("kadmos.discarded.values",
+                "Values of an older epoch that were discarded because a replica had no row for the key", "by",
+                Words.of(by)));
+        missingRows = counter("kadmos.repair.missing.rows",
+                "Times that repair found a value on all other replicas and not on this node");
         rollbacks = counter("kadmos.storage.rollbacks", "Discoveries that the disk was put back to an earlier state");
         reconfigurations = Timer.builder("kadmos.reconfiguration")
                 .description("Changes of the members of some slots").register(registry);
@@ -120,6 +128,8 @@ public final class NodeMeters implements Consumer<NodeEvent> {
             }
             case NodeEvent.RoundEnded(var phase, var end) -> rounds.of(phase, end).increment();
             case NodeEvent.RecordDamaged _ -> damagedRecords.increment();
+            case NodeEvent.ValueDiscarded(_, var by) -> discardedValues.of(by).increment();
+            case NodeEvent.RowMissing _ -> missingRows.increment();
             case NodeEvent.DiskRolledBack() -> rollbacks.increment();
             case NodeEvent.BugCaught _ -> bugs.increment();
             case NodeEvent.RowsMoved(_, var direction, _, var bytes) ->

@@ -66,6 +66,12 @@ public sealed interface NodeEvent {
     /** A record on this disk failed its checksum. This node repairs it from the other replicas (protocol.md R14). */
     record RecordDamaged(int slot) implements NodeEvent {}
 
+    /** A value of an older epoch was discarded because a replica has no row for its key (protocol.md R6, T3). */
+    record ValueDiscarded(int slot, Discard by) implements NodeEvent {}
+
+    /** Repair found that this replica lacks a value that all other members hold (protocol.md R16). */
+    record RowMissing(int slot) implements NodeEvent {}
+
     /**
      * A change of a batch of slots ended (protocol.md §5).
      *
@@ -124,6 +130,11 @@ public sealed interface NodeEvent {
         FAILED,
         /** The slot has newer members. */
         MOVED
+    }
+
+    /** The step in which an absent row outranked a value. */
+    enum Discard {
+        ROUND, TRANSFER
     }
 
     /** The direction of a transfer, as this node sees it. */

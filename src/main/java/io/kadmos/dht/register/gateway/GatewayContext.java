@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
@@ -24,11 +25,12 @@ import io.kadmos.dht.slot.SlotTable;
  */
 public record GatewayContext(SlotTable table, Consumer<Slot> locator, PreferredMembers members, HybridClock clock,
         EventLoop loop, RandomGenerator random, RoundTrace rounds, long proposer, Permits permits,
-        Supplier<TrustedTime> time) {
+        Supplier<TrustedTime> time, Consumer<NodeEvent> events) {
 
     /** The same gateway for an operation whose rounds another trace follows. */
     GatewayContext tracedBy(RoundTrace trace) {
-        return new GatewayContext(table, locator, members, clock, loop, random, trace, proposer, permits, time);
+        return new GatewayContext(table, locator, members, clock, loop, random, trace, proposer, permits, time,
+                events);
     }
 
     /** The time by which every operation, and whatever else this node does, decides what has expired. */

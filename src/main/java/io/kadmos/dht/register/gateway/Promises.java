@@ -30,6 +30,12 @@ record Promises(List<Held> held, boolean full) {
         return held.stream().allMatch(each -> each.accepted(epoch).equals(first));
     }
 
+    /** Whether an absent row outranks a value of an older epoch, so that the round discards it (protocol.md R6). */
+    boolean discardValue(int epoch) {
+        return newest(epoch).outline() == null
+                && held.stream().anyMatch(each -> each.outline() != null && !each.outline().tombstone());
+    }
+
     /**
      * Whether the promises prove that their record is chosen: all members of the quorum accepted it at one ballot of
      * this epoch (protocol.md R8, R9).

@@ -126,6 +126,11 @@ final class Proposal {
         return propose(promises, now);
     }
 
+    /** Whether the record that this round proposes discards a value because a member has no row for the key. */
+    boolean discardsValue() {
+        return promises != null && promises.discardValue(ballot.epoch());
+    }
+
     /** Takes a member's answer to ACCEPT. */
     Step acceptAnswered(Member member, Response response) {
         if (proposed == null) {

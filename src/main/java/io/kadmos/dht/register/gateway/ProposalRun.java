@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.event.NodeEvent.Phase;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.id.Key;
@@ -29,6 +30,7 @@ import io.kadmos.dht.register.gateway.Operation.Result;
 import io.kadmos.dht.register.gateway.Proposal.Step;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
+import io.kadmos.dht.slot.DiscardedValues;
 
 /**
  * Runs rounds of one operation until one succeeds or the deadline passes. It then tells its ending once, and tells
@@ -237,6 +239,9 @@ final class ProposalRun {
             stopWaiting();
             watch.ended(RoundEnd.SUCCEEDED);
             watch = gateway.rounds().begin(Phase.ACCEPT);
+            if (proposal.discardsValue()) {
+                DiscardedValues.report(where.slot(), key, Discard.ROUND, gateway.events());
+            }
             isLarge = !Bodies.IF_SMALL.carries(record.body().value().length());
             Held wanted = new Held(record.outline(), null);
             TrustedTime now = gateway.trustedTime();

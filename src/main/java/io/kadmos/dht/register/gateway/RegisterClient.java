@@ -73,7 +73,7 @@ public final class RegisterClient {
                 slots.random(),
                 new RoundCount(slots.events()), slots.random().nextLong(),
                 new Permits(settings.largestValuesUnderWay()),
-                time);
+                time, slots.events());
         this.queues = new KeyQueues();
     }
 

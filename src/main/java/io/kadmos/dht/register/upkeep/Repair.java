@@ -47,6 +47,7 @@ public final class Repair {
     private final EventLoop loop;
     private final RandomGenerator random;
     private final Duration interval;
+    private final MissingRows missing;
     private final Queue<Member> waiting = new ArrayDeque<>();
 
     /**
@@ -62,6 +63,7 @@ public final class Repair {
         this.loop = loop;
         this.random = random;
         this.interval = interval;
+        this.missing = new MissingRows(registers.gateway());
     }
 
     /** Begins to compare, until the loop ends. */
@@ -145,7 +147,7 @@ public final class Repair {
     private void pullSlots(Member member, Queue<SlotEpoch> differing) {
         SlotEpoch where = differing.poll();
         if (where != null) {
-            new SlotPull(replica, members, registers, loop, member, where).start(() -> pullSlots(member, differing));
+            new SlotPull(replica, registers, missing, member, where).start(() -> pullSlots(member, differing));
         }
     }
 }

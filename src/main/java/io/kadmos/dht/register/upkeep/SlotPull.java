@@ -45,17 +45,18 @@ final class SlotPull {
     private final PreferredMembers members;
     private final RegisterClient registers;
     private final EventLoop loop;
+    private final MissingRows missing;
     private final Member source;
     private final SlotEpoch where;
     private final OldTombstones tombstones;
     private Runnable done = () -> {};
 
-    SlotPull(ReplicaContext replica, PreferredMembers members, RegisterClient registers, EventLoop loop, Member source,
-            SlotEpoch where) {
+    SlotPull(ReplicaContext replica, RegisterClient registers, MissingRows missing, Member source, SlotEpoch where) {
         this.replica = replica;
-        this.members = members;
+        this.members = registers.gateway().members();
         this.registers = registers;
-        this.loop = loop;
+        this.loop = registers.gateway().loop();
+        this.missing = missing;
         this.source = source;
         this.where = where;
         this.tombstones = new OldTombstones(replica.table(), replica.rows());
@@ -140,12 +141,17 @@ final class SlotPull {
     /**
      * Leaves alone a tombstone of an older epoch that this replica lacks: the source will drop it, too
      * (protocol.md G2). An identity round would make a new one, in the present epoch, at all members.
+     * {@link MissingRows} decides about a value.
      */
     private void unlessDeleted(Key key, Runnable round, Runnable goOn) {
         members.ask(source, new Query(where, key, Bodies.IF_SMALL), CALL, result -> {
             boolean isValue = result instanceof CallResult.Answered(Response.Current(var outline, _), _)
                     && outline != null && !outline.tombstone();
-            (isValue ? round : goOn).run();
+            if (isValue) {
+                missing.check(where, key, needsRound -> (needsRound ? round : goOn).run());
+            } else {
+                goOn.run();
+            }
         });
     }
 

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.TakeoverPage;
@@ -23,6 +24,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.slot.DiscardedValues;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
@@ -171,11 +173,14 @@ final class SlotTransfer {
     }
 
     private void compare(Listing.Item own, @Nullable Winner winner, List<Winner> stale) {
+        Ballot held = own.record().accepted();
         if (winner == null) {
             obsolete.add(own.key());
+            if (isSource() && !own.record().outline().tombstone() && held.epoch() != plan.previous().epoch()) {
+                DiscardedValues.report(slot, own.key(), Discard.TRANSFER, context.events());
+            }
             return;
         }
-        Ballot held = own.record().accepted();
         Ballot wanted = winner.row().accepted();
         if (held.isBelow(wanted) || (!held.equals(wanted) && !isSource())) {
             stale.add(winner);

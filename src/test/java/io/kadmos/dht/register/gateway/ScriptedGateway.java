@@ -76,7 +76,7 @@ final class ScriptedGateway {
         ranges = new RangeClient(registers, settings, compared::add);
         GatewayContext own = registers.gateway();
         context = new GatewayContext(own.table(), sought::add, own.members(), own.clock(), stage, own.random(),
-                own.rounds(), own.proposer(), own.permits(), own.time());
+                own.rounds(), own.proposer(), own.permits(), own.time(), own.events());
     }
 
     /** A gateway that knows two slots, both of the sample configuration. */

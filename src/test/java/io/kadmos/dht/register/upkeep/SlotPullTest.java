@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Request.Query;
@@ -100,6 +102,29 @@ class SlotPullTest {
         trio.beginSecondEpoch();
         pull(SECOND_EPOCH);
         assertAllAgreeIn(2);
+        assertThat(node.events).containsOnlyOnce(new NodeEvent.ValueDiscarded(Trio.SLOT.index(), Discard.ROUND));
+    }
+
+    @Test
+    void aValueThatAllOtherMembersHoldIsReportedAndNotDeleted() {
+        StoredRecord value = trio.value(1);
+        source.hold(KEY, value);
+        trio.third.hold(KEY, value);
+        trio.beginSecondEpoch();
+        pull(SECOND_EPOCH);
+        assertThat(List.of(source.held(KEY), trio.third.held(KEY))).containsOnly(Optional.of(value));
+        assertThat(node.events).containsExactly(new NodeEvent.RowMissing(Trio.SLOT.index()));
+    }
+
+    @Test
+    void aValueIsNotDeletedWhileAMemberThatMayHoldItDoesNotRespond() {
+        StoredRecord value = trio.value(1);
+        source.hold(KEY, value);
+        trio.third.refused.add(Query.class);
+        trio.beginSecondEpoch();
+        pull(SECOND_EPOCH);
+        assertThat(source.held(KEY)).contains(value);
+        assertThat(node.events).isEmpty();
     }
 
     @Test
@@ -109,6 +134,7 @@ class SlotPullTest {
         trio.beginSecondEpoch();
         pull(SECOND_EPOCH);
         assertAllAgreeIn(2);
+        assertThat(node.events).doesNotHaveAnyElementsOfTypes(NodeEvent.ValueDiscarded.class);
     }
 
     @Test
@@ -132,7 +158,7 @@ class SlotPullTest {
         trio.pass(ofSeconds(3));
         RegisterClient registers = node.gateway();
         AtomicInteger ends = new AtomicInteger();
-        new SlotPull(node.replica, registers.gateway().members(), registers, trio, source.member, where)
+        new SlotPull(node.replica, registers, new MissingRows(registers.gateway()), source.member, where)
                 .start(ends::incrementAndGet);
         trio.pass(ofSeconds(1));
         assertThat(ends).hasValue(1);

@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.ListRows;
@@ -73,6 +75,14 @@ class SlotTransferTest {
         assertThat(transfer(withTaker)).contains(Set.of());
         assertThat(taker.held(KEY)).contains(newer);
         assertThat(taker.held(OTHER_KEY)).contains(newer);
+    }
+
+    @Test
+    void aValueOfAnOlderEpochThatTheGiverLacksIsReportedAsDiscarded() {
+        taker.hold(KEY, older);
+        taker.hold(OTHER_KEY, trio.tombstone(1));
+        assertThat(transfer(new Configuration(2, withTaker.members()))).contains(Set.of(KEY, OTHER_KEY));
+        assertThat(taker.events).containsExactly(new NodeEvent.ValueDiscarded(SLOT.index(), Discard.TRANSFER));
     }
 
     @Test

@@ -1,0 +1,85 @@
+package io.kadmos.dht.register.upkeep;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.quorum.Gather;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.register.gateway.GatewayContext;
+import io.kadmos.dht.rpc.CallResult;
+
+/**
+ * Decides what repair does when this replica has no row for a key and another member has one of an older epoch
+ * (protocol.md R16). A round would delete the value on all members, because an absent row outranks older epochs. That
+ * is correct for a write that was never chosen, but it loses data if this disk has dropped the row. So repair runs the
+ * round only if a second member confirms the absence, and reports the key if all other members hold a value. Event loop
+ * only.
+ */
+final class MissingRows {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MissingRows.class);
+
+    private final GatewayContext gateway;
+    /** Repair finds the same rows in every pass, so each slot is logged once. */
+    private final BitSet loggedSlots = new BitSet();
+
+    /** What another member holds for the key. */
+    private enum Finding {
+        NO_VALUE, OLD_VALUE, UNDECIDED
+    }
+
+    MissingRows(GatewayContext gateway) {
+        this.gateway = gateway;
+    }
+
+    /** Queries all other members, then reports whether repair should run an identity round. */
+    void check(SlotEpoch where, Key key, Consumer<Boolean> needsRound) {
+        List<Member> others = gateway.table().configuration(where.slot()).orElseThrow().members().stream()
+                .filter(member -> !member.equals(gateway.table().self())).toList();
+        if (others.isEmpty()) { // the slot was reconfigured during the pull
+            needsRound.accept(false);
+            return;
+        }
+        List<Finding> findings = new ArrayList<>(others.size());
+        Query query = new Query(where, key, Bodies.IF_SMALL);
+        new Gather<CallResult>(others, (member, ended) -> gateway.members().ask(member, query, SlotPull.CALL, ended),
+                (_, result) -> findings.add(finding(where, result)), () -> {
+                    if (findings.stream().allMatch(Finding.OLD_VALUE::equals)) {
+                        report(where, key);
+                    }
+                    needsRound.accept(findings.contains(Finding.NO_VALUE));
+                }).start();
+    }
+
+    /** A record of the present epoch is undecided here: repair pulls it from the member that holds it. */
+    private static Finding finding(SlotEpoch where, CallResult result) {
+        if (!(result instanceof CallResult.Answered(Response.Current(var outline, _), _))) {
+            return Finding.UNDECIDED;
+        }
+        if (outline != null && outline.accepted().epoch() == where.epoch()) {
+            return Finding.UNDECIDED;
+        }
+        return outline == null || outline.tombstone() ? Finding.NO_VALUE : Finding.OLD_VALUE;
+    }
+
+    private void report(SlotEpoch where, Key key) {
+        gateway.events().accept(new NodeEvent.RowMissing(where.slot().index()));
+        if (!loggedSlots.get(where.slot().index())) {
+            loggedSlots.set(where.slot().index());
+            LOG.warn("this node has no row for a value that all other replicas hold: slot={} key-hash={}; either the"
+                    + " write was never acknowledged or this disk has lost the row, and the next read or write of the"
+                    + " key may discard the value; see \"Missing rows\" in operations.md", where.slot().index(),
+                    key.id());
+        }
+    }
+}
