@@ -36,7 +36,8 @@ kadmos:
     seeds:
     # UDP payload, seal included: passes every path without fragmentation (RFC 9000 §14.1).
     max-datagram-bytes: 1200
-    # Do without a secret: datagrams are sealed with a key that any host can compute. Refused beside tokens.
+    # Run without a cluster secret. Anyone who can reach the UDP port can read and write all data, so tokens and client
+    # certificates protect nothing.
     insecure: false
   replication:
     # Members per slot: one may fail, and the other two still are a majority.

@@ -28,7 +28,10 @@ public class Kadmos {
                 prepare();
                 SpringApplication.run(Kadmos.class, arguments);
             }
-            case CommandLine.Local() -> {
+            case CommandLine.Local(int ignoredArguments) -> {
+                if (ignoredArguments > 0) {
+                    System.err.println("Warning: --local-cluster ignores all other arguments");
+                }
                 prepare();
                 LocalCluster.start(Kadmos.class);
             }

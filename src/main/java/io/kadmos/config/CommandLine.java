@@ -1,21 +1,23 @@
 package io.kadmos.config;
 
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
- * What the arguments of the process ask for. Every argument is {@code --name=value}, once, or one of the few words
- * below. Spring would take a word as the value of nothing, a missing value as an empty one, and a name given twice as a
- * list; here each of them ends the start before anything is made. Which names there are, {@link SettingsCheck} knows.
+ * What the arguments of the process ask for. Spring would ignore a setting without its two dashes, read a missing value
+ * as an empty one, and join repeated values with a comma. Such a near miss of a real setting or flag ends the start
+ * before anything is made. {@link SettingsCheck} warns about arguments that resemble no setting.
  */
 public sealed interface CommandLine {
 
     /** Start one node. */
     record OneNode() implements CommandLine {}
 
-    /** Start several nodes in this process, for trials. */
-    record Local() implements CommandLine {}
+    /** Start several nodes in this process, for trials. The other arguments, whose number is given, are ignored. */
+    record Local(int ignoredArguments) implements CommandLine {}
 
     /** Print something and end with code 0. */
     record Print(String text) implements CommandLine {}
@@ -25,6 +27,10 @@ public sealed interface CommandLine {
 
     /** Spring's own switches: these alone need no value. */
     Set<String> SWITCHES = Set.of("--debug", "--trace");
+    /** The flags of Kadmos. */
+    Set<String> FLAGS = Set.of("--help", "-h", "--version", "--local-cluster");
+    /** An argument that asks for a protection which the local cluster does not have. */
+    Pattern PROTECTION = Pattern.compile("--(kadmos\\.http\\.auth|(management\\.)?server\\.ssl)\\..*");
 
     /** Reads the arguments of the process. Blocks where text is to be printed: it stands on the class path. */
     static CommandLine read(List<String> arguments) {
@@ -35,41 +41,74 @@ public sealed interface CommandLine {
             return new Print(HelpText.version());
         }
         if (arguments.contains("--local-cluster")) {
-            return arguments.size() == 1
-                    ? new Local()
-                    : new Refuse("--local-cluster takes no other argument, not even a setting: start single nodes"
-                            + " instead, see README.md");
+            return arguments.stream().anyMatch(PROTECTION.asMatchPredicate())
+                    ? new Refuse("--local-cluster supports neither tokens nor TLS: start single nodes instead")
+                    : new Local(arguments.size() - 1);
         }
-        Set<String> given = new HashSet<>();
+        List<String> given = new ArrayList<>();
         for (String each : arguments) {
-            String problem = problem(each, given);
-            if (!problem.isEmpty()) {
-                return new Refuse(problem);
+            String name = each.split("=", 2)[0];
+            Optional<String> problem = malformed(each, name).or(() -> repeated(name, given));
+            if (problem.isPresent()) {
+                return new Refuse(problem.get());
             }
+            given.add(name);
         }
         return new OneNode();
     }
 
-    /** What is wrong with an argument; empty if nothing is. */
-    private static String problem(String argument, Set<String> given) {
-        int end = argument.indexOf('=');
-        String name = end < 0 ? argument : argument.substring(0, end);
-        if (!argument.startsWith("--") || name.length() == 2) {
-            return "the argument \"" + printable(argument) + "\" is not understood: " + hint(argument);
+    private static Optional<String> malformed(String argument, String name) {
+        if (argument.startsWith("--=")) {
+            return Optional.of("the argument \"" + printable(argument) + "\" is not understood: " + hint(argument));
         }
-        if (end < 0 && !SWITCHES.contains(name)) {
-            return "the argument " + printable(argument) + " has no value: write " + printable(name) + "=VALUE";
+        boolean isOption = argument.startsWith("--");
+        if ((isOption && argument.contains("=")) || SWITCHES.contains(argument)) {
+            return Optional.empty();
         }
-        String flat = SettingNames.flat(name.substring(2));
-        String whole = SettingNames.withoutIndex(flat);
-        boolean isElement = !flat.equals(whole);
-        boolean twice = !given.add(flat) || (isElement && given.contains(whole))
-                || (!isElement && given.stream().anyMatch(each -> each.startsWith(whole + "[")));
-        return twice ? printable(name) + " is given twice: give it once; a list is written with commas" : "";
+        String bare = name.replaceFirst("^(-D|\\p{Pd}+)", "");
+        Optional<String> flag = FLAGS.stream().filter(each -> each.startsWith("--"))
+                .filter(each -> Similarity.edits(each.substring(2), bare) <= (each.equals("--help") ? 1 : 2))
+                .findFirst();
+        if (flag.isPresent()) {
+            return Optional.of("unknown argument \"" + printable(argument) + "\"; did you mean " + flag.get() + "?");
+        }
+        SettingNames names = new SettingNames();
+        if (!names.knows(bare) && !names.isNearMiss(bare)) {
+            return Optional.empty();
+        }
+        return Optional.of(isOption
+                ? "the argument " + printable(argument) + " has no value: write " + printable(name) + "=VALUE"
+                : "the argument \"" + printable(argument) + "\" is not understood: " + hint(argument));
+    }
+
+    /** Repeating a list in the same spelling adds elements. Repeating any other setting would lose or garble a value. */
+    private static Optional<String> repeated(String name, List<String> given) {
+        if (!name.startsWith("--") || SWITCHES.contains(name)) {
+            return Optional.empty();
+        }
+        if (given.contains("--")) {
+            return Optional.of(printable(name) + " would be ignored: it must come before the argument --");
+        }
+        String flat = SettingNames.flat(name);
+        List<String> earlier = given.stream().filter(each -> each.startsWith("--"))
+                .filter(each -> overlap(SettingNames.flat(each), flat)).toList();
+        if (earlier.isEmpty()) {
+            return Optional.empty();
+        }
+        SettingNames names = new SettingNames();
+        String setting = name.substring(2);
+        return !names.knows(setting) || (names.isList(setting) && earlier.stream().allMatch(name::equals))
+                ? Optional.empty()
+                : Optional.of(printable(name) + " is given twice: give it once; a list is written with commas");
+    }
+
+    /** Whether two names are equal, or one is a list and the other is an element of it. */
+    private static boolean overlap(String one, String other) {
+        return one.equals(other) || one.startsWith(other + "[") || other.startsWith(one + "[");
     }
 
     private static String hint(String argument) {
-        if (argument.startsWith("-D") || argument.startsWith("-X")) {
+        if (argument.startsWith("-D")) {
             return "Java's own options stand before -jar, a setting is --name=value";
         }
         return argument.startsWith("-") && argument.length() > 2 && argument.charAt(1) != '-'

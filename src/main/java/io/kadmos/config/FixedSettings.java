@@ -1,53 +1,56 @@
 package io.kadmos.config;
 
-import java.util.Map;
-import java.util.Set;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
+import java.util.List;
+import java.util.Locale;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Settings of Spring Boot's that must stay as they are. The paths of the interface are fixed: what stands in front of
- * them belongs to a reverse proxy.
+ * Overrides the settings of Spring Boot that would break the API or bypass its access checks, and warns about each.
+ * Runs after the log is set up and before Spring Boot reads {@code spring.main}.
  */
-final class FixedSettings {
+final class FixedSettings implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
-    private static final String PATHS = "nothing: the paths of Kadmos begin at the root; a prefix is for a reverse"
-            + " proxy to take away";
-    private static final String ACTUATOR = "nothing: probes and metrics are below /actuator";
+    private static final String PATHS = "the paths of Kadmos must begin at the root; use a reverse proxy for a prefix";
+    private static final List<Fixed> FIXED = List.of(
+            new Fixed("server.forward-headers-strategy", List.of("none", "native"),
+                    "it must be none or native, so that no header can change a path after its token was checked"),
+            new Fixed("server.http2.enabled", List.of("false"),
+                    "the connection limits apply to HTTP/1.x only; use a reverse proxy for HTTP/2"),
+            new Fixed("spring.mvc.hiddenmethod.filter.enabled", List.of("false"),
+                    "a body must not change the method after its token was checked"),
+            new Fixed("spring.mvc.formcontent.filter.enabled", List.of("false"), "the body of a PUT is a value"),
+            new Fixed("server.servlet.context-path", List.of("", "/"), PATHS),
+            new Fixed("spring.mvc.servlet.path", List.of("/", ""), PATHS),
+            new Fixed("server.tomcat.uri-encoding", List.of("UTF-8"), "keys are UTF-8"),
+            new Fixed("spring.main.lazy-initialization", List.of("false"), "the node must start before any request"));
+    private static final String APPLICATION_TYPE = "spring.main.web-application-type";
 
-    /** The settings, the values that change nothing, and what is allowed. */
-    private static final Map<String, Fixed> FIXED = Map.of(
-            "server.forward-headers-strategy", new Fixed(Set.of("none", "NONE", "native", "NATIVE"), "none or native:"
-                    + " a path that a header changes would be another one than that whose token was checked"),
-            "server.http2.enabled", new Fixed(Set.of("false"), "false: HTTP/2 is for a proxy in front, since one"
-                    + " connection of it has a hundred requests at a time"),
-            "spring.mvc.hiddenmethod.filter.enabled", new Fixed(Set.of("false"), "false: a body must not change the"
-                    + " method whose token was checked"),
-            "spring.mvc.formcontent.filter.enabled", new Fixed(Set.of("false"), "false: the body of a PUT is a value"),
-            "server.servlet.context-path", new Fixed(Set.of("", "/"), PATHS),
-            "spring.mvc.servlet.path", new Fixed(Set.of("", "/"), PATHS),
-            "management.server.base-path", new Fixed(Set.of("", "/"), ACTUATOR),
-            "management.endpoints.web.base-path", new Fixed(Set.of("/actuator"), ACTUATOR),
-            "spring.main.web-application-type", new Fixed(Set.of("servlet", "SERVLET"), "servlet: nodes serve HTTP"),
-            "spring.main.lazy-initialization", new Fixed(Set.of("false"), "false: a node starts as a whole"));
-    private static final String MAPPING = "management.endpoints.web.path-mapping";
+    /** A setting and its accepted values, the first of which replaces any other value. */
+    private record Fixed(String name, List<String> values, String reason) {}
 
-    private record Fixed(Set<String> values, String allowed) {}
-
-    private FixedSettings() {}
-
-    /** @throws SettingException if one of them is set to something else */
-    static void check(Environment environment) {
-        FIXED.forEach((name, fixed) -> {
-            String value = environment.getProperty(name);
-            if (value != null && !fixed.values().contains(value.strip())) {
-                throw Setting.refusal(name, value, fixed.allowed());
+    @Override
+    public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+        ConfigurableEnvironment environment = event.getEnvironment();
+        for (Fixed each : FIXED) {
+            String value = environment.getProperty(each.name());
+            if (value != null && each.values().stream().noneMatch(value.strip()::equalsIgnoreCase)) {
+                SettingWarnings.replace(environment, each.name(), each.values().getFirst(), each.reason());
             }
-        });
-        Binder.get(environment).bind(MAPPING, Bindable.mapOf(String.class, String.class)).ifBound(mapping -> mapping
-                .forEach((endpoint, path) -> {
-                    throw Setting.refusal(MAPPING + "." + endpoint, path, ACTUATOR);
-                }));
+        }
+        // Overriding this one would open a port that the operator wanted closed.
+        String type = environment.getProperty(APPLICATION_TYPE, "servlet");
+        if (!List.of("servlet", "").contains(type.strip().toLowerCase(Locale.ROOT))) {
+            throw new SettingException("invalid value \"" + type + "\" for " + APPLICATION_TYPE
+                    + ": must be servlet; to run without the client port, set server.port=-1");
+        }
+    }
+
+    @Override
+    public int getOrder() {
+        return LoggingApplicationListener.DEFAULT_ORDER + 2;
     }
 }

@@ -34,10 +34,7 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
     private static final int MAX_PAGE_KEYS = 1_000;
     private static final int MAX_FOLLOWERS = 1_000_000;
 
-    /**
-     * A node that talks to other nodes needs a secret, a keyring directory, or {@code kadmos.peer.insecure}. The last
-     * is refused beside tokens: what they protect would be open to any stranger by the other port.
-     */
+    /** A node that talks to other nodes needs a secret, a keyring directory, or {@code kadmos.peer.insecure}. */
     KadmosSettings {
         boolean alone = peer.seeds().isEmpty() && cluster.initialMembers().size() <= 1;
         if (!alone && cluster.secret() == null && cluster.keyringDir() == null && !peer.insecure()) {
@@ -45,16 +42,6 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
                     + " needs one, the same on all nodes, or a kadmos.cluster.keyring-dir, or"
                     + " kadmos.peer.insecure=true");
         }
-        if (peer.insecure() && http.auth().mode() == Auth.Mode.TOKEN) {
-            throw insecureBeside("kadmos.http.auth.mode=token");
-        }
-    }
-
-    /** Clients must prove who they are, but nodes would not have to. */
-    static SettingException insecureBeside(String protection) {
-        return new SettingException("kadmos.peer.insecure=true is not valid beside " + protection + ": any stranger"
-                + " could read and write over UDP what it protects; set kadmos.cluster.secret, the same on all nodes,"
-                + " instead");
     }
 
     /** The nodes that form the cluster the first time: this node alone, unless the settings name others or seeds. */
@@ -130,7 +117,7 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
      *        first address that is not loopback
      * @param seeds nodes to join by, host:port, comma-separated; names are resolved again and again
      * @param maxDatagramBytes the largest datagram in bytes
-     * @param insecure whether the node does without a secret
+     * @param insecure run without a cluster secret; anyone who can reach the UDP port can read and write all data
      */
     record Peer(int port, String bindHost, @Nullable String advertisedHost, List<String> seeds, int maxDatagramBytes,
             boolean insecure) {

@@ -20,16 +20,14 @@ import org.springframework.core.env.Environment;
 final class ListeningAddresses {
 
     private static final int MAX_PORT = 0xffff;
-    /** Spring's word for no management server. */
-    private static final int NO_PORT = -1;
 
     private ListeningAddresses() {}
 
     /** @throws SettingException with the setting and the reason */
     static void check(Environment environment) {
         Binder binder = Binder.get(environment);
-        int http = port(binder, "server", 0);
-        int management = port(binder, "management.server", NO_PORT);
+        int http = port(binder, "server");
+        int management = port(binder, "management.server");
         bundle(binder, "server");
         bundle(binder, "management.server");
         listen("server", address(binder, "server"), http);
@@ -38,9 +36,10 @@ final class ListeningAddresses {
         }
     }
 
-    private static int port(Binder binder, String prefix, int min) {
+    /** A negative port switches the server off. */
+    private static int port(Binder binder, String prefix) {
         int port = binder.bind(prefix + ".port", Integer.class).orElse(0);
-        Setting.range(prefix + ".port", port, min, MAX_PORT);
+        Setting.range(prefix + ".port", Math.max(port, -1), -1, MAX_PORT);
         return port;
     }
 
@@ -58,7 +57,7 @@ final class ListeningAddresses {
                 binder.bind("spring.ssl.bundle." + kind, Bindable.mapOf(String.class, Object.class))
                         .ifBound((Map<String, Object> bundles) -> names.addAll(bundles.keySet()));
             }
-            if (!names.contains(bundle)) {
+            if (!bundle.isEmpty() && !names.contains(bundle)) {
                 throw Setting.refusal(prefix + ".ssl.bundle", bundle, "the name of a bundle below spring.ssl.bundle.pem"
                         + " or spring.ssl.bundle.jks, which has " + names);
             }

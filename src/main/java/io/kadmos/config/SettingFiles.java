@@ -11,6 +11,9 @@ import java.nio.file.Path;
 /** Reads files that settings name. A failure is an {@link IllegalArgumentException} with the reason in one line. */
 final class SettingFiles {
 
+    /** What a message about a wrong encoding requires. */
+    static final String ENCODINGS = "it must be text in UTF-8, or in UTF-16 with a byte order mark";
+
     private SettingFiles() {}
 
     /** The text of a file in UTF-8. */

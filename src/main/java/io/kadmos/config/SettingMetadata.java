@@ -50,6 +50,11 @@ record SettingMetadata(String name, String type, String description, boolean isR
         return type.startsWith("java.util.Map") || (type.startsWith("java.util.List") && !type.contains("java.lang."));
     }
 
+    /** Whether the setting takes several values, separated by commas. */
+    boolean isList() {
+        return type.startsWith("java.util.List") || type.startsWith("java.util.Set") || type.endsWith("[]");
+    }
+
     private static SettingMetadata of(JsonNode property) {
         JsonNode deprecation = property.path("deprecation");
         return new SettingMetadata(property.path("name").asString(), property.path("type").asString(""),

@@ -95,12 +95,20 @@ final class SettingNames {
                 || valid().anyMatch(each -> variables(each.name()).anyMatch(form -> matches(each, form, lower, "_")));
     }
 
-    /** Whether there are settings in the same group as this variable, or one that it could mean. */
-    boolean resembles(String variable) {
-        String lower = variable.toLowerCase(Locale.ROOT).replace('.', '_');
-        return defaults.keySet().stream().map(each -> each.split("\\."))
-                .anyMatch(parts -> parts.length > 2 && lower.startsWith(parts[0] + '_' + parts[1] + '_'))
-                || variableMeantBy(variable).isPresent();
+    /** Whether a setting takes several values. */
+    boolean isList(String name) {
+        return valid().anyMatch(each -> each.isList() && flat(each.name()).equals(flat(name)));
+    }
+
+    /** Whether an unknown name is at most two letters away from a setting, or only lacks the prefix of Kadmos. */
+    boolean isNearMiss(String name) {
+        if (!name.contains(".")) {
+            return false;
+        }
+        String letters = withoutIndex(flat(name)).replace(".", "");
+        return bundled.contains("kadmos." + withoutIndex(flat(name)))
+                || Stream.concat(defaults.keySet().stream(), valid().map(SettingMetadata::name))
+                        .anyMatch(each -> Similarity.isTypo(flat(each).replace(".", ""), letters));
     }
 
     /** The setting that a misspelt name means: the one that took its place, or the most similar one. */
@@ -109,10 +117,12 @@ final class SettingNames {
         Optional<String> replacement = metadata().stream()
                 .filter(each -> each.isRemoved() && flat(each.name()).equals(flat))
                 .flatMap(each -> Stream.ofNullable(each.replacement())).findFirst();
-        return replacement.or(() -> Stream.concat(defaults.keySet().stream(), valid().map(SettingMetadata::name))
-                .filter(each -> Similarity.isClose(flat(each), flat))
-                .min(Comparator.comparingInt((String each) -> Similarity.edits(flat(each), flat))
-                        .thenComparing(Comparator.naturalOrder())));
+        Optional<String> prefixed = Optional.of("kadmos." + name).filter(_ -> bundled.contains("kadmos." + flat));
+        return replacement.or(() -> prefixed)
+                .or(() -> Stream.concat(defaults.keySet().stream(), valid().map(SettingMetadata::name))
+                        .filter(each -> Similarity.isClose(flat(each), flat))
+                        .min(Comparator.comparingInt((String each) -> Similarity.edits(flat(each), flat))
+                                .thenComparing(Comparator.naturalOrder())));
     }
 
     /** The variable that a misspelt one means. */

@@ -1,123 +1,103 @@
 package io.kadmos.config;
 
-import java.util.LinkedHashSet;
-import java.util.Objects;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Refuses settings that Spring would pass over in silence: misspelt ones, those of Spring's that would have no effect,
- * or only half of one, and values that are missing. Runs before the first bean, so a start that ends here has made no
- * directory and sent nothing.
+ * Reports mistakes in the settings that Spring would ignore silently. A mistake stops the start only if it would weaken
+ * security or is a near miss of a real setting; any other gets a warning. Runs before the first bean, so a start that
+ * ends here has made no directory and sent nothing.
  */
 final class SettingsCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.kadmos.Kadmos");
-    /** Kubernetes and Docker put the addresses of services into the environment; a service may be called kadmos. */
-    private static final Pattern SERVICE_LINK = Pattern.compile("[A-Z0-9_]+_(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?"
-            + "|PORT(_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
-    private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
-    /** Facts that Spring puts among the settings itself. */
-    private static final String FACTS = "applicationInfo";
-    private static final String KADMOS = "kadmos";
+    /** The settings of Kadmos that have a default and work with an empty value. An empty host is loopback. */
+    private static final Set<String> MAY_BE_EMPTY = Set.of("kadmos.peer.bind-host",
+            "kadmos.kubernetes.service-account-dir");
+    private static final String PATH_MAPPING = "management.endpoints.web.path-mapping";
 
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
         SettingNames names = new SettingNames();
-        refuseUnknown(environment, names);
-        refuseBlank(environment, names);
-        FixedSettings.check(environment);
-        refuseSecondDoor(environment);
+        PropertiesFiles.check(environment);
+        UnknownSettings.check(environment, names);
+        checkEmptyValues(environment, names);
+        reportOtherArguments(environment);
+        reportMovedEndpoints(environment);
+        reportOpenPeerPort(environment);
         if (context instanceof WebServerApplicationContext) {
             ListeningAddresses.check(environment);
         }
     }
 
-    private static void refuseUnknown(ConfigurableEnvironment environment, SettingNames names) {
-        Set<String> unknown = new LinkedHashSet<>();
-        environment.getPropertySources().stream().filter(EnumerablePropertySource.class::isInstance)
-                .filter(each -> !each.getName().equals(FACTS)).map(each -> (EnumerablePropertySource<?>) each)
-                .forEach(source -> {
-                    if (source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
-                        variables(source, names, unknown);
-                    } else {
-                        boolean isCommandLine = source instanceof CommandLinePropertySource;
-                        Stream.of(source.getPropertyNames())
-                                .filter(each -> isCommandLine || SettingNames.claims(each))
-                                .filter(each -> !names.knows(each))
-                                .forEach(each -> unknown.add(each + " is not a setting" + of(each)
-                                        + meant(names.meantBy(each).orElse(""))));
-                    }
-                });
-        if (!unknown.isEmpty()) {
-            throw new SettingException(String.join("; ", unknown));
-        }
-    }
-
-    /**
-     * Scripts and other programs have variables of their own, such as {@code KADMOS_HOME} or {@code SERVER_SOFTWARE}.
-     * Those that resemble no setting of Kadmos are only reported.
-     */
-    private static void variables(EnumerablePropertySource<?> source, SettingNames names, Set<String> unknown) {
-        Stream.of(source.getPropertyNames()).filter(SettingNames::claims)
-                .filter(each -> !isServiceLink(each, Objects.toString(source.getProperty(each), "")))
-                .filter(each -> each.indexOf('.') < 0 ? !names.knowsVariable(each) : !names.knows(each)).sorted()
-                .forEach(each -> {
-                    String problem = "the environment variable " + each + " is not a setting" + of(each)
-                            + meant(names.variableMeantBy(each).orElse(""));
-                    if (isOfKadmos(each) && names.resembles(each)) {
-                        unknown.add(problem);
-                    } else {
-                        LOG.warn("{}, and has no effect", problem);
-                    }
-                });
-    }
-
-    private static boolean isServiceLink(String variable, String value) {
-        return SERVICE_LINK.matcher(variable).matches()
-                && (!variable.contains("_PORT") || variable.contains("_SERVICE_") || variable.matches(".*_PORT_[0-9].*")
-                        || SERVICE_ADDRESS.matcher(value).matches());
-    }
-
-    /** An empty value is one where nothing is the default, and a mistake elsewhere. */
-    private static void refuseBlank(ConfigurableEnvironment environment, SettingNames names) {
+    private static void checkEmptyValues(ConfigurableEnvironment environment, SettingNames names) {
         for (String name : names.needingValues()) {
             String value = environment.getProperty(name);
-            if (value != null && value.isBlank()) {
+            if (value == null || !value.isBlank()) {
+                continue;
+            }
+            if (name.startsWith("kadmos.") && !MAY_BE_EMPTY.contains(name)) {
                 throw Setting.refusal(name, value, "a value; to have the default, " + names.defaultOf(name)
                         + ", leave the setting out");
             }
+            SettingWarnings.warn(name + " is empty, so its default does not apply; leave the setting out to use "
+                    + names.defaultOf(name));
         }
     }
 
-    /** Tokens are checked with the other settings of Kadmos; certificates are a setting of Spring's. */
-    private static void refuseSecondDoor(ConfigurableEnvironment environment) {
-        if ("need".equalsIgnoreCase(environment.getProperty("server.ssl.client-auth"))
-                && environment.getProperty("kadmos.peer.insecure", Boolean.class, false)) {
-            throw KadmosSettings.insecureBeside("server.ssl.client-auth=need");
+    private static void reportOtherArguments(ConfigurableEnvironment environment) {
+        String arguments = environment.getPropertySources().stream()
+                .filter(CommandLinePropertySource.class::isInstance).findFirst()
+                .map(each -> (String) each.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME))
+                .orElse("");
+        if (!arguments.isBlank()) {
+            SettingWarnings.warn("ignoring the arguments " + arguments
+                    + ": a setting must be written as --name=value, and an option of Java must come before -jar");
         }
     }
 
-    private static boolean isOfKadmos(String name) {
-        return name.regionMatches(true, 0, KADMOS, 0, KADMOS.length());
+    private static void reportMovedEndpoints(ConfigurableEnvironment environment) {
+        Map<String, String> moved = new LinkedHashMap<>();
+        Map.of("management.server.base-path", "", "management.endpoints.web.base-path", "/actuator")
+                .forEach((name, usual) -> {
+                    String path = environment.getProperty(name, usual);
+                    if (!path.equals(usual) && !path.equals(usual + "/")) {
+                        moved.put(name, path);
+                    }
+                });
+        Binder.get(environment).bind(PATH_MAPPING, Bindable.mapOf(String.class, String.class))
+                .ifBound(paths -> paths.forEach((endpoint, path) -> moved.put(PATH_MAPPING + "." + endpoint, path)));
+        moved.forEach((name, path) -> SettingWarnings.warn(name + "=" + path + " moves the health or metrics endpoints;"
+                + " the image's health check and the chart's probes expect them under /actuator"));
     }
 
-    private static String of(String name) {
-        return isOfKadmos(name) ? " of Kadmos" : SettingNames.claims(name) ? " of Spring Boot" : "";
+    /** A secret or a keyring takes precedence over {@code kadmos.peer.insecure}. */
+    private static void reportOpenPeerPort(ConfigurableEnvironment environment) {
+        if (!Binder.get(environment).bind("kadmos.peer.insecure", Boolean.class).orElse(false)
+                || Stream.of("kadmos.cluster.secret", "kadmos.cluster.keyring-dir")
+                        .anyMatch(name -> !environment.getProperty(name, "").isBlank())) {
+            return;
+        }
+        if ("token".equalsIgnoreCase(environment.getProperty("kadmos.http.auth.mode", "").strip())) {
+            reportUseless("tokens");
+        }
+        if ("need".equalsIgnoreCase(environment.getProperty("server.ssl.client-auth", "").strip())) {
+            reportUseless("client certificates");
+        }
     }
 
-    private static String meant(String name) {
-        return name.isEmpty() ? "" : ": is " + name + " meant?";
+    private static void reportUseless(String credentials) {
+        SettingWarnings.warn("INSECURE: " + credentials + " protect nothing while kadmos.peer.insecure=true. Anyone"
+                + " who can reach the UDP port can read and write all data. Set kadmos.cluster.secret or"
+                + " kadmos.cluster.keyring-dir on all nodes.");
     }
 }

@@ -18,6 +18,11 @@ final class Similarity {
                 && edits(one, other) <= allowed;
     }
 
+    /** Whether two names differ so little that one must be a typing mistake for the other. */
+    static boolean isTypo(String one, String other) {
+        return Math.abs(one.length() - other.length()) <= MISTAKES && edits(one, other) <= MISTAKES;
+    }
+
     /** How many letters have to be inserted, deleted or replaced to make one name the other (Levenshtein). */
     static int edits(String one, String other) {
         int[] above = new int[other.length() + 1];

@@ -2,6 +2,7 @@ package io.kadmos.config;
 
 import java.io.FileNotFoundException;
 import java.net.InetAddress;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 import java.util.Objects;
@@ -18,6 +19,8 @@ import org.springframework.boot.web.server.PortInUseException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.util.PlaceholderResolutionException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.reader.ReaderException;
 
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.machine.PortUnavailableException;
@@ -51,6 +54,10 @@ final class StartFailures implements FailureAnalyzer {
             case NoSuchFileException missing -> "cannot read " + missing.getFile() + ": there is no such file";
             case PlaceholderResolutionException open -> open.getMessage() + ": a setting refers to another one, or to"
                     + " an environment variable, that is not there";
+            case YAMLException yaml when yaml.getCause() instanceof CharacterCodingException ->
+                "a YAML file of settings is not valid UTF-8: " + SettingFiles.ENCODINGS;
+            case ReaderException yaml -> "a YAML file of settings contains the character U+%04X: %s"
+                    .formatted(yaml.getCodePoint(), SettingFiles.ENCODINGS);
             default -> null;
         });
     }

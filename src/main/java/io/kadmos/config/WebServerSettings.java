@@ -1,111 +1,103 @@
 package io.kadmos.config;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.ToLongFunction;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Checks the settings of Spring for its web server that Kadmos has opinions about: each of them has the effect that its
- * documentation promises, or stops the start with a line that names it. Spring itself passes over some values, and some
- * settings concern what Kadmos does not have.
+ * Checks Spring Boot's settings for the web server. A setting that has no effect on a node gets a warning. A value
+ * outside the limits of a node is replaced by the nearest limit, also with a warning.
  */
 final class WebServerSettings {
 
     private static final String TOMCAT = "server.tomcat.";
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-    private static final Duration LONGEST_IDLE = Duration.ofHours(24);
-    private static final Duration LONGEST_HEAD = Duration.ofMinutes(10);
+    private static final long SECOND = Duration.ofSeconds(1).toMillis();
     private static final int MAX_CONNECTIONS = 1_000_000;
-    private static final int MAX_ACCEPT_COUNT = 0xffff;
-    /** A key of 512 bytes, percent-encoded, takes 1536. */
-    private static final DataSize SMALLEST_HEAD = DataSize.ofKilobytes(4);
-    /** Every connection has a buffer of this size. */
-    private static final DataSize LARGEST_HEAD = DataSize.ofKilobytes(64);
-    private static final DataSize LARGEST_SWALLOWED = DataSize.ofGigabytes(1);
+    /** A key of 512 bytes, percent-encoded, takes 1536. Every connection has a buffer of this size. */
+    private static final Range HEADER_BYTES = new Range(4 << 10, 64 << 10, "B");
 
+    private final ConfigurableEnvironment environment;
     private final Binder binder;
 
-    private WebServerSettings(Binder binder) {
-        this.binder = binder;
+    /** The limits of a setting, and the suffix that Spring needs to read a number in their unit. */
+    private record Range(long min, long max, String unit) {
+
+        /** Tomcat reads a negative number as "unlimited", and so it does 0 for a timeout. */
+        long nearest(long value) {
+            boolean isUnlimited = value < 0 || (value == 0 && unit.equals("ms"));
+            return value < min && isUnlimited ? max : Math.clamp(value, min, max);
+        }
     }
 
-    /** @throws SettingException for the first setting that would have no effect, or is out of its range */
+    private WebServerSettings(ConfigurableEnvironment environment) {
+        this.environment = environment;
+        this.binder = Binder.get(environment);
+    }
+
+    /** Must be called with the environment of a context, before Spring binds the settings. */
     static void check(Environment environment) {
-        WebServerSettings settings = new WebServerSettings(Binder.get(environment));
-        settings.refuseWithoutEffect();
-        settings.checkRanges();
+        WebServerSettings settings = new WebServerSettings((ConfigurableEnvironment) environment);
+        settings.reportWithoutEffect();
+        settings.applyLimits();
     }
 
-    private void refuseWithoutEffect() {
-        withoutEffect().forEach((name, reason) -> {
-            if (isSet(name)) {
-                throw new SettingException(name + " has no effect on a node: " + reason);
+    private void reportWithoutEffect() {
+        SequencedMap<String, String> reasons = new LinkedHashMap<>();
+        for (String name : List.of("max-http-form-post-size", "max-part-count", "max-part-header-size")) {
+            reasons.put(name, "a node reads no forms; kadmos.limits.max-value-bytes limits a value");
+        }
+        for (String name : List.of("resource.allow-caching", "resource.cache-max-size", "resource.cache-ttl",
+                "additional-tld-skip-patterns")) {
+            reasons.put(name, "Tomcat serves no files on a node");
+        }
+        if (binder.bind("spring.threads.virtual.enabled", Boolean.class).orElse(false)) {
+            for (String name : List.of("threads.max", "threads.min-spare", "threads.max-queue-capacity")) {
+                reasons.put(name, "each request has a virtual thread; kadmos.http.max-in-flight limits requests");
+            }
+        }
+        reasons.forEach((name, reason) -> {
+            if (isSet(TOMCAT + name)) {
+                SettingWarnings.warn(TOMCAT + name + " has no effect: " + reason);
             }
         });
-        if (binder.bind("spring.threads.virtual.enabled", Boolean.class).orElse(false)) {
-            for (String name : new String[]{"max", "min-spare", "max-queue-capacity"}) {
-                if (isSet(TOMCAT + "threads." + name)) {
-                    throw new SettingException(
-                            TOMCAT + "threads." + name + " has no effect on a node: every request has"
-                                    + " a virtual thread of its own; kadmos.http.max-in-flight bounds the requests");
-                }
-            }
+    }
+
+    private void applyLimits() {
+        limit(TOMCAT + "keep-alive-timeout", Duration.class, Duration::toMillis,
+                new Range(SECOND, Duration.ofHours(24).toMillis(), "ms"));
+        limit(TOMCAT + "connection-timeout", Duration.class, Duration::toMillis,
+                new Range(SECOND, Duration.ofMinutes(10).toMillis(), "ms"));
+        count("max-connections", 1, MAX_CONNECTIONS);
+        count("accept-count", 1, 0xffff);
+        count("processor-cache", -1, MAX_CONNECTIONS);
+        count("max-parameter-count", 1, Integer.MAX_VALUE);
+        if (binder.bind(TOMCAT + "max-keep-alive-requests", Integer.class).orElse(-1) != -1) {
+            count("max-keep-alive-requests", 1, Integer.MAX_VALUE);
         }
-        String charset = binder.bind(TOMCAT + "uri-encoding", String.class).orElse("UTF-8");
-        if (!StandardCharsets.UTF_8.name().equalsIgnoreCase(charset)) {
-            throw Setting.refusal(TOMCAT + "uri-encoding", charset, "UTF-8, for keys are UTF-8");
-        }
+        limit(TOMCAT + "max-swallow-size", DataSize.class, DataSize::toBytes, new Range(-1, 1L << 30, "B"));
+        limit(TOMCAT + "max-http-response-header-size", DataSize.class, DataSize::toBytes, HEADER_BYTES);
+        limit("server.max-http-request-header-size", DataSize.class, DataSize::toBytes, HEADER_BYTES);
     }
 
-    private static SequencedMap<String, String> withoutEffect() {
-        SequencedMap<String, String> reasons = new LinkedHashMap<>();
-        String noForms = "it reads no forms; kadmos.limits.max-value-bytes bounds a value";
-        reasons.put(TOMCAT + "max-http-form-post-size", noForms);
-        reasons.put(TOMCAT + "max-part-count", noForms);
-        reasons.put(TOMCAT + "max-part-header-size", noForms);
-        String noFiles = "Tomcat serves no files there";
-        reasons.put(TOMCAT + "resource.allow-caching", noFiles);
-        reasons.put(TOMCAT + "resource.cache-max-size", noFiles);
-        reasons.put(TOMCAT + "resource.cache-ttl", noFiles);
-        reasons.put(TOMCAT + "additional-tld-skip-patterns", "it has no server pages");
-        return reasons;
+    /** Spring Boot skips a count of 0, which therefore must not become the tightest limit. */
+    private void count(String name, int min, int max) {
+        boolean isZeroSkipped = min > 0 && !name.equals("max-keep-alive-requests");
+        limit(TOMCAT + name, Integer.class, value -> value == 0 && isZeroSkipped ? -1 : value, new Range(min, max, ""));
     }
 
-    private void checkRanges() {
-        range("keep-alive-timeout", SHORTEST, LONGEST_IDLE);
-        range("connection-timeout", SHORTEST, LONGEST_HEAD);
-        range("max-connections", 1, MAX_CONNECTIONS);
-        range("accept-count", 1, MAX_ACCEPT_COUNT);
-        range("processor-cache", -1, MAX_CONNECTIONS);
-        range("max-parameter-count", 1, Integer.MAX_VALUE);
-        int requests = binder.bind(TOMCAT + "max-keep-alive-requests", Integer.class).orElse(-1);
-        if (requests < -1 || requests == 0) {
-            throw Setting.refusal(TOMCAT + "max-keep-alive-requests", String.valueOf(requests),
-                    "1 or more, or -1 for no bound");
-        }
-        size(TOMCAT + "max-swallow-size", DataSize.ofBytes(-1), LARGEST_SWALLOWED);
-        size(TOMCAT + "max-http-response-header-size", SMALLEST_HEAD, LARGEST_HEAD);
-        size("server.max-http-request-header-size", SMALLEST_HEAD, LARGEST_HEAD);
-    }
-
-    private void range(String name, Duration min, Duration max) {
-        binder.bind(TOMCAT + name, Duration.class)
-                .ifBound(value -> Setting.range(TOMCAT + name, value, min, max));
-    }
-
-    private void range(String name, int min, int max) {
-        binder.bind(TOMCAT + name, Integer.class)
-                .ifBound(value -> Setting.range(TOMCAT + name, value, min, max));
-    }
-
-    private void size(String name, DataSize min, DataSize max) {
-        binder.bind(name, DataSize.class)
-                .ifBound(value -> Setting.range(name, value.toBytes(), min.toBytes(), max.toBytes()));
+    private <T> void limit(String name, Class<T> type, ToLongFunction<T> number, Range range) {
+        Optional.ofNullable(binder.bind(name, type).orElse(null)).map(number::applyAsLong)
+                .filter(value -> value != range.nearest(value))
+                .ifPresent(value -> SettingWarnings.replace(environment, name, range.nearest(value) + range.unit(),
+                        "it must be between " + range.min() + range.unit() + " and " + range.max() + range.unit()));
     }
 
     private boolean isSet(String name) {

@@ -14,17 +14,13 @@ final class CommandLineTest {
     @CsvSource(delimiter = '|', value = {
             "-kadmos.node.data-dir=/x  | the argument \"-kadmos.node.data-dir=/x\" is not understood: write --kadmos",
             "-Dkadmos.node.name=a      | the argument \"-Dkadmos.node.name=a\" is not understood: Java's own options",
-            "-Xmx64m                   | the argument \"-Xmx64m\" is not understood: Java's own options",
             "kadmos.node.name=a        | the argument \"kadmos.node.name=a\" is not understood: a setting is --name",
-            "start                     | the argument \"start\" is not understood",
-            "''                        | the argument \"\" is not understood",
-            "-                         | the argument \"-\" is not understood",
-            "--                        | the argument \"--\" is not understood",
             "--=x                      | the argument \"--=x\" is not understood",
             "–kadmos.node.name=a       | the argument \"–kadmos.node.name=a\" is not understood",
             "--kadmos.node.name        | the argument --kadmos.node.name has no value: write --kadmos.node.name=VALUE",
             "--kadmos.peer.insecure    | the argument --kadmos.peer.insecure has no value",
-            "--helpme                  | the argument --helpme has no value"})
+            "--verison                 | unknown argument \"--verison\"; did you mean --version?",
+            "-help                     | unknown argument \"-help\"; did you mean --help?"})
     void refusesWhatIsNoSettingWithAValue(String argument, String line) {
         assertThat(refusal(argument)).startsWith(line).doesNotContain("\n");
     }
@@ -35,7 +31,7 @@ final class CommandLineTest {
                 "--KADMOS.NODE.DATA_DIR=/b")) {
             assertThat(refusal("--kadmos.node.data-dir=/a", second)).contains("is given twice").doesNotContain("\n");
         }
-        assertThat(refusal("--kadmos.peer.seeds=a:1", "--kadmos.peer.seeds=b:1")).contains("with commas");
+        assertThat(refusal("--kadmos.peer.seeds=a:1", "--kadmos.peer.Seeds=b:1")).contains("with commas");
         assertThat(refusal("--kadmos.peer.seeds=a:1", "--kadmos.peer.seeds[0]=b:1")).contains("is given twice");
         assertThat(refusal("--kadmos.peer.seeds[0]=b:1", "--kadmos.peer.seeds=a:1")).contains("is given twice");
         assertThat(CommandLine.read(List.of("--kadmos.peer.seeds[0]=a:1", "--kadmos.peer.seeds[1]=b:1")))
@@ -44,7 +40,7 @@ final class CommandLineTest {
 
     @Test
     void keepsTheMessageOneLine() {
-        assertThat(refusal("two\nlines\u001b[31m")).doesNotContain("\n", "\u001b");
+        assertThat(refusal("server.port=two\nlines\u001b[31m")).contains("two?lines").doesNotContain("\n", "\u001b");
     }
 
     @Test
@@ -53,8 +49,22 @@ final class CommandLineTest {
         assertThat(
                 CommandLine.read(List.of("--kadmos.node.name=a", "--server.port=0", "--debug", "--kadmos.peer.seeds=")))
                 .isEqualTo(new CommandLine.OneNode());
-        assertThat(CommandLine.read(List.of("--local-cluster"))).isEqualTo(new CommandLine.Local());
-        assertThat(refusal("--local-cluster", "--server.port=80")).contains("--local-cluster takes no other argument");
+        assertThat(CommandLine.read(List.of("--local-cluster"))).isEqualTo(new CommandLine.Local(0));
+        assertThat(CommandLine.read(List.of("--local-cluster", "--debug"))).isEqualTo(new CommandLine.Local(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "", "-", "--", "-Xmx64m", "-Dmine=1", "--mine", "--mine=1 --mine=2",
+            "--debug --debug", "--kadmos.peer.seeds=a:1 --kadmos.peer.seeds=b:1",
+            "--spring.profiles.active=a --spring.profiles.active=b"})
+    void startsDespiteArgumentsThatLoseNoSetting(String arguments) {
+        assertThat(CommandLine.read(List.of(arguments.split(" ", -1)))).isEqualTo(new CommandLine.OneNode());
+    }
+
+    @Test
+    void refusesSettingsThatWouldBeIgnored() {
+        assertThat(refusal("--", "--kadmos.node.name=a")).contains("must come before the argument --");
+        assertThat(refusal("--local-cluster", "--kadmos.http.auth.mode=token")).contains("neither tokens nor TLS");
     }
 
     @ParameterizedTest

@@ -22,10 +22,11 @@ final class SettingsCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-            "KADMOS_NODE_NMAE | the environment variable KADMOS_NODE_NMAE is not a setting of Kadmos: is KADMOS_NODE_",
-            "KADMOS_NODE_COLOUR | the environment variable KADMOS_NODE_COLOUR is not a setting of Kadmos",
-            "KADMOS_PEERPORT  | the environment variable KADMOS_PEERPORT is not a setting of Kadmos: is KADMOS_PEER_",
-            "kadmos.node.nmae | the environment variable kadmos.node.nmae is not a setting of Kadmos"})
+            "KADMOS_NODE_NMAE | unknown environment variable KADMOS_NODE_NMAE; did you mean KADMOS_NODE_NAME?",
+            "KADMOS_PEERPORT  | unknown environment variable KADMOS_PEERPORT; did you mean KADMOS_PEER_PORT?",
+            "KADMOS_HTTP_AUTH_ENABLED   | unknown environment variable KADMOS_HTTP_AUTH_ENABLED",
+            "KADMOS_CLUSTER_SECRET_FILE | unknown environment variable KADMOS_CLUSTER_SECRET_FILE",
+            "kadmos.node.nmae | unknown environment variable kadmos.node.nmae"})
     void refusesVariablesThatAreNoSettings(String variable, String line) {
         assertThatThrownBy(() -> check(environment(Map.of(variable, "x"), Map.of(), Map.of())))
                 .isInstanceOf(SettingException.class).hasMessageStartingWith(line);
@@ -37,7 +38,7 @@ final class SettingsCheckTest {
             "KADMOS_SERVICE_PORT_HTTP, 8080", "KADMOS_HEADLESS_PORT_7400_UDP_ADDR, 10.0.0.1",
             "KADMOS_PORT_8080_TCP, tcp://10.0.0.1:8080", "SERVER_SOFTWARE, apache", "SPRING_PROFILES_ACTIVE, dev",
             "OTHER_KADMOS_VARIABLE, x", "KADMOS_HOME, /opt/kadmos", "KADMOS_JAR, kadmos.jar", "KADMOS_VERSION, 1",
-            "KADMOS_PEER_ADVERTISEDHOST, ''"})
+            "KADMOS_PEER_ADVERTISEDHOST, ''", "KADMOS_NODE_COLOUR, red", "KADMOS_CLUSTER_SIZE, 3", "SERVER_PROT, 1"})
     void takesVariablesThatAreSettingsOrAddressesOfServicesOrOfOtherPrograms(String variable, String value) {
         check(environment(Map.of(variable, value), Map.of(), Map.of()));
     }
@@ -52,18 +53,16 @@ final class SettingsCheckTest {
     @ValueSource(strings = {"kadmos.node.nmae", "server.prot"})
     void refusesPropertiesOfTheProcessAndOfFilesThatAreNoSettings(String name) {
         assertThatThrownBy(() -> check(environment(Map.of(), Map.of(name, "x"), Map.of())))
-                .hasMessageStartingWith(name + " is not a setting");
+                .hasMessageStartingWith("unknown setting " + name);
         assertThatThrownBy(() -> check(environment(Map.of(), Map.of(), Map.of(name, "x"))))
-                .hasMessageStartingWith(name + " is not a setting");
-        check(environment(Map.of(), Map.of("java.home", "x", "my.own", "y"), Map.of("my.placeholder", "z")));
+                .hasMessageStartingWith("unknown setting " + name);
+        check(environment(Map.of(), Map.of("java.home", "x", "kadmos.home", "y"), Map.of("my.placeholder", "z")));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-            "server.port=99999            | server.port=99999 is not valid: allowed is 0 to 65535",
-            "server.port=-1               | server.port=-1 is not valid: allowed is 0 to 65535",
+            "server.port=99999            | server.port=99999 is not valid: allowed is -1 to 65535",
             "management.server.port=65536 | management.server.port=65536 is not valid: allowed is -1 to 65535",
-            "management.server.port=-2    | management.server.port=-2 is not valid",
             "server.ssl.bundle=web        | server.ssl.bundle=web is not valid: allowed is the name of a bundle",
             "management.server.ssl.bundle=web | management.server.ssl.bundle=web is not valid: allowed is the name"})
     void refusesAddressesThatCannotBe(String setting, String line) {
@@ -89,7 +88,10 @@ final class SettingsCheckTest {
                     .hasMessageContaining("management.server.port");
         }
         ListeningAddresses.check(with("management.server.port=-1"));
+        ListeningAddresses.check(with("management.server.port=-2"));
+        ListeningAddresses.check(with("server.port=-1"));
         ListeningAddresses.check(with("server.port=0"));
+        ListeningAddresses.check(with("server.ssl.bundle="));
     }
 
     private static StandardEnvironment with(String setting) {

@@ -50,9 +50,7 @@ final class StartFailuresTest {
             "kadmos.http.rate-limit=10/s     | kadmos.http.rate-limit=10/s is not valid: allowed is off, or 1 to",
             "kadmos.http.rate-limit=         | kadmos.http.rate-limit= is not valid: allowed is a value; to have the",
             "kadmos.node.data-dir=           | kadmos.node.data-dir= is not valid: allowed is a value; to have",
-            "kadmos.peer.bind-host=          | kadmos.peer.bind-host= is not valid: allowed is a value",
             "kadmos.peer.port=               | kadmos.peer.port= is not valid: allowed is a value",
-            "server.port=                    | server.port= is not valid: allowed is a value",
             "kadmos.http.allowed-origins=app | kadmos.http.allowed-origins=app is not valid: allowed is origins like",
             "kadmos.http.allowed-origins=http://a/ | kadmos.http.allowed-origins=http://a/ is not valid: allowed is",
             "kadmos.http.allowed-origins=*   | kadmos.http.allowed-origins=* is not valid: allowed is origins like",
@@ -68,22 +66,13 @@ final class StartFailuresTest {
             "kadmos.tracing.sample=ten       | kadmos.tracing.sample=ten is not valid: allowed is a value of type",
             "kadmos.kubernetes.drain-timeout=0s | kadmos.kubernetes.drain-timeout=0ms is not valid: allowed is 1000ms",
             "kadmos.kubernetes.api-server=x  | kadmos.kubernetes.api-server=x is not valid: allowed is an address that",
-            "kadmos.nodes.name=a             | kadmos.nodes.name is not a setting of Kadmos: is kadmos.node.name",
-            "server.prot=8081                | server.prot is not a setting of Spring Boot: is server.port meant?",
-            "logging.levels.root=info        | logging.levels.root is not a setting of Spring Boot",
-            "logging.file=a.log              | logging.file is not a setting of Spring Boot: is logging.file.name",
-            "data-dir=/x                     | data-dir is not a setting",
-            "server.servlet.context-path=/s  | server.servlet.context-path=/s is not valid: allowed is nothing",
-            "server.servlet.contextPath=/s   | server.servlet.context-path=/s is not valid: allowed is nothing",
-            "spring.mvc.servlet.path=/s      | spring.mvc.servlet.path=/s is not valid: allowed is nothing",
-            "management.server.base-path=/s  | management.server.base-path=/s is not valid: allowed is nothing",
-            "management.endpoints.web.base-path=/ | management.endpoints.web.base-path=/ is not valid: allowed is",
-            "management.endpoints.web.path-mapping.health=up | management.endpoints.web.path-mapping.health=up is not",
-            "server.forward-headers-strategy=framework | server.forward-headers-strategy=framework is not valid",
-            "server.http2.enabled=true       | server.http2.enabled=true is not valid: allowed is false",
-            "spring.mvc.hiddenmethod.filter.enabled=true | spring.mvc.hiddenmethod.filter.enabled=true is not valid",
-            "spring.mvc.formcontent.filter.enabled=true | spring.mvc.formcontent.filter.enabled=true is not valid",
-            "spring.main.lazy-initialization=true | spring.main.lazy-initialization=true is not valid: allowed",
+            "kadmos.nodes.name=a             | unknown setting kadmos.nodes.name; did you mean kadmos.node.name?",
+            "kadmos.colour=red               | unknown setting kadmos.colour",
+            "server.prot=8081                | unknown setting server.prot; did you mean server.port?",
+            "sever.port=8081                 | unknown setting sever.port; did you mean server.port?",
+            "http.auth.mode=token            | unknown setting http.auth.mode; did you mean kadmos.http.auth.mode?",
+            "server.ssl.require-clients=true | unknown setting server.ssl.require-clients",
+            "spring.main.web-application-type=none | invalid value \"none\" for spring.main.web-application-type",
             "server.port=${NONE}             | Could not resolve placeholder 'NONE' in value \"${NONE}\"",
             "spring.profiles.active=a b!     | its settings cannot be read: Invalid profile property value found",
             "spring.application.json={bad    | its settings cannot be read: Cannot parse JSON: Unexpected character",
@@ -124,22 +113,6 @@ final class StartFailuresTest {
         start("kadmos.peer.seeds=alice:7400,bob:7400", "kadmos.cluster.secret=0123456789abcdef");
         start("kadmos.peer.seeds=alice:7400", "kadmos.cluster.keyring-dir=/keys");
         start("kadmos.peer.seeds=alice:7400", "kadmos.peer.insecure=true");
-    }
-
-    @Test
-    void refusesCertificatesBesideAPeerPortThatIsOpenToStrangers() {
-        assertThat(line(Objects.requireNonNull(catchThrowable(() -> start("kadmos.peer.insecure=true",
-                "server.ssl.client-auth=need")))))
-                .startsWith("kadmos.peer.insecure=true is not valid beside server.ssl.client-auth=need");
-    }
-
-    @Test
-    void refusesTokensBesideAPeerPortThatIsOpenToStrangers() {
-        assertThat(line(Objects.requireNonNull(catchThrowable(() -> start("kadmos.peer.insecure=true",
-                "kadmos.http.auth.mode=token", "kadmos.http.auth.tokens-file=/tokens")))))
-                .startsWith("kadmos.peer.insecure=true is not valid beside kadmos.http.auth.mode=token")
-                .contains("set kadmos.cluster.secret").doesNotContain("\n");
-        start("kadmos.http.auth.mode=token", "kadmos.http.auth.tokens-file=/tokens");
     }
 
     @Test

@@ -55,8 +55,8 @@ final class JarIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
             "-kadmos.node.data-dir=x | the argument \"-kadmos.node.data-dir=x\" is not understood: write --kadmos.",
-            "--server.prot=8081      | server.prot is not a setting of Spring Boot: is server.port meant?",
-            "--server.port=99999     | server.port=99999 is not valid: allowed is 0 to 65535"})
+            "--server.prot=8081      | unknown setting server.prot; did you mean server.port?",
+            "--server.port=99999     | server.port=99999 is not valid: allowed is -1 to 65535"})
     void refusesWhatItDoesNotUnderstandBeforeItMakesAnything(String argument, String line) throws Exception {
         Run run = run(argument);
 
