@@ -18,11 +18,11 @@ import io.kadmos.dht.record.Body;
  * @param memoryDiskBytes for the entries of the memory engine, instead of the three above
  * @param backupValues how many values an export or import may hold at once
  * @param connections how many connections of clients there may be, each with the buffers of the web server
- * @param followerBytes for streams of changes, which come besides
+ * @param connectionBytes for connections and streams of changes together
  * @param blockCacheBytes for what was read from the disk: beside the heap, and in proportion to it
  */
 record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int sendingBytes, long diskQueueBytes,
-        long rowCacheBytes, long memoryDiskBytes, int backupValues, int connections, long followerBytes,
+        long rowCacheBytes, long memoryDiskBytes, int backupValues, int connections, long connectionBytes,
         long blockCacheBytes) {
 
     /**
@@ -35,8 +35,9 @@ record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int
     private static final long PROGRAM_BYTES = 32L << 20;
     /** What a connection takes while a request on it is served: 48 KiB, up to 127 with as many headers as may be. */
     private static final long CONNECTION_BYTES = 80 << 10;
-    /** What a stream of changes takes while nothing happens: measured, rounded up. */
-    private static final long FOLLOWER_BYTES = 8 << 10;
+    /** An idle stream takes 88 KiB, or 164 KiB with TLS: measured, rounded up. */
+    private static final long STREAM_BYTES = 96 << 10;
+    private static final long TLS_STREAM_BYTES = 176 << 10;
     private static final long MIB = 1 << 20;
     /** More does not make anything faster. */
     private static final long MOST_FOR_CLIENTS = 1L << 30;
@@ -65,12 +66,17 @@ record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int
                 4 * sixteenth,
                 (int) Math.clamp(sixteenth / Body.MAX_VALUE_BYTES / 2, 1, MOST_FOR_BACKUP),
                 (int) Math.min(rest / 3 / CONNECTION_BYTES, Integer.MAX_VALUE),
-                rest / 12,
+                rest / 12 * 5,
                 Math.clamp(heapBytes / 8, LEAST_FOR_BLOCKS, MOST_FOR_BLOCKS));
     }
 
-    /** How many streams of changes there may be: with TLS each keeps the buffers of its connection. */
+    /** The maximum number of connections including streams. A stream keeps the buffers of its request. */
+    int connectionsWithStreams() {
+        return (int) Math.min(connectionBytes / CONNECTION_BYTES, Integer.MAX_VALUE);
+    }
+
+    /** The maximum number of streams of changes. They may use half of the memory for connections. */
     int followers(boolean hasTls) {
-        return (int) Math.min(followerBytes / (hasTls ? CONNECTION_BYTES : FOLLOWER_BYTES), Integer.MAX_VALUE);
+        return (int) Math.min(connectionBytes / 2 / (hasTls ? TLS_STREAM_BYTES : STREAM_BYTES), Integer.MAX_VALUE);
     }
 }

@@ -59,8 +59,8 @@ class NodeConfiguration {
 
     @Bean
     ClientPlaces clientPlaces(KadmosSettings settings, HeapShares shares, ServerProperties server) {
-        return ClientPlaces.of(settings.http().maxFollowers(), shares.followers(Ssl.isEnabled(server.getSsl())),
-                shares.connections(), OpenFiles.ofThisProcess());
+        return ClientPlaces.of(settings.http().maxFollowers(), shares, Ssl.isEnabled(server.getSsl()),
+                OpenFiles.ofThisProcess());
     }
 
     @Bean

@@ -8,21 +8,31 @@ final class ClientPlacesTest {
 
     private static final long MIB = 1 << 20;
 
+    private static final OpenFiles MANY_FILES = new OpenFiles(1 << 20);
+
     @Test
-    void aGibibyteIsEnoughForTenThousandFollowers() {
-        HeapShares shares = HeapShares.of(1_024 * MIB);
-        assertThat(shares.followers(false)).isGreaterThan(10_000);
-        assertThat(shares.followers(true)).isBetween(1_000, 1_100);
-        assertThat(HeapShares.of(HeapShares.LEAST_BYTES).followers(false)).isGreaterThan(200);
+    void fiveGibibytesAreEnoughForTenThousandFollowers() {
+        assertThat(places(10_000, 5_120, MANY_FILES).streams()).isEqualTo(10_000);
+        assertThat(HeapShares.of(1_024 * MIB).followers(true)).isBetween(1_200, 1_250);
+        assertThat(HeapShares.of(HeapShares.LEAST_BYTES).followers(false)).isGreaterThan(60);
     }
 
     @Test
     void whateverIsScarceBoundsThem() {
-        OpenFiles many = new OpenFiles(1 << 20);
-        assertThat(ClientPlaces.of(10_000, 20_000, 4_000, many)).isEqualTo(new ClientPlaces(4_000, 10_000, 2_000));
-        assertThat(ClientPlaces.of(10_000, 300, 100, many)).isEqualTo(new ClientPlaces(100, 300, 50));
-        assertThat(ClientPlaces.of(10_000, 20_000, 4_000, new OpenFiles(1_024)))
-                .isEqualTo(new ClientPlaces(96, 320, 48));
-        assertThat(ClientPlaces.of(1, 300, 100, many)).isEqualTo(new ClientPlaces(100, 1, 1));
+        assertThat(places(10_000, 1_024, MANY_FILES)).isEqualTo(new ClientPlaces(4_232, 5_290, 2_204, 2_116));
+        assertThat(places(10_000, 1_024, new OpenFiles(1_024))).isEqualTo(new ClientPlaces(96, 5_290, 320, 48));
+        assertThat(places(1, 1_024, MANY_FILES)).isEqualTo(new ClientPlaces(4_232, 5_290, 1, 1));
+    }
+
+    @Test
+    void followersLeaveConnectionsForOtherRequests() {
+        for (int heapMib : new int[]{60, 128, 1_024, 65_536}) {
+            ClientPlaces places = places(1_000_000, heapMib, MANY_FILES);
+            assertThat(places.streams() + places.waits()).isLessThan(places.withStreams() * 19 / 20);
+        }
+    }
+
+    private static ClientPlaces places(int maxFollowers, long heapMib, OpenFiles files) {
+        return ClientPlaces.of(maxFollowers, HeapShares.of(heapMib * MIB), false, files);
     }
 }

@@ -95,7 +95,7 @@ final class ConnectionIT {
     private static Heard oneMoreThanMay(String port) throws IOException {
         List<Socket> taken = new ArrayList<>();
         try {
-            for (int i = 0; i <= CONNECTIONS / 2; i++) {
+            for (int i = 0; i <= CONNECTIONS; i++) {
                 taken.add(connect(port));
             }
             return listen(taken.getLast(), Duration.ofMillis(500));

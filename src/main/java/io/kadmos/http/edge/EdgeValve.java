@@ -7,15 +7,15 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.AbstractProtocol;
-import org.apache.coyote.ActionCode;
 
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.Outcomes;
+import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
-import io.kadmos.http.kv.StoredContentType;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.http.tomcat.AnswerHeaders;
 
 /**
  * The outermost valve of Tomcat. It refuses paths that Tomcat would rewrite before a servlet sees them, and paths and
@@ -23,8 +23,6 @@ import io.kadmos.http.problem.ProblemWriter;
  * methods, unknown paths. Runs on the thread of the request.
  */
 public final class EdgeValve extends ValveBase {
-
-    private static final String CUT = EdgeValve.class.getName() + ".CUT";
 
     private final ProblemWriter problems;
     private final KeyPath keys;
@@ -40,7 +38,7 @@ public final class EdgeValve extends ValveBase {
      * complete.
      */
     public static void cut(HttpServletRequest request) {
-        request.setAttribute(CUT, true);
+        ServedConnection.abortResponse(request);
     }
 
     @Override
@@ -50,11 +48,7 @@ public final class EdgeValve extends ValveBase {
         if (!response.isError() && RequestRefusal.isMalformed(request)) {
             response.sendError(Response.SC_BAD_REQUEST); // the valves behind this one let it pass
         }
-        StoredContentType.prepare(request, response.getCoyoteResponse());
         getNext().invoke(request, response);
-        if (request.getAttribute(CUT) != null) {
-            response.getCoyoteResponse().action(ActionCode.CLOSE_NOW, null);
-        }
         if (response.isError() && !response.isCommitted()) {
             response.setSuspended(false);
             response.setAppCommitted(false);

@@ -16,10 +16,13 @@ import io.kadmos.http.kv.Routes;
 /**
  * Reports every request that was answered, by whichever part of the node: a servlet, the rate limit, or Tomcat itself.
  * It is an access log, because Tomcat reports every request to an access log, with its duration, even if no valve has
- * seen the request.
+ * seen the request. An event stream is reported when it starts: its lifetime is not a latency, and Tomcat records the
+ * client's disconnect as status 500.
  */
 @Component
 final class RequestLog extends ValveBase implements AccessLog {
+
+    private static final String REPORTED = RequestLog.class.getName() + ".REPORTED";
 
     private final RequestListener listener;
     private final Routes routes;
@@ -33,11 +36,17 @@ final class RequestLog extends ValveBase implements AccessLog {
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
         getNext().invoke(request, response);
+        if (request.isAsync()) {
+            log(request, response, System.nanoTime() - request.getCoyoteRequest().getStartTimeNanos());
+            request.setAttribute(REPORTED, true);
+        }
     }
 
     @Override
     public void log(Request request, Response response, long elapsedNanos) {
-        listener.answered(request, response, route(request), Duration.ofNanos(elapsedNanos));
+        if (request.getAttribute(REPORTED) == null) {
+            listener.answered(request, response, route(request), Duration.ofNanos(elapsedNanos));
+        }
     }
 
     private @Nullable String route(Request request) {

@@ -24,6 +24,7 @@ import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.kv.BodyReader;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.http.tomcat.ClientProtocol;
 
 /**
  * Configures Tomcat for the gateway. It leaves paths alone, because the key is the raw path. It bounds the time of slow
@@ -68,9 +69,9 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
 
     /** What holds for the management port as well. */
     static void guard(TomcatServletWebServerFactory factory, ProblemWriter problems) {
-        factory.setProtocol(StrictProtocol.class.getName());
+        factory.setProtocol(ClientProtocol.class.getName());
         factory.addConnectorCustomizers(
-                connector -> ((StrictProtocol) connector.getProtocolHandler()).answerWith(problems),
+                connector -> ((ClientProtocol) connector.getProtocolHandler()).answerWith(problems),
                 TomcatEdge::limitTimes);
         factory.addContextCustomizers(TomcatEdge::reportNothing);
     }

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.access.ClientNetwork;
@@ -23,7 +25,7 @@ public final class EventBuffer {
 
     private final BlockingQueue<NodeEvent> events = new ArrayBlockingQueue<>(MAX_EVENTS);
     private final ClientNetwork client;
-    private volatile boolean closed;
+    private final CompletableFuture<@Nullable Void> closing = new CompletableFuture<>();
 
     /** An empty buffer of a client. */
     EventBuffer(ClientNetwork client) {
@@ -36,19 +38,24 @@ public final class EventBuffer {
 
     /** Adds an event, or closes the buffer if there is no room. */
     void offer(NodeEvent event) {
-        if (!closed && !events.offer(event)) {
-            closed = true;
+        if (!isClosed() && !events.offer(event)) {
+            close();
         }
     }
 
     /** Closes the buffer: no further event enters it. */
     void close() {
-        closed = true;
+        closing.complete(null);
+    }
+
+    /** Runs an action when the buffer closes, on a new thread because the event loop may close it. */
+    void onClose(Runnable action) {
+        var _ = closing.thenRun(() -> Thread.startVirtualThread(action));
     }
 
     /** Whether the buffer is closed. */
     boolean isClosed() {
-        return closed;
+        return closing.isDone();
     }
 
     /**
@@ -59,7 +66,7 @@ public final class EventBuffer {
         List<NodeEvent> taken = new ArrayList<>();
         long deadline = System.nanoTime() + patience.toNanos();
         long left = patience.toNanos();
-        while (!closed && taken.isEmpty() && left >= 0) {
+        while (!isClosed() && taken.isEmpty() && left >= 0) {
             NodeEvent first = events.poll(Math.min(left, POLL_NANOS), TimeUnit.NANOSECONDS);
             if (first != null) {
                 taken.add(first);

@@ -17,14 +17,14 @@ import io.kadmos.http.Operations;
 import io.kadmos.http.access.ClientNetwork;
 import io.kadmos.http.cluster.ClusterView;
 import io.kadmos.http.cluster.NodesView;
-import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
  * {@code GET /cluster/events}: the rare events of this node, as server-sent events, until the follower leaves or the
- * node shuts down. Answers 503 while {@link EventFeed#MAX_FOLLOWERS} follow. Each follower holds one request thread.
+ * node shuts down. Answers 503 while {@link EventFeed#MAX_FOLLOWERS} follow.
  */
 @RestController
 final class EventController {
@@ -50,24 +50,20 @@ final class EventController {
         }
         EventBuffer buffer = feed.follow(ClientNetwork.of(request.getRemoteAddr()))
                 .orElseThrow(() -> new Problem(Kind.NOT_APPLIED,
-                        EventFeed.MAX_FOLLOWERS + " follow this node already, or as many from this address as may")
+                        "this node already serves " + EventFeed.MAX_FOLLOWERS + " event streams")
                         .withHeader("Retry-After", "10"));
-        ServedConnection.markStream(request, true);
+        boolean isStarted = false;
         try {
             NodeStatus status = operations.status();
             EventMessage snapshot = EventMessage.snapshot(ClusterView.of(status), NodesView.of(status));
-            response.setContentType("text/event-stream");
-            response.setCharacterEncoding("UTF-8");
-            response.setHeader("Cache-Control", "no-store");
-            response.setHeader("X-Accel-Buffering", "no"); // nginx would hold events back until its buffer is full
-            new EventStream(json, buffer, response.getOutputStream(),
-                    System.currentTimeMillis()).run(snapshot);
+            EventStreamWriter.start(request, response, new EventStream(json, feed, buffer, snapshot));
+            isStarted = true;
         } catch (IOException e) {
             LOG.debug("a follower has left", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
-            feed.leave(buffer);
+            if (!isStarted) {
+                feed.leave(buffer);
+            }
         }
     }
 

@@ -2,11 +2,11 @@ package io.kadmos.http.events;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.access.ClientNetwork;
+import io.kadmos.http.access.ClientQuota;
 
 /**
  * Gives the rare events of this node to every follower, at most {@value #MAX_FOLLOWERS} of them. The event loop calls
@@ -17,13 +17,14 @@ public final class EventFeed implements Consumer<NodeEvent> {
     /** Each follower takes a thread, a connection and a buffer; few operators and dashboards follow one node. */
     public static final int MAX_FOLLOWERS = 32;
 
-    private final int ofOneAddress;
-    private final List<EventBuffer> followers = new CopyOnWriteArrayList<>();
+    private final ClientQuota<EventBuffer> quota;
+    /** A copy of the quota's clients, so that the event loop takes no lock. */
+    private volatile List<EventBuffer> followers = List.of();
     private volatile boolean closed;
 
-    /** A feed without followers, of which one address may have so many. */
+    /** A feed without followers, of which one address may always keep so many. */
     public EventFeed(int ofOneAddress) {
-        this.ofOneAddress = ofOneAddress;
+        this.quota = new ClientQuota<>(MAX_FOLLOWERS, ofOneAddress);
     }
 
     @Override
@@ -34,23 +35,23 @@ public final class EventFeed implements Consumer<NodeEvent> {
     }
 
     /**
-     * A buffer that receives every rare event from now on. Empty if too many follow, in all or from this address, or
-     * the node is shutting down.
+     * A buffer that receives every rare event from now on. Empty if there are too many followers or the
+     * node is shutting down.
      */
     synchronized Optional<EventBuffer> follow(ClientNetwork client) {
-        if (closed || followers.size() >= MAX_FOLLOWERS
-                || followers.stream().filter(each -> each.client().equals(client)).count() >= ofOneAddress) {
+        EventBuffer buffer = new EventBuffer(client);
+        if (closed || !quota.add(client, buffer, EventBuffer::close)) {
             return Optional.empty();
         }
-        EventBuffer buffer = new EventBuffer(client);
-        followers.add(buffer);
+        followers = quota.all();
         return Optional.of(buffer);
     }
 
     /** Closes a buffer and removes its follower. */
-    void leave(EventBuffer buffer) {
+    synchronized void leave(EventBuffer buffer) {
         buffer.close();
-        followers.remove(buffer);
+        quota.remove(buffer.client(), buffer);
+        followers = quota.all();
     }
 
     /** Ends the streams of all followers, and takes no further ones. */

@@ -1,13 +1,14 @@
 package io.kadmos.http.events;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.http.connection.EventStreamWriter;
 
 /**
  * Writes events to one follower as server-sent events: first a snapshot, then the events, and a comment every two
@@ -15,7 +16,7 @@ import io.kadmos.dht.event.NodeEvent;
  * that comes again begins with a snapshot, whichever message it has seen last. Ends when the follower is too slow or
  * the node shuts down. Blocks its thread.
  */
-final class EventStream {
+final class EventStream implements EventStreamWriter.Source {
 
     static final Duration HEARTBEAT = Duration.ofSeconds(2);
     /** Events within this time go out together: a slot seldom moves alone. */
@@ -23,49 +24,62 @@ final class EventStream {
 
     /** After a break a follower waits so long before it comes again: a node that restarts takes some seconds. */
     private static final Duration RETRY = Duration.ofSeconds(3);
+    /** Messages are collected up to about this size for one write. */
+    private static final int WRITE_BYTES = 8 << 10;
 
     private final JsonMapper json;
     private final EventBuffer buffer;
-    private final OutputStream out;
-    private final long beganMillis;
+    private final EventFeed feed;
+    private final EventMessage snapshot;
+    /** Distinguishes the message IDs of this stream from those of the follower's other streams. */
+    private final long beganMillis = System.currentTimeMillis();
     private long messages;
 
-    /** @param beganMillis when it begins, which tells its messages from those of the follower's other streams */
-    EventStream(JsonMapper json, EventBuffer buffer, OutputStream out, long beganMillis) {
+    EventStream(JsonMapper json, EventFeed feed, EventBuffer buffer, EventMessage snapshot) {
         this.json = json;
+        this.feed = feed;
         this.buffer = buffer;
-        this.out = out;
-        this.beganMillis = beganMillis;
+        this.snapshot = snapshot;
     }
 
-    /**
-     * Writes until the buffer is closed.
-     *
-     * @throws IOException if the follower has gone
-     */
-    void run(EventMessage snapshot) throws IOException, InterruptedException {
-        out.write(("retry: " + RETRY.toMillis() + "\n").getBytes(StandardCharsets.US_ASCII));
-        write(List.of(snapshot));
+    /** Writes until the buffer is closed. */
+    @Override
+    public void writeTo(EventStreamWriter writer) throws IOException, InterruptedException {
+        buffer.onClose(writer::close); // also ends a write that is waiting for a slow client
+        writer.write(ascii("retry: " + RETRY.toMillis() + "\n"));
+        write(List.of(snapshot), writer);
         while (!buffer.isClosed()) {
             List<NodeEvent> events = buffer.take(HEARTBEAT);
             if (events.isEmpty()) {
-                out.write(":\n\n".getBytes(StandardCharsets.US_ASCII));
-                out.flush();
+                writer.write(ascii(":\n\n"));
             } else {
-                write(EventMessage.of(events));
+                write(EventMessage.of(events), writer);
                 Thread.sleep(GATHERING);
             }
         }
     }
 
-    private void write(List<EventMessage> batch) throws IOException {
+    @Override
+    public void ended() {
+        feed.leave(buffer);
+    }
+
+    private void write(List<EventMessage> batch, EventStreamWriter writer) throws IOException, InterruptedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (EventMessage message : batch) {
+            if (out.size() >= WRITE_BYTES) {
+                writer.write(out.toByteArray());
+                out.reset();
+            }
             messages++;
-            out.write(("id: " + beganMillis + "-" + messages + "\nevent: " + message.name() + "\ndata: ")
-                    .getBytes(StandardCharsets.US_ASCII));
-            out.write(json.writeValueAsBytes(message.content()));
-            out.write("\n\n".getBytes(StandardCharsets.US_ASCII));
+            out.writeBytes(ascii("id: " + beganMillis + "-" + messages + "\nevent: " + message.name() + "\ndata: "));
+            out.writeBytes(json.writeValueAsBytes(message.content()));
+            out.writeBytes(ascii("\n\n"));
         }
-        out.flush();
+        writer.write(out.toByteArray());
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -1,20 +1,18 @@
 package io.kadmos.http.following;
 
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.springframework.context.SmartLifecycle;
 
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.Outcomes;
 import io.kadmos.http.access.ClientNetwork;
+import io.kadmos.http.access.ClientQuota;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * The clients that follow keys in one way: at most so many, and of one address no more than its share. All of them are
+ * The clients that follow keys in one way: limited by a {@link ClientQuota}. All of them are
  * let go when the node ends, not before load balancers have noticed that it does: so they find another one when they
  * come again. Callable from any thread.
  */
@@ -23,16 +21,12 @@ public final class FollowerPlaces implements SmartLifecycle {
     /** Behind the farewell, and before the web server, which would wait for them. */
     private static final int PHASE = Integer.MAX_VALUE - 2;
 
-    private final int most;
-    private final int ofOneAddress;
-    private final Set<Client> clients = new HashSet<>();
-    private final Map<ClientNetwork, Integer> shares = new HashMap<>();
+    private final ClientQuota<Client> clients;
     private boolean isClosed;
 
     /** No clients yet. */
     public FollowerPlaces(int most, int ofOneAddress) {
-        this.most = most;
-        this.ofOneAddress = ofOneAddress;
+        this.clients = new ClientQuota<>(most, ofOneAddress);
     }
 
     /** A client that follows. Two are the same only if they are one object. */
@@ -46,28 +40,28 @@ public final class FollowerPlaces implements SmartLifecycle {
     }
 
     /** Takes a client in, who must {@link #leave}. @throws Problem if there is no place */
-    synchronized void enter(Client client) {
-        if (isClosed) {
-            throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
+    void enter(Client client) {
+        List<Client> displaced = new ArrayList<>();
+        synchronized (this) {
+            if (isClosed) {
+                throw Outcomes.notApplied(NotApplied.Reason.CLOSED);
+            }
+            if (!clients.add(client.network(), client, displaced::add)) {
+                throw tooMany();
+            }
         }
-        if (clients.size() >= most || shares.getOrDefault(client.network(), 0) >= ofOneAddress) {
-            throw tooMany();
-        }
-        clients.add(client);
-        shares.merge(client.network(), 1, Integer::sum);
+        displaced.forEach(Client::letGo);
     }
 
     /** Lets a client go; without effect if it has left. */
     synchronized void leave(Client client) {
-        if (clients.remove(client)) {
-            shares.computeIfPresent(client.network(), (_, count) -> count == 1 ? null : count - 1);
-        }
+        clients.remove(client.network(), client);
     }
 
     /** The problem of a client for which there is no place. */
     static Problem tooMany() {
-        return new Problem(Kind.NOT_APPLIED, "as many clients follow keys at this node as may, or as many from this"
-                + " address: see kadmos.http.max-followers").withHeader("Retry-After", "10").with("retryable", true);
+        return new Problem(Kind.NOT_APPLIED, "too many followers on this node; see kadmos.http.max-followers and the"
+                + " heap size").withHeader("Retry-After", "10").with("retryable", true);
     }
 
     /** How many there are. */
@@ -95,7 +89,7 @@ public final class FollowerPlaces implements SmartLifecycle {
         List<Client> left;
         synchronized (this) {
             isClosed = true;
-            left = List.copyOf(clients);
+            left = clients.all();
         }
         left.forEach(Client::letGo);
     }

@@ -14,20 +14,21 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.http.Admission;
 import io.kadmos.http.access.ClientNetwork;
 import io.kadmos.http.access.KeyAccess;
-import io.kadmos.http.connection.OpenAnswer;
+import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 
 /**
- * A client that is sent changes as they happen. It has a thread only while it is sent something. Callable from any
- * thread; none holds its lock for long.
+ * Sends changes to one client as they happen. One virtual thread writes; any thread may end the stream.
  */
-final class KeyStream implements FollowerPlaces.Client, OpenAnswer.Writer {
+final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyStream.class);
     /** So many changes are sent at a time. */
     private static final int BATCH = 16;
-    /** After so many seconds without an event the client is sent its position: proxies end silent connections at 60. */
-    private static final int QUIET_TICKS = 20;
+    /** After this long without an event the client is sent its position: proxies close idle connections at 60 s. */
+    private static final long HEARTBEAT_NANOS = Duration.ofSeconds(20).toNanos();
+    /** How often an idle stream checks whether its client has disconnected. */
+    private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Parts parts;
     private final Followed keys;
@@ -36,22 +37,12 @@ final class KeyStream implements FollowerPlaces.Client, OpenAnswer.Writer {
     private final List<String> readable;
 
     private final Telling telling;
-    private @Nullable OpenAnswer answer;
-    private int quietTicks;
-    private boolean isBusy = true;
-    private boolean isOver;
+    private volatile @Nullable EventStreamWriter writer;
 
     /** What all streams share. */
     @Component
     record Parts(Follows follows, @Qualifier("streamingFollowers") FollowerPlaces followers, Messages messages,
             Admission room, FollowListener listener) {}
-
-    /** Sends something to the client. */
-    @FunctionalInterface
-    private interface Step {
-
-        void run() throws IOException;
-    }
 
     /**
      * A stream that has not begun.
@@ -64,7 +55,7 @@ final class KeyStream implements FollowerPlaces.Client, OpenAnswer.Writer {
         this.hasValues = hasValues;
         this.client = client;
         this.readable = readable;
-        this.telling = new Telling(parts.room(), parts.listener()::folded, this::wake);
+        this.telling = new Telling(parts.room(), parts.listener()::folded);
     }
 
     /** Begins to hear of changes, and waits until none is missed. @throws Problem if that cannot be, or not in time */
@@ -79,75 +70,47 @@ final class KeyStream implements FollowerPlaces.Client, OpenAnswer.Writer {
     }
 
     @Override
-    public synchronized void opened(OpenAnswer opened) {
-        answer = opened;
-        if (isOver) {
-            opened.close();
-        } else {
-            send(opened, () -> opened.write(Messages.greeting(telling.position())));
+    public void writeTo(EventStreamWriter out) throws IOException, InterruptedException {
+        writer = out;
+        out.write(Messages.greeting(telling.position()));
+        try {
+            sendChanges(out);
+        } catch (Problem e) {
+            LOG.debug("a follower may not continue: {}", e.getMessage());
         }
     }
 
-    /** Called when something has happened, also before the answer is open. */
-    private synchronized void wake() {
-        if (!isBusy && answer != null) {
-            send(answer, () -> {});
-        }
-    }
-
-    @Override
-    public synchronized void ticked() {
-        quietTicks++;
-        if (!isBusy && quietTicks >= QUIET_TICKS && answer != null) {
-            OpenAnswer open = answer;
-            send(open, () -> {
+    private void sendChanges(EventStreamWriter out) throws IOException, InterruptedException {
+        long writtenNanos = System.nanoTime();
+        while (true) {
+            telling.awaitPending(nextPollNanos());
+            List<KeyChange> changes = telling.take(hasValues ? 1 : BATCH);
+            if (!changes.isEmpty()) {
+                send(out, changes);
+                writtenNanos = System.nanoTime();
+            } else if (telling.hasEnded() || out.hasClientLeft()) {
+                return;
+            } else if (System.nanoTime() - writtenNanos >= HEARTBEAT_NANOS) {
                 requireRights();
-                open.write(Messages.position(telling.position()));
-            });
-        }
-    }
-
-    /** Sends something, and then all changes that there are. */
-    private void send(OpenAnswer open, Step first) {
-        isBusy = true;
-        quietTicks = 0;
-        Thread.startVirtualThread(() -> {
-            try {
-                first.run();
-                for (List<KeyChange> next = next(open); !next.isEmpty(); next = next(open)) {
-                    send(open, next);
-                }
-            } catch (IOException e) {
-                LOG.debug("a follower has left, or took nothing for too long: {}", e.getMessage());
-                open.cut();
-            } catch (Problem e) {
-                LOG.debug("a follower may not go on: {}", e.getMessage());
-                open.close();
-            } catch (RuntimeException e) { // the edge of the thread
-                LOG.error("a follower could not be told of a change", e);
-                open.close();
-            }
-        });
-    }
-
-    private synchronized List<KeyChange> next(OpenAnswer open) {
-        List<KeyChange> next = telling.take(hasValues ? 1 : BATCH);
-        if (next.isEmpty()) {
-            isBusy = false;
-            if (telling.hasEnded()) {
-                open.close();
+                out.write(Messages.position(telling.position()));
+                writtenNanos = System.nanoTime();
             }
         }
-        return next;
     }
 
-    private void send(OpenAnswer open, List<KeyChange> changes) throws IOException {
+    /** All streams poll at the same moment, which saves most of the cost of waking their threads. */
+    private static long nextPollNanos() {
+        long now = System.nanoTime();
+        return now - Math.floorMod(now, POLL_NANOS) + POLL_NANOS;
+    }
+
+    private void send(EventStreamWriter out, List<KeyChange> changes) throws IOException, InterruptedException {
         requireRights();
         boolean isTold = true;
         if (hasValues) {
-            isTold = parts.messages().sendWithValue(changes.getFirst(), open::write);
+            isTold = parts.messages().sendWithValue(changes.getFirst(), out);
         } else {
-            open.write(parts.messages().of(changes));
+            out.write(parts.messages().of(changes));
         }
         telling.sent(changes.getLast());
         if (isTold) {
@@ -165,20 +128,17 @@ final class KeyStream implements FollowerPlaces.Client, OpenAnswer.Writer {
     }
 
     @Override
-    public synchronized void letGo() {
-        isOver = true;
+    public void letGo() {
         telling.end();
-        if (answer != null) {
-            answer.close();
+        EventStreamWriter out = writer;
+        if (out != null) {
+            out.close(); // also ends a write that is waiting for a slow client
         }
     }
 
     @Override
     public void ended() {
-        synchronized (this) {
-            isOver = true;
-            telling.end();
-        }
+        telling.end();
         parts.followers().leave(this);
     }
 }

@@ -75,7 +75,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         }
         KeyAccess.Client client = access.of(request);
         Waiting waiting = new Waiting(client.network(),
-                new Telling(admission, () -> {}, () -> {}));
+                new Telling(admission, () -> {}));
         followers.enter(waiting);
         try {
             news = waitForNews(waiting.changes(), () -> {

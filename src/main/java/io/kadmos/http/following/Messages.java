@@ -18,6 +18,7 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.http.Admission;
 import io.kadmos.http.Operations;
+import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 
 /** Writes changes as server-sent events. Callable from any thread; blocks those that want values. */
@@ -38,14 +39,6 @@ final class Messages {
         this.operations = operations;
         this.admission = admission;
         this.json = json;
-    }
-
-    /** Sends bytes to a client. */
-    @FunctionalInterface
-    interface Sink {
-
-        /** Returns when they are sent. @throws IOException if the client has gone */
-        void send(byte[] bytes) throws IOException;
     }
 
     /** The beginning of a stream, which tells the client from where to go on though there is no event yet. */
@@ -75,16 +68,16 @@ final class Messages {
      * goes without a value that is too large, or that cannot be read now. Returns false, and sends nothing, if the
      * value has gone meanwhile: the next change of the key tells whether it was deleted or has expired.
      */
-    boolean sendWithValue(KeyChange change, Sink sink) throws IOException {
+    boolean sendWithValue(KeyChange change, EventStreamWriter writer) throws IOException, InterruptedException {
         Found found = change.value();
         ReadOutcome outcome = found == null || found.bytes() > MAX_VALUE_BYTES ? null : read(change);
         if (!(outcome instanceof Read(var value))) {
-            sink.send(message(change, true));
+            writer.write(message(change, true));
         } else if (value.isEmpty()) {
             return false;
         } else {
             try {
-                sink.send(message(Kind.PUT, ChangeView.of(change.key(), value.get(), MAX_VALUE_BYTES),
+                writer.write(message(Kind.PUT, ChangeView.of(change.key(), value.get(), MAX_VALUE_BYTES),
                         change.position()));
             } finally {
                 admission.give(value.get().body().value().length());

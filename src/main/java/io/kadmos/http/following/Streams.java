@@ -10,7 +10,7 @@ import org.springframework.stereotype.Component;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.Operations;
 import io.kadmos.http.access.KeyAccess;
-import io.kadmos.http.connection.OpenAnswer;
+import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.problem.Problem;
@@ -19,13 +19,11 @@ import io.kadmos.http.problem.Problem.Kind;
 /**
  * {@code GET /kv/{key}?follow} and {@code GET /kv/?follow}: a stream of server-sent events for each change. The answer
  * begins when the client misses nothing any more. If that cannot be now, a browser is sent a stream that ends at once,
- * so that it comes again. Callable from any thread; runs on the thread of the request, which ends when the answer has
- * begun.
+ * so that it comes again. Callable from any thread; runs on the thread of the request, which is released when the
+ * stream has started.
  */
 @Component
 final class Streams implements KeyHandlers.Handler {
-
-    private static final String EVENTS = "text/event-stream";
 
     private final KeyPath keys;
     private final KeyAccess access;
@@ -55,21 +53,14 @@ final class Streams implements KeyHandlers.Handler {
             if (problem.kind() != Kind.NOT_APPLIED || !isEventSource(request)) {
                 throw problem;
             }
-            describe(response);
+            EventStreamWriter.setHeaders(response);
             response.getOutputStream().write(Messages.notNow(problem));
         }
     }
 
     /** An {@code EventSource} of a browser gives up for good on any answer that is no stream. */
     private static boolean isEventSource(HttpServletRequest request) {
-        return EVENTS.equals(request.getHeader("Accept"));
-    }
-
-    private static void describe(HttpServletResponse response) {
-        response.setContentType(EVENTS);
-        response.setCharacterEncoding("UTF-8");
-        response.setHeader("Cache-Control", "no-store");
-        response.setHeader("X-Accel-Buffering", "no"); // nginx would hold events back until its buffer is full
+        return EventStreamWriter.CONTENT_TYPE.equals(request.getHeader("Accept"));
     }
 
     private void begin(KeyStream stream, long since, HttpServletRequest request, HttpServletResponse response)
@@ -78,8 +69,7 @@ final class Streams implements KeyHandlers.Handler {
         boolean hasBegun = false;
         try {
             stream.begin(since, deadline);
-            describe(response);
-            OpenAnswer.begin(request, response, stream);
+            EventStreamWriter.start(request, response, stream);
             hasBegun = true;
         } finally {
             if (!hasBegun) {

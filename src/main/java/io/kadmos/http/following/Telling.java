@@ -24,7 +24,6 @@ final class Telling implements Follower {
 
     private final Room room;
     private final Runnable folded;
-    private final Runnable news;
 
     private @Nullable Following following;
     private @Nullable PendingChanges pending;
@@ -36,12 +35,10 @@ final class Telling implements Follower {
      * Something that has not begun. What it runs must return at once.
      *
      * @param folded runs when a state of a key is left out for a newer one
-     * @param news runs when there may be something to take, or the end has come
      */
-    Telling(Room room, Runnable folded, Runnable news) {
+    Telling(Room room, Runnable folded) {
         this.room = room;
         this.folded = folded;
-        this.news = news;
     }
 
     /** Begins, unless the end has come. */
@@ -63,9 +60,14 @@ final class Telling implements Follower {
         }
     }
 
+    /** Waits until there is a change to take, the subscription has ended, or the time is up. */
+    synchronized void awaitPending(long untilNanos) {
+        await(() -> pending != null || end != null, untilNanos);
+    }
+
     /** Waits for a change, and forgets it. Returns whether there was one, not the end or the end of the time. */
     synchronized boolean awaitChange(long untilNanos) {
-        await(() -> pending != null || end != null, untilNanos);
+        awaitPending(untilNanos);
         boolean hasChanged = pending != null;
         forget();
         return hasChanged && end == null;
@@ -99,29 +101,23 @@ final class Telling implements Follower {
     }
 
     @Override
-    public void changed(KeyChange change) {
-        synchronized (this) {
-            if (end != null) {
-                return;
-            }
-            if (pending == null) {
-                pending = new PendingChanges(room);
-            }
-            if (pending.add(change)) {
-                folded.run();
-            }
-            notifyAll();
+    public synchronized void changed(KeyChange change) {
+        if (end != null) {
+            return;
         }
-        news.run();
+        if (pending == null) {
+            pending = new PendingChanges(room);
+        }
+        if (pending.add(change)) {
+            folded.run();
+        }
+        notifyAll();
     }
 
     @Override
-    public void ended(End why) {
-        synchronized (this) {
-            end = end == null ? why : end;
-            notifyAll();
-        }
-        news.run();
+    public synchronized void ended(End why) {
+        end = end == null ? why : end;
+        notifyAll();
     }
 
     /** Takes the first changes, at most so many; none if there is none. They are {@link #sent} before the next. */

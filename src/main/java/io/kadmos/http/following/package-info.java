@@ -1,7 +1,6 @@
 /**
  * Clients that follow keys: {@code GET /kv/{key}?wait} waits for a change, {@code ?follow} is a stream of changes. The
- * event loop tells changes; a request that waits keeps its thread, and a stream has a thread only while something is
- * written.
+ * event loop tells changes; each waiting request and each stream has a virtual thread.
  */
 @NullMarked
 package io.kadmos.http.following;

@@ -1,7 +1,8 @@
 package io.kadmos.http.kv;
 
 import jakarta.servlet.http.HttpServletRequest;
-import org.apache.coyote.Response;
+
+import io.kadmos.http.connection.ServedConnection;
 
 /**
  * Sets the content type of a response exactly as it was stored. The servlet API would parse it, and write it with other
@@ -9,16 +10,9 @@ import org.apache.coyote.Response;
  */
 public final class StoredContentType {
 
-    private static final String ATTRIBUTE = StoredContentType.class.getName();
-
     private StoredContentType() {}
 
-    /** Makes {@link #set} possible for a request. */
-    public static void prepare(HttpServletRequest request, Response response) {
-        request.setAttribute(ATTRIBUTE, response);
-    }
-
     static void set(HttpServletRequest request, String contentType) {
-        ((Response) request.getAttribute(ATTRIBUTE)).setContentTypeNoCharset(contentType);
+        ServedConnection.setExactContentType(request, contentType);
     }
 }

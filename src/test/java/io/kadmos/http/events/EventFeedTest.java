@@ -69,13 +69,18 @@ final class EventFeedTest {
     }
 
     @Test
-    void givesOneAddressNoMoreThanItsShare() {
+    void appliesTheShareOfAnAddressOnlyAtTheLimit() {
         EventFeed shared = new EventFeed(2);
-        EventBuffer one = shared.follow(CLIENT).orElseThrow();
-        assertThat(shared.follow(CLIENT)).isPresent();
+        List<EventBuffer> all = Stream.generate(() -> shared.follow(CLIENT).orElseThrow())
+                .limit(EventFeed.MAX_FOLLOWERS).toList();
         assertThat(shared.follow(CLIENT)).isEmpty();
-        assertThat(shared.follow(ClientNetwork.of("192.0.2.2"))).isPresent();
-        shared.leave(one);
-        assertThat(shared.follow(CLIENT)).isPresent();
+
+        ClientNetwork other = ClientNetwork.of("192.0.2.2");
+        assertThat(shared.follow(other)).isPresent();
+        assertThat(shared.follow(other)).isPresent();
+        assertThat(shared.follow(other)).isEmpty();
+
+        assertThat(all.stream().filter(EventBuffer::isClosed)).containsExactlyElementsOf(all.subList(30, 32));
+        assertThat(shared.followers()).isEqualTo(EventFeed.MAX_FOLLOWERS);
     }
 }

@@ -2,6 +2,7 @@ package io.kadmos.http.following;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.http.RunningGateway;
@@ -35,6 +37,11 @@ final class FollowIT {
         gateway = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file="
                 + tokens.path(), "--kadmos.http.max-followers=2", "--kadmos.http.share-per-address=100%",
                 "--server.tomcat.max-connections=2");
+    }
+
+    @BeforeEach
+    void awaitNoFollowers() {
+        await().atMost(Duration.ofSeconds(15)).until(() -> gateway.followers("stream") == 0);
     }
 
     @AfterAll
@@ -146,9 +153,7 @@ final class FollowIT {
             assertThat(gateway.get("/kv/a?follow", TokenFile.ADMIN).body()).contains("kadmos.http.max-followers");
             assertThat(one.status()).isEqualTo(other.status());
         }
-        while (gateway.followers("stream") > 0) {
-            Thread.onSpinWait();
-        }
+        awaitNoFollowers();
         follow("/kv/a?follow", TokenFile.ADMIN).close();
     }
 

@@ -28,20 +28,25 @@ final class FollowerPlacesTest {
     }
 
     @Test
-    void takesOnlySoManyAndOfOneAddressOnlyItsShare() {
+    void appliesTheShareOfAnAddressOnlyAtTheLimit() {
         FollowerPlaces.Client first = client("192.0.2.1");
+        FollowerPlaces.Client newest = client("192.0.2.1");
         followers.enter(first);
         followers.enter(client("192.0.2.1"));
+        followers.enter(newest);
         assertThatThrownBy(() -> followers.enter(client("192.0.2.1"))).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.headers()).containsKey("Retry-After"));
+        assertThat(letGo).hasValue(0);
+
         followers.enter(client("192.0.2.2"));
+        assertThat(letGo).hasValue(1);
+        followers.leave(newest);
+        assertThat(followers.count()).as("the newest client was displaced").isEqualTo(3);
         assertThatThrownBy(() -> followers.enter(client("192.0.2.3"))).hasMessageContaining("max-followers");
 
         followers.leave(first);
         followers.leave(first);
         assertThat(followers.count()).isEqualTo(2);
-        followers.enter(client("192.0.2.1"));
-        assertThatThrownBy(() -> followers.enter(client("192.0.2.1"))).isInstanceOf(Problem.class);
     }
 
     @Test

@@ -1,10 +1,11 @@
-package io.kadmos.http.connection;
+package io.kadmos.http.tomcat;
 
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Map.Entry;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjLongConsumer;
 
@@ -18,6 +19,8 @@ final class OpenConnections {
     private final Map<SocketChannel, Accepted> accepted = new ConcurrentHashMap<>();
     /** Without networks that have none. */
     private final Map<ByteBuffer, Integer> counts = new ConcurrentHashMap<>();
+    /** Counted separately: they belong to no network and are never evicted. */
+    private final Set<SocketChannel> eventStreams = ConcurrentHashMap.newKeySet();
 
     private record Accepted(long sinceNanos, ByteBuffer network) {}
 
@@ -33,8 +36,14 @@ final class OpenConnections {
         }
     }
 
+    void countAsEventStream(SocketChannel socket) {
+        eventStreams.add(socket);
+        remove(socket);
+    }
+
     /** Connections end on many threads without a word, and count until this is called. */
     void forgetClosed() {
+        eventStreams.removeIf(socket -> !socket.isOpen());
         for (SocketChannel socket : accepted.keySet()) {
             if (!socket.isOpen()) {
                 remove(socket);
@@ -44,6 +53,10 @@ final class OpenConnections {
 
     int count() {
         return accepted.size();
+    }
+
+    int countWithEventStreams() {
+        return accepted.size() + eventStreams.size();
     }
 
     int countOf(ByteBuffer network) {

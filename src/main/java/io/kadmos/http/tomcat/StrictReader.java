@@ -1,4 +1,4 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletResponse;
@@ -16,8 +16,6 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.http.connection.ConnectionWatch;
-import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
@@ -27,7 +25,7 @@ import io.kadmos.http.problem.ProblemWriter;
  * HTTP/0.9, and answer it, and the next connection's bad request line too, with a body and without a status line. Runs
  * on the thread of the request.
  */
-final class StrictReader extends ServedConnection {
+final class StrictReader extends WatchedConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrictReader.class);
     private static final String HTTP2 = "h2c";
@@ -35,11 +33,11 @@ final class StrictReader extends ServedConnection {
     private static final int MAX_DRAINED_BYTES = 256 << 10;
     private static final int DRAIN_BUFFER_BYTES = 16 << 10;
 
-    private final StrictProtocol protocol;
+    private final ClientProtocol protocol;
     private final ProblemWriter problems;
     private final Adapter heads = new Heads();
 
-    StrictReader(StrictProtocol protocol, Adapter adapter, ConnectionWatch watch, ProblemWriter problems) {
+    StrictReader(ClientProtocol protocol, Adapter adapter, ConnectionWatch watch, ProblemWriter problems) {
         super(protocol, adapter, watch);
         this.protocol = protocol;
         this.problems = problems;
@@ -79,7 +77,8 @@ final class StrictReader extends ServedConnection {
         byte[] body = problems.body(problem, request.getMethod(), path);
         String head = "HTTP/1.1 " + problem.status() + " \r\nContent-Type: " + ProblemWriter.CONTENT_TYPE
                 + "\r\nContent-Length: " + body.length + AnswerHeaders.lines(path)
-                + "\r\nDate: " + FastHttpDateFormat.getCurrentDate() + "\r\nConnection: close\r\n\r\n";
+                + "\r\nCache-Control: no-store\r\nDate: " + FastHttpDateFormat.getCurrentDate()
+                + "\r\nConnection: close\r\n\r\n";
         SocketWrapperBase<?> connection = getSocketWrapper();
         write(connection, head.getBytes(StandardCharsets.US_ASCII));
         if (!"HEAD".equals(request.getMethod())) {

@@ -1,4 +1,4 @@
-package io.kadmos.http.connection;
+package io.kadmos.http.tomcat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

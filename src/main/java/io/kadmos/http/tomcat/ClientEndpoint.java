@@ -1,4 +1,4 @@
-package io.kadmos.http.connection;
+package io.kadmos.http.tomcat;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
-import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
@@ -35,39 +34,34 @@ final class ClientEndpoint extends NioEndpoint {
     private static final long SEARCH_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
     private final OpenConnections accepted = new OpenConnections();
-    private final Map<SocketWrapperBase<?>, ServedConnection> serving = new ConcurrentHashMap<>();
+    private final Map<SocketWrapperBase<?>, WatchedConnection> serving = new ConcurrentHashMap<>();
     private volatile ConnectionLimits limits = ConnectionLimits.NONE;
     /** The last search that found no silent client. Of the acceptor's thread. */
     private @Nullable Search inVain;
 
-    private record Search(ByteBuffer network, long atNanos) {}
+    private record Search(ByteBuffer network, boolean reclaims, long atNanos) {}
 
     void limit(ConnectionLimits newLimits) {
         limits = newLimits;
     }
 
     /** The connections that a thread serves now. */
-    Map<SocketWrapperBase<?>, ServedConnection> serving() {
+    Map<SocketWrapperBase<?>, WatchedConnection> serving() {
         return serving;
     }
 
-    /** Counts a connection no more, and leaves it alone from now on. */
-    void release(SocketWrapperBase<?> connection) {
+    /** Exempts a connection from eviction and from the share of its address. */
+    void countAsEventStream(SocketWrapperBase<?> connection) {
         SocketChannel channel = channelOf(connection);
         if (channel != null) {
-            accepted.remove(channel);
+            accepted.countAsEventStream(channel);
         }
-    }
-
-    @Override
-    protected NioChannel createChannel(SocketBufferHandler buffers) {
-        return super.createChannel(isSSLEnabled() ? buffers : new ClientBuffers(buffers));
     }
 
     @Override
     protected boolean setSocketOptions(SocketChannel socket) {
         ByteBuffer network = networkOf(socket);
-        if (isTooMuch(network) && !hasMadeRoom(network)) {
+        if (isFull() && !hasMadeRoom(network)) {
             LOG.debug("a connection was refused: connections={} network={}", accepted.count(), network);
             refuse(socket);
             destroySocket(socket); // the caller closes connections that it knows, and never knew this one
@@ -85,7 +79,7 @@ final class ClientEndpoint extends NioEndpoint {
             if (connection == null) {
                 return; // it is closed at this moment
             }
-            boolean isSlowHead = connection.getCurrentProcessor() instanceof ServedConnection waiting
+            boolean isSlowHead = connection.getCurrentProcessor() instanceof WatchedConnection waiting
                     && waiting.isHeadOlderThan(nowNanos, headNanos);
             if (isSlowHead || (nowNanos - sinceNanos > headNanos
                     && !connection.getSocket().isHandshakeComplete())) {
@@ -100,13 +94,16 @@ final class ClientEndpoint extends NioEndpoint {
         return ((NioChannel) connection.getSocket()).getIOChannel();
     }
 
-    private boolean isTooMuch(ByteBuffer network) {
-        ConnectionLimits bounds = limits;
-        if (accepted.count() < Math.min(bounds.most(), bounds.ofOneAddress())) {
-            return false; // one address may have them all
+    private boolean isFull() {
+        if (!isAtLimit()) {
+            return false;
         }
         accepted.forgetClosed();
-        return accepted.count() >= bounds.most() || isShareTaken(network);
+        return isAtLimit();
+    }
+
+    private boolean isAtLimit() {
+        return accepted.count() >= limits.most() || accepted.countWithEventStreams() >= limits.withEventStreams();
     }
 
     private boolean isShareTaken(ByteBuffer network) {
@@ -114,16 +111,19 @@ final class ClientEndpoint extends NioEndpoint {
     }
 
     /**
-     * Closes a connection on which the node waits for a silent client: one of the same network if that has its share,
-     * else one of the network that has the most. So a client that lets connections wait displaces its own.
+     * Closes a connection on which the node is waiting for the client: one of the same network if that network has its
+     * share, otherwise one of the network that has the most. The connection must have been idle for a second, unless
+     * its network exceeds its share and the new client's network does not.
      */
     private boolean hasMadeRoom(ByteBuffer network) {
         ByteBuffer giving = isShareTaken(network) ? network : accepted.largest().orElse(network);
         long nowNanos = System.nanoTime();
-        if (inVain != null && inVain.network().equals(giving) && nowNanos - inVain.atNanos() < SEARCH_PAUSE_NANOS) {
+        boolean reclaims = !isShareTaken(network) && accepted.countOf(giving) > limits.ofOneAddress();
+        if (inVain != null && inVain.network().equals(giving) && inVain.reclaims() == reclaims
+                && nowNanos - inVain.atNanos() < SEARCH_PAUSE_NANOS) {
             return false;
         }
-        long before = System.currentTimeMillis() - SILENCE_MILLIS;
+        long before = reclaims ? Long.MAX_VALUE : System.currentTimeMillis() - SILENCE_MILLIS;
         Optional<? extends SocketWrapperBase<?>> silent = connections.values().stream()
                 .filter(each -> lastHeard(each) < before && isOf(giving, each) && isAwaited(each))
                 .min(Comparator.comparingLong(ClientEndpoint::lastHeard));
@@ -131,7 +131,7 @@ final class ClientEndpoint extends NioEndpoint {
             LOG.debug("a connection gave way to a new one, its client was silent: {}", each.getRemoteAddr());
             close(each);
         });
-        inVain = silent.isEmpty() ? new Search(giving, nowNanos) : null;
+        inVain = silent.isEmpty() ? new Search(giving, reclaims, nowNanos) : null;
         return silent.isPresent();
     }
 
@@ -141,7 +141,7 @@ final class ClientEndpoint extends NioEndpoint {
     }
 
     private boolean isAwaited(SocketWrapperBase<?> connection) {
-        ServedConnection served = serving.get(connection);
+        WatchedConnection served = serving.get(connection);
         return served == null || served.isWaitingForClient();
     }
 
@@ -153,7 +153,7 @@ final class ClientEndpoint extends NioEndpoint {
     }
 
     private void close(SocketWrapperBase<?> connection) {
-        ServedConnection served = serving.get(connection);
+        WatchedConnection served = serving.get(connection);
         if (served == null) {
             connection.close();
         } else {
@@ -185,8 +185,8 @@ final class ClientEndpoint extends NioEndpoint {
 
     private static byte[] refusal() {
         String body = "{\"type\":\"/problems/not-applied\",\"title\":\"Nothing was or will be applied\",\"status\":503,"
-                + "\"detail\":\"this node has as many connections as it may, or as one address may have;"
-                + " see kadmos.http.share-per-address\",\"retryable\":true}";
+                + "\"detail\":\"this node has reached its connection limit; see server.tomcat.max-connections,"
+                + " the heap size and kadmos.http.share-per-address\",\"retryable\":true}";
         return ("HTTP/1.1 503 \r\nRetry-After: 1\r\nConnection: close\r\nContent-Type: application/problem+json\r\n"
                 + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII);
     }

@@ -1,6 +1,7 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.RequestDispatcher;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.Objects;
 import org.apache.coyote.Request;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
@@ -34,7 +35,8 @@ final class HeadRefusal {
         if (head.getMethod() == null) {
             return bad("a request begins with its method, a path and HTTP/1.1, like: GET /kv/a HTTP/1.1");
         }
-        boolean tooLarge = TOO_LARGE.equals(failure.getMessage());
+        boolean tooLarge = head.getResponse().getStatus() == HttpServletResponse.SC_REQUEST_URI_TOO_LONG
+                || TOO_LARGE.equals(failure.getMessage());
         if (head.requestURI().isNull()) {
             return tooLarge ? tooLong(protocol) : bad(ENCODE);
         }

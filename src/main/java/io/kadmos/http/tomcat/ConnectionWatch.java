@@ -1,4 +1,4 @@
-package io.kadmos.http.connection;
+package io.kadmos.http.tomcat;
 
 import java.time.Duration;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * it is set. The web server itself bounds the time between two bytes alone. It looks twice a second, on a thread of its
  * own.
  */
-public final class ConnectionWatch {
+final class ConnectionWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionWatch.class);
     /** Two seconds behind the bound: who reads a body for a client tells it at the bound why the request fails. */
@@ -36,7 +36,7 @@ public final class ConnectionWatch {
         thread.interrupt();
     }
 
-    void began(SocketWrapperBase<?> connection, ServedConnection served) {
+    void began(SocketWrapperBase<?> connection, WatchedConnection served) {
         endpoint.serving().put(connection, served);
     }
 
@@ -44,8 +44,8 @@ public final class ConnectionWatch {
         endpoint.serving().remove(connection);
     }
 
-    void handedOver(SocketWrapperBase<?> connection) {
-        endpoint.release(connection);
+    void becameEventStream(SocketWrapperBase<?> connection) {
+        endpoint.countAsEventStream(connection);
     }
 
     private void watch() {
@@ -63,7 +63,7 @@ public final class ConnectionWatch {
 
     private void look(long nowNanos) {
         endpoint.endLate(nowNanos, Duration.ofMillis(endpoint.getConnectionTimeout()).toNanos());
-        for (ServedConnection each : endpoint.serving().values()) {
+        for (WatchedConnection each : endpoint.serving().values()) {
             if (each.isBodyOlderThan(nowNanos, BODY_NANOS) || each.isAnswerOlderThan(nowNanos, ANSWER_NANOS)) {
                 LOG.debug("a connection was cut: its body or answer took too long");
                 each.cut();

@@ -1,0 +1,59 @@
+package io.kadmos.http.tomcat;
+
+import org.apache.coyote.Processor;
+import org.apache.coyote.http11.Http11NioProtocol;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.http.problem.ProblemWriter;
+
+/**
+ * HTTP/1.1 and HTTP/1.0 over connections that are limited in number by {@link ClientEndpoint} and in time by
+ * {@link ConnectionWatch}. Tomcat instantiates this class by name; {@link #answerWith} must be called before it starts.
+ */
+public final class ClientProtocol extends Http11NioProtocol {
+
+    private final ConnectionWatch watch;
+    private final ClientEndpoint endpoint;
+    private @Nullable ProblemWriter problems;
+
+    /** For Tomcat. */
+    public ClientProtocol() {
+        this(new ClientEndpoint());
+    }
+
+    private ClientProtocol(ClientEndpoint endpoint) {
+        super(endpoint);
+        this.endpoint = endpoint;
+        this.watch = new ConnectionWatch(endpoint);
+    }
+
+    /** Sets the writer of responses to requests that cannot be parsed. */
+    public void answerWith(ProblemWriter writer) {
+        problems = writer;
+    }
+
+    /** Limits the number of connections from now on. */
+    void limit(ConnectionLimits limits) {
+        endpoint.limit(limits);
+    }
+
+    @Override
+    protected Processor createProcessor() {
+        if (problems == null) {
+            throw new IllegalStateException("answerWith must be called before the connector starts");
+        }
+        return new StrictReader(this, getAdapter(), watch, problems);
+    }
+
+    @Override
+    public void start() throws Exception {
+        super.start();
+        watch.start();
+    }
+
+    @Override
+    public void stop() throws Exception {
+        watch.close();
+        super.stop();
+    }
+}
