@@ -6,7 +6,7 @@
     <parent>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-parent</artifactId>
-        <version>4.1.2</version>
+        <version>4.2.1</version>
         <relativePath/>
     </parent>
 
@@ -28,11 +28,11 @@
         <start-class>io.kadmos.Kadmos</start-class>
         <build.folder>${project.basedir}/target</build.folder>
 
-        <!-- Vert.x 5.2.3 was built on this Netty; Spring Boot manages an older patch release. -->
-        <netty.version>4.2.20.Final</netty.version>
-        <vertx.version>5.2.3</vertx.version>
+        <!-- The Netty that this Vert.x was built on. -->
+        <netty.version>4.2.22.Final</netty.version>
+        <vertx.version>5.2.5</vertx.version>
         <!-- Newer than what Spring Boot manages, which nothing of Boot's is used with. -->
-        <opentelemetry.version>1.68.0</opentelemetry.version>
+        <opentelemetry.version>1.69.1</opentelemetry.version>
         <rocksdb.version>11.8.1</rocksdb.version>
 
         <d3.version>7.9.0</d3.version>
