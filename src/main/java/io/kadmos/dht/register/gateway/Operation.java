@@ -102,37 +102,6 @@ final class Operation {
         return new Operation(mutation, applied.version(), Outline.NEVER, null, applied);
     }
 
-    /** What a round does after a quorum has promised. */
-    sealed interface Decision {
-
-        /** Have a quorum accept this record; then this is the result. */
-        record Propose(StoredRecord record, Result result) implements Decision {}
-
-        /** The quorum agrees that the key is absent, so there is nothing to accept. */
-        record Answer(Result result) implements Decision {}
-
-        /**
-         * A quorum has to accept the record again, but the promises left its body out: run another round that asks for
-         * it.
-         */
-        record NeedsBody() implements Decision {}
-
-        /** A disk is above its high-water mark, and the mutation would set a value. */
-        record Full() implements Decision {}
-
-        /**
-         * An earlier round may have applied the mutation, and the newest record can have forgotten it. Never apply it
-         * again.
-         */
-        record Untraceable() implements Decision {}
-
-        /** The newest record may have forgotten the mutation: find its receipt, then decide again. */
-        record FindReceipt(OpId op) implements Decision {}
-
-        /** The mutation would make the record forget this write: write a receipt of it, then decide again. */
-        record WriteReceipt(AppliedOp applied) implements Decision {}
-    }
-
     /** The result of the operation. */
     sealed interface Result {
 

@@ -8,7 +8,6 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.Applied;
-import io.kadmos.dht.register.gateway.Operation.Decision;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /** A mutant: a later round proposes what the function made in the first one, whatever others have written since. */

@@ -29,7 +29,7 @@ import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.dht.register.gateway.Operation.Decision.Propose;
+import io.kadmos.dht.register.gateway.Decision.Propose;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 class JointUpdateTest {

@@ -39,8 +39,7 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.dht.register.Refused;
-import io.kadmos.dht.register.gateway.Operation.Decision;
-import io.kadmos.dht.register.gateway.Operation.Decision.Propose;
+import io.kadmos.dht.register.gateway.Decision.Propose;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 class OperationTest {

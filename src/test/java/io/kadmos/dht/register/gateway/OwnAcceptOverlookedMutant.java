@@ -2,7 +2,6 @@ package io.kadmos.dht.register.gateway;
 
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.TrustedTime;
-import io.kadmos.dht.register.gateway.Operation.Decision;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /** A mutant: a gateway answers at once that a condition failed over nothing, though one member may hold its write. */

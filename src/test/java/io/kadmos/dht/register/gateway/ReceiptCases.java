@@ -24,7 +24,6 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
-import io.kadmos.dht.register.gateway.Operation.Decision;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /**

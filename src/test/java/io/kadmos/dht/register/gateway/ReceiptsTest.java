@@ -31,8 +31,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
-import io.kadmos.dht.register.gateway.Operation.Decision;
-import io.kadmos.dht.register.gateway.Operation.Decision.Propose;
+import io.kadmos.dht.register.gateway.Decision.Propose;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /** What an operation does about receipts of keyed writes (protocol.md R19). */

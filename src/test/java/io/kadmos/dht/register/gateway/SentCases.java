@@ -16,7 +16,6 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
-import io.kadmos.dht.register.gateway.Operation.Decision;
 
 /**
  * What members promise to a gateway that has sent an ACCEPT before, given to the operation alone (protocol.md R10).
