@@ -75,6 +75,11 @@ final class Simulation {
         if (options.formsInPeace()) {
             until(FORMING_BOUND, this::isEachReady);
         }
+        if (options.restoresBackup()) {
+            cluster.machine(0).node().ifPresent(node -> {
+                var _ = node.announceRestore(FORMING_BOUND);
+            });
+        }
         workload.start();
         counters.start();
         listings.start();

@@ -85,6 +85,11 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
         return faults.contains(Fault.ROLLBACKS) && machines > 1 && seed % 3 == 0;
     }
 
+    /** Whether an import announces a restore as the clients start, so that ordinary and timed chains meet. */
+    boolean restoresBackup() {
+        return seed % 4 == 1;
+    }
+
     /** The same world with nodes that keep next to no row in memory. */
     SimulationOptions withTinyCache() {
         return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,

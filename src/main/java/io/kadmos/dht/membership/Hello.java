@@ -129,6 +129,7 @@ final class Hello {
     }
 
     private void greetedBy(Contact advertised, Introduction theirs, Consumer<Response> answer) {
+        learnRestore(theirs);
         Peer known = book.peer(advertised.id()).orElse(null);
         if (known != null && known.introduction().isOfAnotherProcess(theirs)) {
             contest(known, advertised, theirs, answer);
@@ -172,6 +173,7 @@ final class Hello {
     }
 
     private void enter(Contact contact, Introduction theirs, Duration roundTrip) {
+        learnRestore(theirs);
         if (mayBeOutdated(theirs, contact.id(), roundTrip)) {
             greet(contact);
             return;
@@ -183,6 +185,13 @@ final class Hello {
             case Acquaintance.Rival(Peer known) -> contest(known, contact, theirs, _ -> {});
             case Acquaintance.Outdated(Peer known) -> LOG.debug("late answer peer={}", known.contact());
             case Acquaintance.NoRoom() -> LOG.debug("address book full peer={}", contact);
+        }
+    }
+
+    /** A restore spreads with every handshake, so it reaches nodes that were down or join later (protocol.md R24). */
+    private void learnRestore(Introduction theirs) {
+        if (theirs.isRestored() && !context.facts().isRestored()) {
+            context.facts().rememberRestored(() -> {});
         }
     }
 

@@ -13,7 +13,6 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
-import io.kadmos.dht.lookup.LookupObserver;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
@@ -34,9 +33,6 @@ import io.kadmos.dht.rpc.HandlerRegistry;
  * knows at most {@code AddressBook.MAX_PEERS} other nodes. All methods belong to the event loop. They never block.
  */
 public final class Membership {
-
-    /** Below this many nodes, a node greets every node that it hears of; from here on, only where a bucket has room. */
-    static final int FULL_MESH = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -74,10 +70,10 @@ public final class Membership {
         time = new ClusterTime(book, context::now);
         objections = new Objections(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
-        lookups = new LookupDriver(self.id(), table, kademlia, context.network(), new FromLookups(),
-                events);
         hello = new Hello(self, this::introduction, book, context, settings, this::met);
         liveness = new Liveness(book, settings, context, time::isInDoubt, this::sign);
+        lookups = new LookupDriver(self.id(), table, kademlia, context.network(),
+                new LookupFindings(book, table, hello, liveness, this::heard), events);
         upkeep = new BucketUpkeep(table, lookups, liveness, context, kademlia);
         join = new Join(self.id(), book, hello, lookups, upkeep,
                 new Join.Context(context, settings, new FromForming()));
@@ -236,7 +232,18 @@ public final class Membership {
     /** How this node introduces itself at this moment. */
     public Introduction introduction() {
         Id clusterId = forming.formation().map(Formation::clusterId).orElse(null);
-        return self.introduction(clusterId, state, context.loop().wallTime());
+        Introduction own = self.introduction(clusterId, state, context.loop().wallTime());
+        return isRestored() ? own.restored() : own;
+    }
+
+    /** Whether the cluster has imported a backup of another cluster (protocol.md R24). */
+    public boolean isRestored() {
+        return context.facts().isRestored();
+    }
+
+    /** Records that the cluster imports a backup of another cluster, and notifies the other nodes. */
+    public void announceRestore(Duration timeout, Consumer<Boolean> done) {
+        new RestoreAnnouncement(book, hello, context, timeout, done).start();
     }
 
     /** The state of membership, for readiness and operators. */
@@ -367,29 +374,6 @@ public final class Membership {
         @Override
         public boolean isUrgent() {
             return forming.formation().isEmpty();
-        }
-    }
-
-    /** Takes what lookups find out about other nodes by the way. */
-    private final class FromLookups implements LookupObserver {
-
-        @Override
-        public void answered(Contact contact) {
-            heard(contact);
-        }
-
-        @Override
-        public void silent(Contact contact) {
-            if (contact(contact.id()).filter(contact::equals).isPresent()) {
-                liveness.missed(contact.id());
-            }
-        }
-
-        @Override
-        public void named(List<Contact> contacts) {
-            contacts.stream().filter(contact -> book.peer(contact.id()).isEmpty())
-                    .filter(contact -> book.size() < FULL_MESH || table.hasRoomFor(contact.id()))
-                    .forEach(hello::greet);
         }
     }
 }

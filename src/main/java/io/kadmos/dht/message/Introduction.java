@@ -20,9 +20,10 @@ import io.kadmos.dht.record.NodeState;
  * @param release the version of the node's software, for operators
  * @param start a random number that the process drew at its start, so that two processes on copies of one disk differ;
  *     0 if the node is of an older release, which tells none
+ * @param isRestored whether the node knows that its cluster has imported a backup of another cluster
  */
 public record Introduction(String nodeName, DiskId disk, long incarnation, Endpoint advertised, @Nullable Id clusterId,
-        NodeState state, long wallMillis, String release, long start) {
+        NodeState state, long wallMillis, String release, long start, boolean isRestored) {
 
     /** The longest node name, in UTF-8 bytes. */
     public static final int MAX_NAME_BYTES = 253;
@@ -41,6 +42,12 @@ public record Introduction(String nodeName, DiskId disk, long incarnation, Endpo
         Objects.requireNonNull(state);
     }
 
+    /** The introduction of a node whose cluster was not restored. */
+    public Introduction(String nodeName, DiskId disk, long incarnation, Endpoint advertised, @Nullable Id clusterId,
+            NodeState state, long wallMillis, String release, long start) {
+        this(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, start, false);
+    }
+
     /** Whether two introductions come from two processes, whatever disk each of them has. */
     public boolean isOfAnotherProcess(Introduction other) {
         return !disk.equals(other.disk) || (start != 0 && other.start != 0 && start != other.start);
@@ -48,12 +55,19 @@ public record Introduction(String nodeName, DiskId disk, long incarnation, Endpo
 
     /** The same introduction with the number of a start. */
     public Introduction ofStart(long number) {
-        return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, number);
+        return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, number,
+                isRestored);
+    }
+
+    /** The same introduction, of a node whose cluster was restored. */
+    public Introduction restored() {
+        return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, start,
+                true);
     }
 
     /** The same introduction, of a process that has given way to another one with its disk. */
     public Introduction ofOneGone() {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, NodeState.GONE, wallMillis, release,
-                start);
+                start, isRestored);
     }
 }

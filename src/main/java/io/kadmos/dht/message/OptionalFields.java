@@ -29,10 +29,11 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x52: where another process claims to be the node that is greeted: u8 length, address, u16 port
  * tag 0x46: the clock reading since which a listing wants changes: u64
  * tag 0x4b: the cutoff of a node that hands over, once for all its pages in the message: u64 kept | u64 broken
+ * tag 0x42: the cluster of the node that introduces itself was restored from a backup: no bytes
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint rival, long since, Cutoff cutoff) {
+        @Nullable Endpoint rival, long since, Cutoff cutoff, boolean isRestored) {
 
     private static final int MANDATORY_TAG = 0x80;
     private static final int TAG_TRACE = 0x54;
@@ -42,6 +43,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_RIVAL = 0x52;
     private static final int TAG_SINCE = 0x46;
     private static final int TAG_CUTOFF = 0x4b;
+    private static final int TAG_RESTORED = 0x42;
 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
@@ -53,9 +55,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 out.u8(TAG_CAUSE).u16(Byte.BYTES).u8(CAUSES.indexOf(cause));
             case Pong(var wallMillis, var agreedMillis) when agreedMillis != wallMillis ->
                 out.u8(TAG_AGREED).u16(Long.BYTES).u64(agreedMillis);
-            case Welcome(var who) -> writeStart(who, out);
+            case Welcome(var who) -> writeIntroduction(who, out);
             case Hello(var who, var rival) -> {
-                writeStart(who, out);
+                writeIntroduction(who, out);
                 if (rival != null) {
                     out.u8(TAG_RIVAL).u16(Byte.BYTES + rival.address().length + Short.BYTES).endpoint(rival);
                 }
@@ -76,9 +78,12 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         }
     }
 
-    private static void writeStart(Introduction who, Writer out) {
+    private static void writeIntroduction(Introduction who, Writer out) {
         if (who.start() != 0) {
             out.u8(TAG_START).u16(Long.BYTES).u64(who.start());
+        }
+        if (who.isRestored()) {
+            out.u8(TAG_RESTORED).u16(0);
         }
     }
 
@@ -102,6 +107,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         Endpoint rival = null;
         long since = 0;
         Cutoff cutoff = Cutoff.NONE;
+        boolean isRestored = false;
         while (bytes.hasRemaining()) {
             int tag = Byte.toUnsignedInt(bytes.get());
             int length = Short.toUnsignedInt(bytes.getShort());
@@ -123,6 +129,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 since = bytes.getLong();
             } else if (tag == TAG_CUTOFF && length == 2 * Long.BYTES) {
                 cutoff = readCutoff(bytes);
+            } else if (tag == TAG_RESTORED && length == 0) {
+                isRestored = true;
             } else if (tag == TAG_RIVAL) {
                 rival = new Reader(bytes.slice(bytes.position(), length)).endpoint();
                 bytes.position(bytes.position() + length);
@@ -130,7 +138,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 bytes.position(bytes.position() + length);
             }
         }
-        return new OptionalFields(trace, cause, agreedMillis, start, rival, since, cutoff);
+        return new OptionalFields(trace, cause, agreedMillis, start, rival, since, cutoff, isRestored);
     }
 
     private static Cutoff readCutoff(ByteBuffer bytes) {
@@ -145,13 +153,17 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return switch (message) {
             case Disagrees(_, var reason) -> new Disagrees(cause, reason);
             case Pong(var wallMillis, _) when agreedMillis != null -> new Pong(wallMillis, agreedMillis);
-            case Welcome(var who) -> new Welcome(who.ofStart(start));
-            case Hello(var who, _) -> new Hello(who.ofStart(start), rival);
+            case Welcome(var who) -> new Welcome(complete(who));
+            case Hello(var who, _) -> new Hello(complete(who), rival);
             case ListKeys(var range, var limit, var believed, _) -> new ListKeys(range, limit, believed, since);
             case TakeoverPage page -> withCutoff(page);
             case SlotsListed(var answers) -> new SlotsListed(answers.stream().map(this::withCutoff).toList());
             case Message other -> other;
         };
+    }
+
+    private Introduction complete(Introduction who) {
+        return isRestored ? who.ofStart(start).restored() : who.ofStart(start);
     }
 
     private Response withCutoff(Response answer) {

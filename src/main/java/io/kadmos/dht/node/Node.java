@@ -176,6 +176,14 @@ public final class Node {
         return ask((running, done) -> running.recover(order, done));
     }
 
+    /**
+     * Makes all later fencing tokens exceed those of the cluster whose backup is being imported (protocol.md R24).
+     * Returns whether all live nodes confirmed that within the timeout.
+     */
+    public CompletableFuture<Boolean> announceRestore(Duration timeout) {
+        return ask((running, done) -> running.announceRestore(timeout, done));
+    }
+
     /** Whether this node can serve, and if not, why; fails while the node does not run. */
     public CompletableFuture<Readiness> readiness() {
         return ask((node, done) -> done.accept(node.readiness()));

@@ -1,5 +1,6 @@
 package io.kadmos.dht.node;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,10 @@ final class NodeOperations {
 
     void recover(RecoveryOrder order, Consumer<RecoveryOutcome> done) {
         slots.recovery().run(order, done);
+    }
+
+    void announceRestore(Duration timeout, Consumer<Boolean> done) {
+        membership.announceRestore(timeout, done);
     }
 
     void lookup(Id target, Consumer<LookupReport> done) {

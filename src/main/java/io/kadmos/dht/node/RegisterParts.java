@@ -42,7 +42,8 @@ final class RegisterParts {
             RegisterSettings settings, Membership membership) {
         ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
                 context.cutoffs());
-        client = new RegisterClient(context, slots.locator(), members, settings, membership.time()::trusted);
+        client = new RegisterClient(context, slots.locator(), members, settings, membership.time()::trusted,
+                membership::isRestored);
         ranges = new RangeClient(client, settings, slots::compareConfigurations);
         server = new ReplicaServer(replica, context.loop(),
                 slot -> context.table().configuration(slot).map(members::hedgeDelay).orElse(Duration.ZERO));

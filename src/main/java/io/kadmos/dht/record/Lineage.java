@@ -1,5 +1,6 @@
 package io.kadmos.dht.record;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,15 @@ public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest)
 
     /** For the number of a write: enough for 35 years of a thousand writes a second. */
     private static final int FENCE_BITS = 40;
+    /** No chain reaches this count by writes alone, so a count from here on marks a timed chain. */
+    private static final long MIN_TIMED_COUNT = 1L << 48;
+    /** In microseconds since 1970, the year 2112. */
+    private static final long MAX_TIMED_COUNT = (1L << 52) - 1;
+    /** Above the fences of every ordinary chain whose slot has had fewer than 64 recoveries. */
+    private static final long TIMED_FENCES = 1L << 62;
+    /** The spacing of doubles above 2^62, so that JavaScript can still tell two timed fences apart. */
+    private static final long TIMED_FENCE_STEP = 1L << 10;
+    private static final long MICROS_PER_MILLI = 1_000;
 
     /** Copies the list and checks its bound. */
     public Lineage {
@@ -41,17 +51,42 @@ public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest)
         return chainCount - count(newest.subList(0, newest.indexOf(applied) + 1));
     }
 
-    /** How many writes of the chain are not remembered any more, the oldest ones. */
+    /**
+     * The number in the chain up to which writes are not remembered; 0 until the record remembers as many writes as it
+     * can.
+     */
     public long forgotten() {
-        return chainCount - count(newest);
+        return isTimed() && newest.size() < REMEMBERED ? 0 : chainCount - count(newest);
     }
 
     /**
      * The fence of the write with this number in the chain: greater than that of every write before it, those of
-     * earlier chains of the key included, because a chain is forgotten in a later epoch only (protocol.md G3, R20).
+     * earlier chains of the key included, because a chain is forgotten in a later epoch only (protocol.md G3, R20). The
+     * fences of a timed chain depend on the number alone, and exceed those of ordinary chains (protocol.md R24).
      */
     public long fence(long number) {
-        return Integer.toUnsignedLong(createdEpoch) << FENCE_BITS | Math.min(number, (1L << FENCE_BITS) - 1);
+        return isTimed()
+                ? TIMED_FENCES + Math.min(number, MAX_TIMED_COUNT) * TIMED_FENCE_STEP
+                : Integer.toUnsignedLong(createdEpoch) << FENCE_BITS | Math.min(number, (1L << FENCE_BITS) - 1);
+    }
+
+    /** The difference between the fences of two consecutive writes. */
+    public long fenceStep() {
+        return isTimed() ? TIMED_FENCE_STEP : 1;
+    }
+
+    /**
+     * This lineage as a timed chain, whose count continues from the microseconds since 1970 (protocol.md R24). A chain
+     * that is already timed is unchanged.
+     */
+    public Lineage timedFrom(Instant now) {
+        long micros = Math.clamp(now.toEpochMilli() * MICROS_PER_MILLI, MIN_TIMED_COUNT,
+                MAX_TIMED_COUNT - (1L << FENCE_BITS));
+        return isTimed() ? this : new Lineage(micros, createdEpoch, newest);
+    }
+
+    private boolean isTimed() {
+        return chainCount >= MIN_TIMED_COUNT;
     }
 
     /** The write that the next one will make the record forget; null while there is room for both. */

@@ -42,6 +42,7 @@ public final class NodeFacts {
     private static final byte[] UNCONFIRMED = Layout.fact("unconfirmed-changes");
     private static final byte[] PEERS = Layout.fact("peers");
     private static final byte[] KEPT = Layout.fact("kept-slots");
+    private static final byte[] RESTORED = Layout.fact("restored");
     /** More than there are facts, so that one scan reads all. */
     private static final int SCAN_LIMIT = 64;
 
@@ -50,6 +51,7 @@ public final class NodeFacts {
     private @Nullable DiskId initiator;
     private @Nullable Formation formation;
     private boolean formationConfirmed;
+    private boolean restored;
     private long promiseCeiling;
     private long brokenCutoff;
     private @Nullable Long unconfirmed;
@@ -120,6 +122,17 @@ public final class NodeFacts {
     public void rememberFormationConfirmed() {
         formationConfirmed = true;
         remember(CONFIRMED, FactFormat.number(1), () -> {});
+    }
+
+    /** Whether the cluster has imported a backup of another cluster (protocol.md R24). */
+    public boolean isRestored() {
+        return restored;
+    }
+
+    /** Records permanently that the cluster has imported a backup of another cluster. */
+    public void rememberRestored(Runnable durable) {
+        restored = true;
+        remember(RESTORED, FactFormat.number(1), durable);
     }
 
     /** The durable promise ceiling: no promise and no accepted record of this disk has a greater clock reading. */
@@ -238,6 +251,8 @@ public final class NodeFacts {
             formation = FactFormat.readFormation(value);
         } else if (Arrays.equals(fact, CONFIRMED)) {
             formationConfirmed = true;
+        } else if (Arrays.equals(fact, RESTORED)) {
+            restored = true;
         } else if (Arrays.equals(fact, CEILING)) {
             promiseCeiling = value.getLong();
         } else if (Arrays.equals(fact, BROKEN_CUTOFF)) {

@@ -89,6 +89,17 @@ class MessageCodecTest {
         assertThat(decode(golden("TakeoverPage-cutoff"))).isEqualTo(new Decoded.Valid(envelope));
     }
 
+    @Test
+    void writesARestoreAsAnOptionalFieldOfAHandshake() throws IOException {
+        Request.Hello plain = Examples.all().stream().filter(Request.Hello.class::isInstance)
+                .map(Request.Hello.class::cast).findFirst().orElseThrow();
+        Envelope envelope = new Envelope(0x1020304050607080L, 1_500, 0x0190_0000_0000_0002L,
+                new Request.Hello(plain.introduction().restored()));
+        assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("Hello-restored")))
+                .startsWith(hex(golden("Hello")));
+        assertThat(decode(golden("Hello-restored"))).isEqualTo(new Decoded.Valid(envelope));
+    }
+
     /** An older version skips the number of the start and the rival, and takes the greeting for one without. */
     @Test
     void writesTheStartAndTheRivalOfAGreetingBehindWhatAnOlderVersionReads() throws IOException {

@@ -173,7 +173,7 @@ public final class RandomMessages {
     private Introduction introduction() {
         return new Introduction(text(253), disk(), random.nextLong(Long.MAX_VALUE), endpoint(), maybe(this::id),
                 Writer.STATES.get(random.nextInt(Writer.STATES.size())), random.nextLong(), text(63),
-                random.nextInt(4) == 0 ? 0 : random.nextLong());
+                random.nextInt(4) == 0 ? 0 : random.nextLong(), random.nextBoolean());
     }
 
     private Id id() {

@@ -32,6 +32,6 @@ public final class WiredGateway {
                 aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});
         return new RegisterClient(node, new SlotLocator(node.table(), Hermit.membership()),
-                new PreferredMembers(self, node.calls(), rpc, suspected), settings, time);
+                new PreferredMembers(self, node.calls(), rpc, suspected), settings, time, () -> false);
     }
 }

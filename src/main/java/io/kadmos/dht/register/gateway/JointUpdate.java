@@ -109,8 +109,8 @@ final class JointUpdate implements Function {
             return;
         }
         switch (all) {
-            case Written written -> tellEach(written, operation.base(written.applied().version()));
-            case Refused _ -> tellEach(null, operation.base(operation.version()));
+            case Written written -> tellEach(written, operation.base(written.applied().version()), operation);
+            case Refused _ -> tellEach(null, operation.base(operation.version()), operation);
             case OutcomeUnknown _ -> tellNothing();
             default -> parts.forEach(part -> part.done.accept(all));
         }
@@ -121,7 +121,7 @@ final class JointUpdate implements Function {
     }
 
     /** Makes the updates once more, of the value that the chosen round made them of, to see what each of them did. */
-    private void tellEach(@Nullable Written all, @Nullable Body base) {
+    private void tellEach(@Nullable Written all, @Nullable Body base, Operation operation) {
         List<Next> steps = inTurn(base);
         int count = made(steps).size();
         int number = 0;
@@ -130,15 +130,15 @@ final class JointUpdate implements Function {
             part.done.accept(switch (steps.get(i)) {
                 case Next.None(var reason) -> new Refused(reason);
                 case Next.Value(Body made, _) ->
-                    written(Objects.requireNonNull(all), part, made, ++number, count);
+                    written(Objects.requireNonNull(all), part, made, ++number, count, operation.fenceStep());
             });
         }
     }
 
     /** What one of so many updates did, given what all of them did. */
-    private static Written written(Written all, Part part, Body made, int number, int count) {
+    private static Written written(Written all, Part part, Body made, int number, int count, long fenceStep) {
         Applied applied = all.applied();
-        long fence = applied.fence().orElseThrow() - count + number;
+        long fence = applied.fence().orElseThrow() - (count - number) * fenceStep;
         Version version = number == count ? applied.version() : part.version;
         return new Written(new Applied(version, applied.created() && number == 1, applied.expiresAt(),
                 OptionalLong.of(fence), made), all.durable(), all.replicas());

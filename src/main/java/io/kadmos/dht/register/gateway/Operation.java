@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
@@ -45,6 +46,10 @@ final class Operation {
     private final @Nullable AppliedOp receipt;
     private KnownReceipts receipts = KnownReceipts.NONE;
     private @Nullable Sent sent;
+    /** Whether the cluster was restored from a backup of another one, so that the write needs a timed chain. */
+    private boolean needsTimedChain;
+    /** The step between fences in the chain of the latest result. */
+    private long fenceStep = 1;
     /** What the latest round made a new value of; null if the key held none. */
     private @Nullable Body base;
     /** What each round made of a small value. Any of them may be the chosen one, and be replaced before it is known. */
@@ -140,6 +145,16 @@ final class Operation {
 
     boolean isLost(Member member) {
         return lost != null && lost.test(member);
+    }
+
+    /** Makes the fence of the write exceed those of the cluster that this one was restored from (protocol.md R24). */
+    void useTimedChain() {
+        needsTimedChain = true;
+    }
+
+    /** The difference between the fences of two consecutive writes in the chain of the result. */
+    long fenceStep() {
+        return fenceStep;
     }
 
     /** A round has learned something about a receipt. */
@@ -300,8 +315,12 @@ final class Operation {
 
     /** Puts the mutation in front of the lineage of an outline. */
     private Decision propose(AppliedOp write, @Nullable Body body, Outline behind) {
-        markSent(behind.accepted(), behind.lineage().chainCount());
-        Lineage next = behind.lineage().push(write);
+        Lineage chain = needsTimedChain
+                ? behind.lineage().timedFrom(HybridClock.time(behind.accepted().hlc()))
+                : behind.lineage();
+        markSent(behind.accepted(), chain.chainCount());
+        Lineage next = chain.push(write);
+        fenceStep = next.fenceStep();
         Outline outline = behind.with(next);
         Body made = Objects.requireNonNull(mutation).effect() instanceof Effect.Update ? body : null;
         Applied applied = new Applied(version, write.created(), new Held(outline, body).expiry(),
@@ -348,6 +367,7 @@ final class Operation {
         Outline outline = Objects.requireNonNull(current.outline());
         boolean stillThere = outline.version().equals(own.version());
         long fence = outline.lineage().fence(outline.lineage().countBefore(own) + own.writes());
+        fenceStep = outline.lineage().fenceStep();
         boolean isMade = Objects.requireNonNull(mutation).effect() instanceof Effect.Update;
         Body there = stillThere && isMade ? current.body() : null;
         Made made = small.get(own.version());

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -63,12 +64,18 @@ public final class RegisterClient {
     private final Permits reads = new Permits(MAX_READS);
     private final Permits asking = new Permits(MAX_ASKING);
     private final KeyQueues queues;
+    private final BooleanSupplier isRestored;
     /** The latest joint change of each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
 
-    /** The gateway of a node. It draws the random number of its ballots and versions here, once (protocol.md R1). */
+    /**
+     * The gateway of a node. It draws the random number of its ballots and versions here, once (protocol.md R1).
+     *
+     * @param isRestored whether the cluster has imported a backup of another cluster (protocol.md R24)
+     */
     public RegisterClient(SlotContext slots, SlotLocator locator, PreferredMembers members,
-            RegisterSettings settings, Supplier<TrustedTime> time) {
+            RegisterSettings settings, Supplier<TrustedTime> time, BooleanSupplier isRestored) {
+        this.isRestored = isRestored;
         this.gateway = new GatewayContext(slots.table(), locator::locate, members, slots.clock(), slots.loop(),
                 slots.random(),
                 new RoundCount(slots.events()), slots.random().nextLong(),
@@ -132,6 +139,9 @@ public final class RegisterClient {
     }
 
     private void write(Key key, OpId op, Operation operation, Deadline deadline, Consumer<WriteOutcome> done) {
+        if (isRestored.getAsBoolean()) {
+            operation.useTimedChain();
+        }
         run(gateway, key, operation, deadline, ending -> done.accept(switch (ending) {
             case Ending.Succeeded(Result.Done(var applied), var durable, var replicas, _) ->
                 new Written(applied, durable, replicas);

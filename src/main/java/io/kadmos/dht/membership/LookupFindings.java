@@ -1,0 +1,40 @@
+package io.kadmos.dht.membership;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.lookup.LookupObserver;
+import io.kadmos.dht.routing.RoutingTable;
+
+/**
+ * Applies what lookups learn about other nodes to the membership. Event loop only.
+ *
+ * @param heard receives each contact that responded
+ */
+record LookupFindings(AddressBook book, RoutingTable table, Hello hello, Liveness liveness, Consumer<Contact> heard)
+        implements
+            LookupObserver {
+
+    /** Below this many nodes, a node greets every node that it hears of; from here on, only where a bucket has room. */
+    static final int FULL_MESH = 512;
+
+    @Override
+    public void answered(Contact contact) {
+        heard.accept(contact);
+    }
+
+    @Override
+    public void silent(Contact contact) {
+        if (book.peer(contact.id()).map(Peer::contact).filter(contact::equals).isPresent()) {
+            liveness.missed(contact.id());
+        }
+    }
+
+    @Override
+    public void named(List<Contact> contacts) {
+        contacts.stream().filter(contact -> book.peer(contact.id()).isEmpty())
+                .filter(contact -> book.size() < FULL_MESH || table.hasRoomFor(contact.id()))
+                .forEach(hello::greet);
+    }
+}
