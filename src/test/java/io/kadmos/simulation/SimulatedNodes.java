@@ -57,7 +57,7 @@ final class SimulatedNodes {
     Node node(Machine machine, SimulatedLoop loop, Transport transport, Disk disk) {
         NodePorts ports = new NodePorts(loop, transport, disk, found -> resolve(loop, found), random.split());
         NodeIdentity identity = new NodeIdentity(Cluster.NAME, machine.identity().name(), machine.label(),
-                machine.endpoint(), "simulated", keyring);
+                machine.endpoint(), "simulated", machine.keyring().orElse(keyring));
         return new Node(settings(machine), ports, identity, event -> happened(machine, event));
     }
 

@@ -17,8 +17,8 @@ import io.kadmos.dht.runtime.Transport;
 /**
  * Carries messages between the nodes of one cluster over sealed datagrams. A message may be lost, repeated or reordered
  * on the way, but an altered or forged one is never delivered (protocol.md W1). A large message arrives whole or not at
- * all (protocol.md W7). The channel drops every datagram that is not authentic, reports
- * {@link NodeEvent.DatagramDropped}, and never answers it. Event loop only.
+ * all (protocol.md W7). The channel drops every datagram that is not authentic and reports
+ * {@link NodeEvent.DatagramDropped}. It responds to none of them, except with {@link WrongKeyNotices}. Event loop only.
  */
 public final class Channel {
 
@@ -39,7 +39,8 @@ public final class Channel {
     private final InboundMessages inbound;
     private final Alarm alarm;
     private final AddressProofs proofs = new AddressProofs();
-    private final StrangerLimit strangerLimit = new StrangerLimit();
+    private final StrangerLimit strangerLimit = new StrangerLimit(StrangerLimit.MAX_PER_SECOND);
+    private final WrongKeyNotices notices = new WrongKeyNotices();
     private Consumer<WrongKey> wrongKeys = datagram -> {};
     private Consumer<Contact> strangers = contact -> {};
     private @Nullable Receiver receiver;
@@ -183,6 +184,7 @@ public final class Channel {
             case Opening.Rejected(var reason) -> {
                 if (reason == DropReason.UNKNOWN_KEY || reason == DropReason.NOT_AUTHENTIC) {
                     wrongKeys.accept(WrongKey.of(from, datagram));
+                    notices.noticeFor(datagram, loop.uptime()).ifPresent(notice -> transport.send(from, notice));
                 }
                 drop(reason);
             }

@@ -12,8 +12,13 @@ final class StrangerLimit {
     /** More than nodes start in a second anywhere; a small part of a slow processor. */
     static final int MAX_PER_SECOND = 1_000;
 
+    private final int perSecond;
     private long second = -1;
     private int tried;
+
+    StrangerLimit(int perSecond) {
+        this.perSecond = perSecond;
+    }
 
     /** Whether to try one more; if so, it counts. */
     boolean admit(Duration uptime) {
@@ -21,6 +26,6 @@ final class StrangerLimit {
             second = uptime.toSeconds();
             tried = 0;
         }
-        return tried++ < MAX_PER_SECOND;
+        return tried++ < perSecond;
     }
 }

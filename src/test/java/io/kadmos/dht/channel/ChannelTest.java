@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,29 @@ class ChannelTest {
                 DropReason.NOT_AUTHENTIC, DropReason.TOO_SHORT);
         assertThat(bob.messages()).isEmpty();
         assertThat(stage.sent()).hasSize(3);
+    }
+
+    @Test
+    void aFirstHandshakeUnderAnotherSecretGetsOneShortNoticeWithoutKeyMaterial() {
+        Station stranger = new Station(stage, 3, ChannelSettings.DEFAULT, Station.CLUSTER,
+                Keyring.of("not the secret of the others"));
+        stranger.channel().send(Contact.unidentified(bob.contact().endpoint()), message(10).array());
+        stage.run(SECOND);
+        assertThat(stage.sent()).hasSize(2);
+        byte[] expected = Arrays.copyOf(Arrays.copyOf(stage.sent().getFirst(), Seal.HEADER_BYTES), Seal.OVERHEAD_BYTES);
+        expected[0] = (byte) Seal.MAGIC_ADDRESSED;
+        assertThat(stage.sent().getLast()).isEqualTo(expected);
+        assertThat(stranger.drops()).containsExactly(DropReason.NOT_AUTHENTIC);
+    }
+
+    @Test
+    void noticesAreRateLimited() {
+        Station stranger = new Station(stage, 3, ChannelSettings.DEFAULT, "foreign", Station.KEYRING);
+        for (int i = 0; i < 3 * WrongKeyNotices.MAX_PER_SECOND; i++) {
+            stranger.channel().send(Contact.unidentified(bob.contact().endpoint()), message(1_000).array());
+        }
+        stage.run(SECOND);
+        assertThat(stranger.drops()).hasSize(WrongKeyNotices.MAX_PER_SECOND);
     }
 
     @Test
