@@ -144,6 +144,10 @@ final class Cluster {
         present().stream().filter(machine -> !machine.isUp()).forEach(this::boot);
     }
 
+    SimulatedNodes nodes() {
+        return nodes;
+    }
+
     DiskId newDisk() {
         return new DiskId(disks.nextLong(), disks.nextLong());
     }

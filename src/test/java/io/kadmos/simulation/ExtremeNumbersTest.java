@@ -142,7 +142,7 @@ class ExtremeNumbersTest {
         return Stream.of(
                 new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
                         Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().formation().clusterId(),
-                        NodeState.ACTIVE, now() >>> 16, "x", 7)),
+                        NodeState.ACTIVE, now() >>> 16, "x", 7, false)),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeForming(members.getFirst().disk(), three.cluster().names(), 3, 4),

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness;
@@ -46,7 +45,6 @@ final class Machine {
     private @Nullable RunningProcess process;
     private long awakeSinceNanos;
     private boolean isSpoiled;
-    private @Nullable Keyring keyring;
 
     Machine(World world, Identity identity, DiskId diskId, Endpoint endpoint, SimulatedNodes nodes, Watch watch) {
         this.diskId = diskId;
@@ -193,15 +191,6 @@ final class Machine {
     /** Whether the disk was put back to an earlier state and not replaced yet. */
     boolean isRolledBack() {
         return !label.equals(diskId);
-    }
-
-    /** Later starts use this secret instead of the cluster's. */
-    void useSecret(String secret) {
-        keyring = Keyring.of(secret);
-    }
-
-    Optional<Keyring> keyring() {
-        return Optional.ofNullable(keyring);
     }
 
     Endpoint endpoint() {

@@ -1,7 +1,9 @@
 package io.kadmos.simulation;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -44,6 +46,7 @@ final class SimulatedNodes {
     private final SplittableRandom random;
     private final SplittableRandom releases;
     private final Keyring keyring = Keyring.insecure(Cluster.NAME);
+    private final Map<Integer, Keyring> otherKeyrings = new HashMap<>();
 
     SimulatedNodes(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
@@ -53,11 +56,16 @@ final class SimulatedNodes {
         this.releases = new SplittableRandom(~options.seed());
     }
 
+    /** Later starts of a machine use this secret instead of the cluster's. */
+    void useSecret(Machine machine, String secret) {
+        otherKeyrings.put(machine.index(), Keyring.of(secret));
+    }
+
     /** A node on a machine; nothing happens before it is started. */
     Node node(Machine machine, SimulatedLoop loop, Transport transport, Disk disk) {
         NodePorts ports = new NodePorts(loop, transport, disk, found -> resolve(loop, found), random.split());
         NodeIdentity identity = new NodeIdentity(Cluster.NAME, machine.identity().name(), machine.label(),
-                machine.endpoint(), "simulated", machine.keyring().orElse(keyring));
+                machine.endpoint(), "simulated", otherKeyrings.getOrDefault(machine.index(), keyring));
         return new Node(settings(machine), ports, identity, event -> happened(machine, event));
     }
 

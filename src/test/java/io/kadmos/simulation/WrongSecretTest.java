@@ -18,7 +18,7 @@ class WrongSecretTest {
         Scenario three = new Scenario(SimulationOptions.calm(seed, 3).withSpares(1, 3));
         three.pass(Duration.ofSeconds(30));
         Machine fourth = three.machine(3);
-        fourth.useSecret("not the secret of the cluster");
+        three.cluster().nodes().useSecret(fourth, "not the secret of the cluster");
         three.cluster().boot(fourth);
         three.pass(Duration.ofSeconds(2));
         three.cluster().machines().forEach(Machine::askReadiness);

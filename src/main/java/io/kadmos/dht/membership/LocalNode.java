@@ -51,6 +51,6 @@ public record LocalNode(String clusterName, String nodeName, Member asMember, lo
     /** How this node introduces itself at this moment. */
     Introduction introduction(@Nullable Id clusterId, NodeState state, Instant wallTime) {
         return new Introduction(nodeName, disk(), incarnation, advertised, clusterId, state, wallTime.toEpochMilli(),
-                release, start);
+                release, start, false);
     }
 }

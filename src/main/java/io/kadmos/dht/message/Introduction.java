@@ -42,12 +42,6 @@ public record Introduction(String nodeName, DiskId disk, long incarnation, Endpo
         Objects.requireNonNull(state);
     }
 
-    /** The introduction of a node whose cluster was not restored. */
-    public Introduction(String nodeName, DiskId disk, long incarnation, Endpoint advertised, @Nullable Id clusterId,
-            NodeState state, long wallMillis, String release, long start) {
-        this(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, start, false);
-    }
-
     /** Whether two introductions come from two processes, whatever disk each of them has. */
     public boolean isOfAnotherProcess(Introduction other) {
         return !disk.equals(other.disk) || (start != 0 && other.start != 0 && start != other.start);

@@ -185,7 +185,7 @@ final class Reader {
 
     Introduction introduction() {
         return new Introduction(text(Introduction.MAX_NAME_BYTES), disk(), u64(), endpoint(), optional(Reader::id),
-                choice(Writer.STATES), u64(), text(Introduction.MAX_RELEASE_BYTES), 0);
+                choice(Writer.STATES), u64(), text(Introduction.MAX_RELEASE_BYTES), 0, false);
     }
 
     /** Skips the padding and returns its length, in bytes. */

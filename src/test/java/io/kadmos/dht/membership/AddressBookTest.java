@@ -108,7 +108,7 @@ class AddressBookTest {
     }
 
     private static Introduction introduction(DiskId disk, long incarnation, Endpoint advertised) {
-        return new Introduction("ada", disk, incarnation, advertised, null, NodeState.ACTIVE, 0, "test", 0);
+        return new Introduction("ada", disk, incarnation, advertised, null, NodeState.ACTIVE, 0, "test", 0, false);
     }
 
     private static Moment at(int second) {

@@ -38,7 +38,8 @@ class FormingMemberTest {
 
     FormingMemberTest() {
         initiator.on(Request.Hello.class, (hello, caller, answer) -> answer.accept(new Response.Welcome(
-                new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7))));
+                new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7,
+                        false))));
         initiator.connect();
         member.start();
         town.loop.runFor(SOON);

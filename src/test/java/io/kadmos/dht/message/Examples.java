@@ -59,7 +59,7 @@ final class Examples {
     private static final Formation FORMATION = new Formation(List.of(MEMBER), 3, SlotSpace.DEFAULT);
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);
     private static final Introduction INTRODUCTION = new Introduction("node-1", DISK, 3, ENDPOINT, NODE,
-            NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0);
+            NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0, false);
 
     private Examples() {}
 

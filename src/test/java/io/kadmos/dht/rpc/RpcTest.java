@@ -299,7 +299,7 @@ class RpcTest {
     @Test
     void greetsANodeWhoseNameItDoesNotKnowAndAsksItNothingElse() {
         Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
-                NodeState.JOINING, 0, "test", 7);
+                NodeState.JOINING, 0, "test", 7, false);
         bob.rpc().on(Request.Hello.class, (_, _, answer) -> answer.accept(new Response.Welcome(who)));
         answerPings();
         Contact unnamed = new Contact(Id.ZERO, bob.contact().endpoint());
