@@ -1,15 +1,20 @@
 package io.kadmos.config;
 
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.config.KadmosSettings.Storage.Engine;
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.StorageException;
+import io.kadmos.dht.storage.StoredMembers;
 import io.kadmos.machine.DiskListener;
 import io.kadmos.machine.MemoryDisk;
 import io.kadmos.machine.OwnSecret;
@@ -26,6 +31,9 @@ import io.kadmos.machine.StorageDirectory;
  */
 record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> ownSecret, LongSupplier bytes,
         Runnable closing) implements AutoCloseable {
+
+    /** Far longer than a working disk takes to read the states of all slots. */
+    private static final long READ_TIMEOUT_MINUTES = 5;
 
     static NodeStorage open(KadmosSettings settings, HeapShares shares, EventLoop loop, RandomGenerator random,
             DiskListener listener) {
@@ -57,7 +65,11 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
                     settings.storage().highWatermark().fraction(), shares.diskQueueBytes(),
                     shares.blockCacheBytes()), loop, listener);
             directory.confirm();
-            Supplier<String> ownSecret = () -> OwnSecret.of(settings.node().dataDir(), random);
+            Supplier<String> ownSecret = () -> {
+                checkOwnSecret(settings.node().dataDir(),
+                        hasOtherMembers(disk, loop, Id.ofNode(settings.cluster().name(), nodeName)));
+                return OwnSecret.of(settings.node().dataDir(), random);
+            };
             return new NodeStorage(nodeName, diskId, disk, ownSecret, disk::bytes, () -> {
                 disk.close();
                 directory.close();
@@ -66,6 +78,29 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
             directory.close();
             throw e;
         }
+    }
+
+    /**
+     * No other node has the secret that a node generates for itself. In version 0.1.0 a node without a secret used the
+     * public key of {@code kadmos.peer.insecure}, so other nodes may have joined it; that key is never used unasked.
+     */
+    private static void checkOwnSecret(Path dataDirectory, boolean hasOtherMembers) {
+        if (!hasOtherMembers) {
+            return;
+        }
+        String problem = "kadmos.cluster.secret is missing, but this node shares its data with other nodes, which"
+                + " cannot reach it without one. Set the same kadmos.cluster.secret (or kadmos.cluster.keyring-dir) on"
+                + " all nodes, or set kadmos.peer.insecure=true if the other nodes run without encryption";
+        if (!OwnSecret.isStored(dataDirectory)) {
+            throw new SettingException(problem);
+        }
+        SettingWarnings.warn(problem);
+    }
+
+    private static boolean hasOtherMembers(Disk disk, EventLoop loop, Id self) {
+        CompletableFuture<Boolean> found = new CompletableFuture<>();
+        loop.execute(() -> StoredMembers.hasOthers(disk, self, found::complete));
+        return found.orTimeout(READ_TIMEOUT_MINUTES, TimeUnit.MINUTES).join();
     }
 
     private static String nodeName(KadmosSettings settings, Optional<String> stored) {

@@ -49,6 +49,11 @@ public final class OwnSecret {
         }
     }
 
+    /** Whether a directory has a secret. */
+    public static boolean isStored(Path directory) {
+        return Files.exists(directory.resolve(FILE));
+    }
+
     /** A secret that is kept nowhere. */
     public static String draw(RandomGenerator random) {
         byte[] secret = new byte[BYTES];

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -219,6 +220,17 @@ final class ProcessNode {
     String metrics() throws IOException, InterruptedException {
         return client.send(HttpRequest.newBuilder(URI.create("http://" + managementAddress() + "/actuator/prometheus"))
                 .timeout(REQUEST_TIMEOUT).build(), BodyHandlers.ofString()).body();
+    }
+
+    /** Waits until its metrics contain a regular expression. */
+    void awaitMetric(String regex) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (!Pattern.compile(regex).matcher(metrics()).find()) {
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError(name() + " has no metric " + regex + "\n" + tail());
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     /** Asks it to leave. */
