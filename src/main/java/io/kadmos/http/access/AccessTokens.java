@@ -3,12 +3,8 @@ package io.kadmos.http.access;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-
-import io.kadmos.dht.record.Bytes;
 
 /**
  * The tokens that are in force, at most {@value #MAX_TOKENS}. Immutable: a reload replaces all of them at once.
@@ -21,18 +17,7 @@ public final class AccessTokens {
 
     private final List<AccessToken> tokens;
 
-    /** @throws IllegalArgumentException if there are too many, or two have the same name or hash */
     AccessTokens(List<AccessToken> tokens) {
-        if (tokens.size() > MAX_TOKENS) {
-            throw new IllegalArgumentException("at most " + MAX_TOKENS + " tokens, not " + tokens.size());
-        }
-        Set<String> names = new HashSet<>();
-        Set<Bytes> hashes = new HashSet<>();
-        for (AccessToken token : tokens) {
-            if (!names.add(token.name()) || !hashes.add(token.sha256())) {
-                throw new IllegalArgumentException(token + " or its sha256 stands there twice");
-            }
-        }
         this.tokens = List.copyOf(tokens);
     }
 
