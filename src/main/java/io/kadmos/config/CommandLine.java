@@ -81,7 +81,7 @@ public sealed interface CommandLine {
                 : "the argument \"" + printable(argument) + "\" is not understood: " + hint(argument));
     }
 
-    /** Repeating a list in the same spelling adds elements. Repeating any other setting would lose or garble a value. */
+    /** Repeating a list in the same spelling adds elements. Repeating another setting would garble its value. */
     private static Optional<String> repeated(String name, List<String> given) {
         if (!name.startsWith("--") || SWITCHES.contains(name)) {
             return Optional.empty();

@@ -31,7 +31,7 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
                 }
                 String file = each.getFileName().toString();
                 secrets.put(file.substring(0, file.length() - SUFFIX.length()),
-                        SettingFiles.text(each, MAX_FILE_BYTES).strip());
+                        SettingFiles.secret(each, MAX_FILE_BYTES).strip());
             }
         } catch (IOException e) {
             throw new IllegalArgumentException(directory + " cannot be read: " + e.getClass().getSimpleName(), e);
@@ -44,8 +44,15 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
         String sealing = secrets.get(primary);
         if (sealing == null) {
             throw new IllegalArgumentException("the file primary must name one of " + secrets.keySet()
-                    .stream().sorted().toList());
+                    .stream().sorted().toList() + ", without " + SUFFIX);
         }
+        secrets.forEach((name, secret) -> {
+            if (secret.length() < Keyring.MIN_SECRET_LENGTH) {
+                throw new IllegalArgumentException(name + SUFFIX + " must have at least " + Keyring.MIN_SECRET_LENGTH
+                        + " characters");
+            }
+            InvisibleCharacters.report("the keyring file " + name + SUFFIX, secret);
+        });
         List<String> others = secrets.entrySet().stream().filter(each -> !each.getKey().equals(primary))
                 .map(Map.Entry::getValue).toList();
         return Keyring.of(sealing, others);
