@@ -71,14 +71,14 @@ kadmos:
     # Of a batch, POST /kv/: enough that the request itself costs next to nothing, few enough that a client which has to
     # begin again repeats little.
     max-batch-operations: 1000
-    # The body of a batch: some of the largest values. What of it has arrived may be in memory at once.
-    max-batch-bytes: 8MB
+    # The body of a batch, which may be in memory at once. 8 MiB and 64 KiB: one value of 1 MiB fits even if every
+    # character of its Base64 is a JSON escape.
+    max-batch-bytes: 8256KB
     # Keys and folders on one page of a listing. So many are an answer of some 150 KB, and a turn of a few milliseconds
     # for each node: requests of others do not wait longer. A client asks for the next page, or streams all of them.
     max-page-keys: 1000
-    # Clients that have a stream of changes, GET /kv/...?follow. Each takes 8 KB, and with all of them an event is on its
-    # way for some tenths of a second; there are fewer if a twelfth of the heap does not suffice. Their connections come
-    # on top of server.tomcat.max-connections.
+    # Clients that have a stream of changes, GET /kv/...?follow. Each keeps the buffers of a request, so a small heap
+    # allows fewer (see operations.md). They do not count towards server.tomcat.max-connections.
     max-followers: 10000
     # Requests a second from one address, an IPv6 client's /64 counting as one; up to so many may come at once. Above it
     # 429. Everything on this port counts, keys and /cluster alike, but the pages of the console. Off by default: with
@@ -89,11 +89,12 @@ kadmos:
     # their visitors, and read the answers (CORS). Blank: no pages but the console. *, with auth.mode token only: all.
     allowed-origins:
     # Comma-separated, like kadmos.example.com or *.example.com: the names in the header Host that are answered to.
-    # Where names are given, addresses and loopback names count too. Blank: all, but loopback names only where the node
-    # listens on loopback only, so that no page reaches it by a name that was pointed there. *: all.
+    # Where names are given, addresses and loopback names count too. *: all. Blank: all; but a node that listens on
+    # loopback only and has no tokens accepts loopback names only, which stops DNS rebinding.
     allowed-hosts:
-    # How many of the connections, the followers and the 32 event streams one address may have, an IPv6 client's /64 counting as
-    # one: others still find room then. Behind a proxy all clients have its address: 100%, and limit them there.
+    # One address (or IPv6 /64) may use all connections, followers and event streams while some are free. At the limit,
+    # an address that holds more than this share loses one to each new client from an address that holds less.
+    # 100%: never.
     share-per-address: 50%
     auth:
       # none: a client that reaches the port may do everything. token: every request but those for the console, health
@@ -139,6 +140,9 @@ server:
     keep-alive-timeout: 75s
     # A connection may live for as long as it is used.
     max-keep-alive-requests: -1
+    # How much of a rejected request body is read and discarded, so that a client that sends before it reads still
+    # receives the response (413, 401, ...). The 30 s limit for a body applies as well.
+    max-swallow-size: 256MB
     # The way to the console names no scheme and no host: a proxy that ends TLS has other ones.
     use-relative-redirects: true
 

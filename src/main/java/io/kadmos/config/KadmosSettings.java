@@ -168,7 +168,7 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
      *
      * @param engine rocksdb, or memory: an empty disk at every start
      * @param sync whether a write is acknowledged only after it is durable
-     * @param highWatermark share of the volume above which the node takes no more writes
+     * @param highWatermark share of the volume above which the node rejects writes; deletes still work
      */
     record Storage(Engine engine, boolean sync, Share highWatermark) {
 
@@ -228,9 +228,10 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
      * @param maxPageKeys keys and folders on one page of a listing
      * @param maxFollowers clients that have a stream of changes
      * @param rateLimit requests a second from one address, or off
-     * @param sharePerAddress the part of the connections and event streams that one address may have
+     * @param sharePerAddress the share of connections, followers and event streams that one address keeps when the
+     *        node is at its limit
      * @param allowedOrigins origins of other web pages that may use this node
-     * @param allowedHosts names by which browsers may call this node
+     * @param allowedHosts host names by which clients may call this node
      * @param auth how clients prove who they are
      */
     record Http(Duration requestDeadline, int maxInFlight, int maxBatchOperations, DataSize maxBatchBytes,
