@@ -20,7 +20,7 @@ final class InvisibleCharacters {
 
     private InvisibleCharacters() {}
 
-    /** Logs a warning for each end of a secret that is invisible. @param source the setting or the file */
+    /** Logs a warning for each end of a secret that is invisible, naming the setting or file that it is from. */
     static void report(String source, String secret) {
         int[] characters = secret.codePoints().toArray();
         int start = 0;
