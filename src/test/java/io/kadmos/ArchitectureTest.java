@@ -100,6 +100,20 @@ final class ArchitectureTest {
             .should().dependOnClassesThat().resideInAnyPackage("io.vertx..", "io.netty..", "org.rocksdb..");
 
     @ArchTest
+    static final ArchRule onlyOnePackageKnowsTomcat = noClasses().that().resideOutsideOfPackage("io.kadmos.http.tomcat")
+            .should().dependOnClassesThat().resideInAnyPackage("org.apache.catalina..", "org.apache.coyote..",
+                    "org.apache.tomcat..", "org.springframework.boot.tomcat..");
+
+    /** A class that is added here needs its assumptions checked in {@code TomcatInternalsIT}. */
+    @ArchTest
+    static void fewClassesExtendTomcatInternals(JavaClasses shipped) {
+        assertThat(shipped.stream().filter(each -> each.getAllRawSuperclasses().stream()
+                .anyMatch(resideInAnyPackage("org.apache.coyote..", "org.apache.tomcat..")))
+                .map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrder("ClientProtocol", "ClientEndpoint", "WatchedConnection", "StrictReader");
+    }
+
+    @ArchTest
     static final ArchRule coreAndMachineDoNotKnowSpring = noClasses().that().resideInAnyPackage(DHT, MACHINE)
             .should().dependOnClassesThat().resideInAPackage("org.springframework..").allowEmptyShould(true);
 

@@ -21,7 +21,6 @@ import io.kadmos.http.backup.BackupFormat;
 import io.kadmos.http.backup.Backups;
 import io.kadmos.http.backup.Insistence;
 import io.kadmos.http.batch.BatchLimits;
-import io.kadmos.http.edge.Farewell;
 import io.kadmos.http.following.FollowerPlaces;
 import io.kadmos.http.following.Follows;
 import io.kadmos.http.kv.KeyHandlers;
@@ -29,6 +28,7 @@ import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
 import io.kadmos.http.listing.Listings;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.http.tomcat.Farewell;
 import io.kadmos.observability.NodeMeters;
 
 /** Wires the parts of the gateway that need the node and its settings. */

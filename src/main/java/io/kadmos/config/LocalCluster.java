@@ -78,7 +78,7 @@ public final class LocalCluster {
                 "--kadmos.node.stop-delay=0s",
                 "--kadmos.limits.heap-share=" + 100 / NODES + "%",
                 "--logging.level.io.kadmos.dht=warn",
-                "--logging.level.io.kadmos.http.edge=warn",
+                "--logging.level.io.kadmos.http.tomcat=warn",
                 "--logging.level.io.kadmos.observability=warn",
                 "--logging.pattern.console=" + PATTERN);
     }

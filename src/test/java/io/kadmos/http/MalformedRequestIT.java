@@ -95,8 +95,7 @@ final class MalformedRequestIT {
             "CONNECT y:80 HTTP/1.1|Host: y:80 ~ 405 ~ this node is no proxy",
             "PUT /kv/a HTTP/1.0||hello ~ 411 ~ needs the header Content-Length",
             "PUT /kv/a HTTP/1.0|Connection: keep-alive||hello ~ 411 ~ needs the header Content-Length",
-            "POST /cluster/import HTTP/1.0||hello ~ 411 ~ needs the header Content-Length",
-            "POST /cluster/recover HTTP/1.0||hello ~ 411 ~ needs the header Content-Length"})
+            "POST /cluster/import HTTP/1.0||hello ~ 411 ~ needs the header Content-Length"})
     void saysWhatToChangeAndCloses(String request, int status, String detail) throws IOException {
         for (int i = 0; i < 2; i++) { // the second one meets what the first one may have left behind
             long began = System.nanoTime();

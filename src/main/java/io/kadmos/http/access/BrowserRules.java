@@ -53,17 +53,17 @@ public final class BrowserRules {
     }
 
     /** Whether any foreign origin is allowed, so that answers depend on the origin. */
-    boolean knowsOrigins() {
+    public boolean knowsOrigins() {
         return anyOrigin || !origins.isEmpty();
     }
 
     /** Whether pages of a foreign origin may send requests. */
-    boolean allowsOrigin(String origin) {
+    public boolean allowsOrigin(String origin) {
         return anyOrigin || isNamed(origin);
     }
 
     /** Whether an origin is allowed by name: only then may its pages let the browser add what it knows of the user. */
-    boolean isNamed(String origin) {
+    public boolean isNamed(String origin) {
         return Origin.parse(origin).filter(origins::contains).isPresent();
     }
 
@@ -73,7 +73,7 @@ public final class BrowserRules {
      *
      * @param loopbackOnly whether the node listens on loopback only; then the default is strict
      */
-    boolean allowsHost(String header, boolean loopbackOnly) {
+    public boolean allowsHost(String header, boolean loopbackOnly) {
         if (anyHost || (hosts.isEmpty() && !loopbackOnly)) {
             return true;
         }

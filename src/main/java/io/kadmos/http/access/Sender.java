@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param origin the header {@code Origin}; null if there is none
  * @param foreign whether the page is not one that this node has served
  */
-record Sender(@Nullable String origin, boolean foreign) {
+public record Sender(@Nullable String origin, boolean foreign) {
 
     /** Reads the headers of a request. Whatever is there more than once is of no browser, and foreign. */
-    static Sender of(HttpServletRequest request) {
+    public static Sender of(HttpServletRequest request) {
         List<String> origins = Collections.list(request.getHeaders("Origin"));
         List<String> sites = Collections.list(request.getHeaders("Sec-Fetch-Site"));
         String origin = origins.isEmpty() ? null : origins.getFirst();

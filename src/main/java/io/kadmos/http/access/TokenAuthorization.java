@@ -54,7 +54,7 @@ public final class TokenAuthorization {
      *
      * @throws Problem if the token does not allow it, or the path names no key
      */
-    void check(HttpServletRequest request) {
+    public void check(HttpServletRequest request) {
         String path = request.getRequestURI();
         if (OPEN.matcher(path).matches()) {
             return;

@@ -20,7 +20,6 @@ import io.kadmos.http.backup.BackupLine.Header;
 import io.kadmos.http.backup.Import.Rules;
 import io.kadmos.http.backup.Import.Tally;
 import io.kadmos.http.connection.ServedConnection;
-import io.kadmos.http.edge.EdgeValve;
 import io.kadmos.http.kv.BodyRules;
 import io.kadmos.http.kv.OperationIds;
 import io.kadmos.http.kv.Query;
@@ -54,7 +53,7 @@ final class BackupController {
                 throw problem;
             }
             response.flushBuffer();
-            EdgeValve.cut(request);
+            ServedConnection.abortResponse(request);
         }
     }
 

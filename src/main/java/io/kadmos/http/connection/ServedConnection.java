@@ -63,9 +63,6 @@ public final class ServedConnection {
         control(request).abortResponse();
     }
 
-    /** Has no effect: the write buffer of a connection has a fixed size. */
-    public static void expectAnswer(HttpServletRequest request, int bytes) {}
-
     /** Whether the client of a request without a body has closed its connection. */
     public static boolean hasLeft(HttpServletRequest request) {
         return control(request).hasLeft();

@@ -69,7 +69,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         ByteRange range = range(bytes.length).orElse(null);
         response.setHeader("Accept-Ranges", "bytes");
         response.setHeader("X-Content-Type-Options", "nosniff");
-        StoredContentType.set(request, value.body().contentType());
+        ServedConnection.setExactContentType(request, value.body().contentType());
         if (!value.body().contentEncoding().isEmpty()) {
             response.setHeader("Content-Encoding", value.body().contentEncoding());
         }
@@ -81,7 +81,6 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         int length = range == null ? bytes.length : range.end() - range.start();
         response.setContentLength(length);
         if (!request.getMethod().equals("HEAD")) {
-            ServedConnection.expectAnswer(request, length);
             response.getOutputStream().write(bytes, start, length);
         }
     }

@@ -20,7 +20,6 @@ import io.kadmos.http.Admission;
 import io.kadmos.http.Operations;
 import io.kadmos.http.Outcomes;
 import io.kadmos.http.connection.ServedConnection;
-import io.kadmos.http.edge.EdgeValve;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.listing.PageView.Line;
@@ -69,7 +68,6 @@ public final class Listings implements KeyHandlers.Handler {
                 byte[] body = json.writeValueAsBytes(PageView.of(page));
                 response.setContentType("application/json");
                 response.setContentLength(body.length);
-                ServedConnection.expectAnswer(request, body.length);
                 response.getOutputStream().write(body);
             });
         } else if (streams.tryAcquire()) {
@@ -107,7 +105,7 @@ public final class Listings implements KeyHandlers.Handler {
             if (!response.isCommitted()) {
                 throw problem;
             }
-            EdgeValve.cut(request);
+            ServedConnection.abortResponse(request);
         }
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * is, gives none to a page of another origin unasked, and runs nothing of it: a value may be a page that a stranger
  * wrote, and would otherwise act as a page of this node. The console has a policy of its own. Stateless.
  */
-public final class AnswerHeaders {
+final class AnswerHeaders {
 
     private static final String POLICY = "Content-Security-Policy";
     private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
@@ -32,7 +32,7 @@ public final class AnswerHeaders {
     }
 
     /** Sets them; a servlet may set another policy afterwards. */
-    public static void set(@Nullable String rawPath, HttpServletResponse response) {
+    static void set(@Nullable String rawPath, HttpServletResponse response) {
         of(rawPath, KEYS).forEach(response::setHeader);
     }
 

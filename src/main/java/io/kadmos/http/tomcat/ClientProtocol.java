@@ -28,7 +28,7 @@ public final class ClientProtocol extends Http11NioProtocol {
     }
 
     /** Sets the writer of responses to requests that cannot be parsed. */
-    public void answerWith(ProblemWriter writer) {
+    void answerWith(ProblemWriter writer) {
         problems = writer;
     }
 

@@ -92,10 +92,11 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
     public boolean hasLeft() {
         ByteBuffer next = ByteBuffer.allocate(1);
         try {
-            if (socketWrapper.read(false, next) > 0) {
+            int read = socketWrapper.read(false, next);
+            if (read > 0) {
                 socketWrapper.unRead(next.flip()); // of the next request
             }
-            return false;
+            return read < 0;
         } catch (IOException _) {
             return true;
         }

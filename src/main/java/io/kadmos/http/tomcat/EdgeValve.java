@@ -1,7 +1,6 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
-import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -10,19 +9,17 @@ import org.apache.coyote.AbstractProtocol;
 
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.Outcomes;
-import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
-import io.kadmos.http.tomcat.AnswerHeaders;
 
 /**
  * The outermost valve of Tomcat. It refuses paths that Tomcat would rewrite before a servlet sees them, and paths and
  * queries that are not UTF-8. It turns the refusals of Tomcat itself into problems: malformed request lines and heads,
  * methods, unknown paths. Runs on the thread of the request.
  */
-public final class EdgeValve extends ValveBase {
+final class EdgeValve extends ValveBase {
 
     private final ProblemWriter problems;
     private final KeyPath keys;
@@ -31,14 +28,6 @@ public final class EdgeValve extends ValveBase {
         super(true);
         this.problems = problems;
         this.keys = keys;
-    }
-
-    /**
-     * Closes the connection behind an answer that has begun and cannot be completed, so that no client takes it for
-     * complete.
-     */
-    public static void cut(HttpServletRequest request) {
-        ServedConnection.abortResponse(request);
     }
 
     @Override

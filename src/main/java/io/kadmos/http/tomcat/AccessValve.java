@@ -1,4 +1,4 @@
-package io.kadmos.http.access;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
 import java.io.IOException;
@@ -6,6 +6,7 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
+import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
@@ -14,12 +15,12 @@ import io.kadmos.http.problem.ProblemWriter;
  * {@link RateLimitValve}: no servlet sees a refused request, and the server does not read its body. Runs on the thread
  * of the request.
  */
-public final class AccessValve extends ValveBase {
+final class AccessValve extends ValveBase {
 
     private final TokenAuthorization authorization;
     private final ProblemWriter problems;
 
-    public AccessValve(TokenAuthorization authorization, ProblemWriter problems) {
+    AccessValve(TokenAuthorization authorization, ProblemWriter problems) {
         super(true);
         this.authorization = authorization;
         this.problems = problems;

@@ -1,4 +1,4 @@
-package io.kadmos.http.access;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
 import java.io.IOException;
@@ -10,6 +10,8 @@ import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.AbstractProtocol;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.http.access.BrowserRules;
+import io.kadmos.http.access.Sender;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
@@ -19,7 +21,7 @@ import io.kadmos.http.problem.ProblemWriter;
  * {@code EdgeValve} and in front of {@link RateLimitValve}, for a preflight carries no token. Runs on the thread of the
  * request.
  */
-public final class BrowserValve extends ValveBase {
+final class BrowserValve extends ValveBase {
 
     /** The methods of all paths; a path that lacks one of them says so by itself. */
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE";
@@ -36,7 +38,7 @@ public final class BrowserValve extends ValveBase {
     private final BrowserRules rules;
     private final ProblemWriter problems;
 
-    public BrowserValve(BrowserRules rules, ProblemWriter problems) {
+    BrowserValve(BrowserRules rules, ProblemWriter problems) {
         super(true);
         this.rules = rules;
         this.problems = problems;

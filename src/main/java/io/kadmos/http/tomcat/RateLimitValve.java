@@ -1,4 +1,4 @@
-package io.kadmos.http.access;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
 import java.io.IOException;
@@ -6,6 +6,8 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
+import io.kadmos.http.access.ClientNetwork;
+import io.kadmos.http.access.RateLimit;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
@@ -15,14 +17,14 @@ import io.kadmos.http.problem.ProblemWriter;
  * browser requests all of them at once. The client's address is that of the connection, or the one in a proxy's header
  * where Tomcat is configured to trust that header. Runs on the thread of the request.
  */
-public final class RateLimitValve extends ValveBase {
+final class RateLimitValve extends ValveBase {
 
     private static final String PAGES = "/console/";
 
     private final RateLimit limit;
     private final ProblemWriter problems;
 
-    public RateLimitValve(RateLimit limit, ProblemWriter problems) {
+    RateLimitValve(RateLimit limit, ProblemWriter problems) {
         super(true);
         this.limit = limit;
         this.problems = problems;

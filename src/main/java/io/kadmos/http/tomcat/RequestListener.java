@@ -1,4 +1,4 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,4 +1,4 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -15,16 +15,12 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.access.AccessValve;
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.http.access.BrowserValve;
 import io.kadmos.http.access.RateLimit;
-import io.kadmos.http.access.RateLimitValve;
 import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.kv.BodyReader;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.problem.ProblemWriter;
-import io.kadmos.http.tomcat.ClientProtocol;
 
 /**
  * Configures Tomcat for the gateway. It leaves paths alone, because the key is the raw path. It bounds the time of slow

@@ -1,4 +1,4 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +14,6 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.http.access.BrowserValve;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.problem.ProblemWriter;
 

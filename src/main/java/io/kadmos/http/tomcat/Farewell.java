@@ -1,4 +1,4 @@
-package io.kadmos.http.edge;
+package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
 import java.io.IOException;
