@@ -50,19 +50,6 @@ public final class ArrivingBytes {
         return read;
     }
 
-    /**
-     * Takes a part of an array, which must not exceed the bound.
-     *
-     * @throws io.kadmos.http.problem.Problem if there is no room
-     */
-    void append(byte[] from, int start, int count) {
-        if (length + count > bytes.length) {
-            resize(Math.min(most, Math.max(length + count, GROWTH * length)));
-        }
-        System.arraycopy(from, start, bytes, length, count);
-        length += count;
-    }
-
     /** All that has arrived. The caller gives their room back when it needs them no longer. */
     public byte[] complete() {
         resize(length);

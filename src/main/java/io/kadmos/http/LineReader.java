@@ -1,9 +1,12 @@
 package io.kadmos.http;
 
+import java.nio.charset.CharacterCodingException;
+import java.util.zip.ZipException;
+import java.util.function.Function;
+import java.util.Arrays;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/** Reads a body line by line, with one line in memory at a time, and skips empty lines. For one thread; blocks. */
+/**
+ * Reads a body of JSON lines, in any encoding that {@link JsonInput} supports, and skips blank lines. Each line is
+ * streamed to a parser. An escape sequence counts as one byte towards the line limit and the memory budget, because the
+ * parser keeps one character for it. For one thread; blocks.
+ */
 public final class LineReader {
 
     /**
@@ -23,10 +30,12 @@ public final class LineReader {
     public static final Duration MAX_LINE_TIME = Duration.ofSeconds(30);
 
     private static final int BUFFER_BYTES = 1 << 13;
-    /** The most bytes of a line that counts as empty: a carriage return and a few spaces. */
-    private static final int MAX_BLANKS = 8;
+    /** A parser collects a string as UTF-16. */
+    private static final int BYTES_PER_CHARACTER = 2;
+    private static final int MAX_RESERVED_AHEAD = 64 << 10;
+    private static final int HEX_DIGITS_OF_ESCAPE = 4;
 
-    private final InputStream in;
+    private InputStream in;
     private final int maxLineBytes;
     private final Room room;
     private final LongSupplier nanoTime;
@@ -37,6 +46,7 @@ public final class LineReader {
     private long number;
     private long bytes;
     private boolean isInsideLine;
+    private boolean isStarted;
     private boolean isOver;
 
     /**
@@ -62,73 +72,120 @@ public final class LineReader {
     }
 
     /**
-     * The next line that is not empty, without its end; null behind the last one. The caller gives its room back.
+     * Parses the next line that is not blank; null after the last line. The parser must read the line to its end.
      *
-     * @throws Problem if the line is too long, or there is no room for it, or it does not arrive. The next call goes on
-     *     with the line behind it; if nothing can be read any more, it returns null
+     * @throws Problem if the line is too long, exceeds the memory budget, does not arrive, or is rejected by the
+     *     parser. The next call continues with the following line, or returns null if the body cannot be read further
      */
-    public byte @Nullable [] next() {
-        for (int empty = 0; empty <= MAX_EMPTY_LINES; empty++) {
-            byte[] line = line();
-            if (line == null || !isBlank(line)) {
-                return line;
-            }
-            room.give(line.length);
-        }
-        throw end("more than " + MAX_EMPTY_LINES + " empty lines");
-    }
-
-    private byte @Nullable [] line() {
+    public <T> @Nullable T next(Function<InputStream, T> parser) {
         number++;
         startNanos = nanoTime.getAsLong();
-        if (isInsideLine) {
-            skip();
-        }
-        ArrivingBytes line = new ArrivingBytes(maxLineBytes, room);
-        byte[] complete = null;
-        try {
-            boolean ended = false;
-            while (!ended && fill()) {
-                isInsideLine = true;
-                int end = endOfLine();
-                if (line.length() + end - position > maxLineBytes) {
-                    throw new Problem(Kind.VALUE_TOO_LARGE, "longer than " + maxLineBytes + " bytes");
-                }
-                line.append(buffer, position, end - position);
-                ended = passed(end);
-            }
-            complete = ended || line.length() > 0 ? line.complete() : null;
-            return complete;
-        } finally {
-            if (complete == null) {
-                line.discard();
-            }
-        }
-    }
-
-    private void skip() {
         while (isInsideLine && fill()) {
-            passed(endOfLine());
+            isInsideLine = buffer[position++] != '\n';
+        }
+        int indent = skipBlanks();
+        if (!fill()) {
+            return null;
+        }
+        isInsideLine = true;
+        Line line = new Line(indent);
+        try {
+            return parser.apply(line);
+        } finally {
+            room.give(line.reserved);
         }
     }
 
-    private int endOfLine() {
-        int end = position;
-        while (end < limit && buffer[end] != '\n') {
-            end++;
+    /** Discards the rest of the body. @throws Problem if it does not arrive */
+    public void skipRest() {
+        startNanos = nanoTime.getAsLong();
+        while (fill()) {
+            position = limit;
         }
-        return end;
     }
 
-    /** Goes on behind a place. Returns whether it is the end of the line. */
-    private boolean passed(int end) {
-        position = end + 1;
-        isInsideLine = end == limit;
-        return !isInsideLine;
+    /** Skips blank lines and the indentation of the next line, and returns the length of the indentation. */
+    private int skipBlanks() {
+        int indent = 0;
+        int empty = 0;
+        for (int skipped = 0; fill() && " \t\r\n".indexOf(buffer[position]) >= 0; skipped++) {
+            indent++;
+            if (buffer[position++] == '\n') {
+                if (++empty > MAX_EMPTY_LINES) {
+                    throw end("more than " + MAX_EMPTY_LINES + " empty lines");
+                }
+                indent = 0;
+                number++;
+                startNanos = nanoTime.getAsLong();
+            }
+            if (skipped > maxLineBytes) {
+                throw end("more than " + maxLineBytes + " bytes of white space");
+            }
+        }
+        return indent;
     }
 
-    private static boolean isBlank(byte[] line) {
-        return line.length <= MAX_BLANKS && new String(line, StandardCharsets.ISO_8859_1).isBlank();
+    /** The current line without its line feed. Repeats the indentation, so that the parser reports true columns. */
+    private final class Line extends InputStream {
+
+        private int indent;
+        /** The bytes so far, with each escape sequence counted once. */
+        private int length;
+        private int reserved;
+        private boolean isAfterBackslash;
+        private int hexDigitsLeft;
+
+        Line(int indent) {
+            this.indent = indent;
+        }
+
+        @Override
+        public int read() {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int most) {
+            int count = Math.min(indent, most);
+            Arrays.fill(into, offset, offset + count, (byte) ' ');
+            indent -= count;
+            while (count < most && isInsideLine && (position < limit || (count == 0 && fill()))) {
+                byte next = buffer[position++];
+                isInsideLine = next != '\n';
+                if (isInsideLine) {
+                    into[offset + count++] = next;
+                    measure(next);
+                }
+            }
+            if (length > maxLineBytes) {
+                throw new Problem(Kind.VALUE_TOO_LARGE, "longer than " + maxLineBytes + " bytes");
+            }
+            reserve();
+            return count == 0 && most > 0 ? -1 : count;
+        }
+
+        /** In growing steps: many small ones would use the share of the budget that is kept for small requests. */
+        private void reserve() {
+            int needed = length * BYTES_PER_CHARACTER;
+            if (needed > reserved) {
+                int total = Math.min(needed + Math.min(reserved, MAX_RESERVED_AHEAD), maxLineBytes * BYTES_PER_CHARACTER);
+                room.take(total - reserved);
+                reserved = total;
+            }
+        }
+
+        private void measure(byte next) {
+            if (isAfterBackslash) {
+                isAfterBackslash = false;
+                hexDigitsLeft = next == 'u' ? HEX_DIGITS_OF_ESCAPE : 0;
+            } else if (hexDigitsLeft > 0) {
+                hexDigitsLeft--;
+            } else {
+                isAfterBackslash = next == '\\';
+                length++;
+            }
+        }
     }
 
     /** Whether there is something behind the position, for which this waits. */
@@ -140,8 +197,18 @@ public final class LineReader {
             return false;
         }
         position = 0;
+        limit = 0;
+        isOver = true; // unless the read succeeds
         try {
+            if (!isStarted) {
+                isStarted = true;
+                in = JsonInput.utf8(in);
+            }
             limit = in.read(buffer);
+        } catch (CharacterCodingException e) {
+            throw end("invalid UTF-16 in this line or soon after it");
+        } catch (ZipException e) {
+            throw end("the gzip data is corrupt: " + e.getMessage());
         } catch (SocketTimeoutException e) {
             throw tooSlow();
         } catch (IOException e) {

@@ -1,5 +1,9 @@
 package io.kadmos.http;
 
+import org.jspecify.annotations.Nullable;
+import java.io.UncheckedIOException;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,38 +21,36 @@ final class LineReaderTest {
 
     private static final int LONGEST = 20_000;
 
-    private final Admission admission = new Admission(1, 2 * LONGEST);
+    private final Admission admission = new Admission(1, 4 * LONGEST);
 
     @Test
-    void takesRoomForEachLineAndForNothingElse() {
+    void reservesMemoryOnlyWhileALineIsParsed() {
         LineReader lines = reader(stream("one\r\n\n \nlonger\n" + "x".repeat(LONGEST) + "\nlast"));
         for (int length : new int[]{"one\r".length(), "longer".length(), LONGEST, "last".length()}) {
-            assertThat(Objects.requireNonNull(lines.next())).hasSize(length);
-            assertThat(admission.bytes()).isEqualTo(length);
-            admission.give(length);
+            assertThat(Objects.requireNonNull(next(lines))).hasSize(length);
+            assertThat(admission.bytes()).isZero();
         }
         assertThat(lines.number()).isEqualTo(6);
-        assertThat(lines.next()).isNull();
+        assertThat(next(lines)).isNull();
         assertThat(admission.bytes()).isZero();
     }
 
     @Test
     void goesOnBehindALineThatIsTooLong() {
         LineReader lines = reader(stream("x".repeat(3 * LONGEST) + "\nnext"));
-        assertThatThrownBy(lines::next).isInstanceOf(Problem.class).hasMessage("longer than 20000 bytes");
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("longer than 20000 bytes");
         assertThat(admission.bytes()).isZero();
-        assertThat(lines.next()).asString(US_ASCII).isEqualTo("next");
+        assertThat(next(lines)).isEqualTo("next");
         assertThat(lines.number()).isEqualTo(2);
     }
 
     @Test
     void goesOnBehindALineForWhichThereIsNoRoom() {
         LineReader lines = reader(stream("x".repeat(LONGEST) + "\nnext"));
-        admission.take(LONGEST);
-        admission.take(LONGEST / 2);
-        assertThatThrownBy(lines::next).isInstanceOf(Problem.class).hasMessageContaining("memory");
-        assertThat(admission.bytes()).isEqualTo(LONGEST + LONGEST / 2);
-        assertThat(lines.next()).asString(US_ASCII).isEqualTo("next");
+        admission.take(3 * LONGEST);
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessageContaining("memory");
+        assertThat(admission.bytes()).isEqualTo(3 * LONGEST);
+        assertThat(next(lines)).isEqualTo("next");
     }
 
     @Test
@@ -56,11 +58,41 @@ final class LineReaderTest {
         InputStream gone = InputStream.nullInputStream();
         gone.close();
         LineReader lines = reader(new SequenceInputStream(stream("whole\nha"), gone));
-        assertThat(lines.next()).asString(US_ASCII).isEqualTo("whole");
-        admission.give("whole".length());
-        assertThatThrownBy(lines::next).isInstanceOf(Problem.class).hasMessage("the stream broke off");
-        assertThat(lines.next()).isNull();
+        assertThat(next(lines)).isEqualTo("whole");
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("the stream broke off");
+        assertThat(next(lines)).isNull();
         assertThat(admission.bytes()).isZero();
+    }
+
+    @Test
+    void countsAnEscapeSequenceAsOneByte() {
+        String longest = "\\u044f\\\\u\\/".repeat(LONGEST / 4);
+        LineReader lines = reader(stream(longest + "\n" + longest + "x"));
+        assertThat(next(lines)).isEqualTo(longest);
+        assertThatThrownBy(() -> next(lines)).hasMessage("longer than 20000 bytes");
+    }
+
+    @Test
+    void transcodesSurrogatePairsAcrossBuffers() {
+        String line = "x" + "😀".repeat(4_000);
+        assertThat(next(reader(new ByteArrayInputStream(line.getBytes(UTF_16))))).isEqualTo(line);
+    }
+
+    @Test
+    void limitsWhiteSpaceBetweenLines() {
+        assertThatThrownBy(() -> next(reader(stream(" ".repeat(2 * LONGEST))))).hasMessageContaining("white space");
+    }
+
+    private @Nullable String next(LineReader lines) {
+        return lines.next(line -> {
+            try {
+                byte[] bytes = line.readAllBytes();
+                assertThat(admission.bytes()).isPositive();
+                return new String(bytes, UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     private LineReader reader(InputStream in) {

@@ -1,5 +1,7 @@
 package io.kadmos.http.backup;
 
+import io.kadmos.http.JsonInput;
+import java.io.InputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -88,7 +90,7 @@ public final class BackupFormat {
     }
 
     /** Parses a line. @throws Problem if it is malformed */
-    BackupLine parse(byte[] line) {
+    BackupLine parse(InputStream line) {
         JsonNode members = tree(line);
         if (members.has("key")) {
             return entry(members);
@@ -107,14 +109,14 @@ public final class BackupFormat {
         throw bad("neither a header, nor a key, nor the end of a backup");
     }
 
-    private JsonNode tree(byte[] line) {
+    private JsonNode tree(InputStream line) {
         try {
             JsonNode tree = json.readTree(line);
             if (tree != null && tree.isObject()) {
                 return tree;
             }
         } catch (JacksonException e) {
-            throw bad("not JSON");
+            throw bad(JsonInput.describeInLine(e));
         }
         throw bad("not a JSON object");
     }

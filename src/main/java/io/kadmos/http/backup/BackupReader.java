@@ -39,8 +39,7 @@ final class BackupReader {
     /** The next line, null at the end. @throws Problem that names the line if it is malformed or too long */
     @Nullable BackupLine next() {
         try {
-            byte[] line = lines.next();
-            return line == null ? null : format.parse(line);
+            return lines.next(format::parse);
         } catch (Problem problem) {
             throw bad(String.valueOf(problem.getMessage()));
         }

@@ -1,5 +1,7 @@
 package io.kadmos.http.batch;
 
+import io.kadmos.http.JsonInput;
+import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +35,7 @@ final class LineMembers {
     private LineMembers() {}
 
     /** Reads a line. The value is decoded as it is read, and is never a text. @throws Problem if it is malformed */
-    static LineMembers read(JsonMapper json, byte[] line) {
+    static LineMembers read(JsonMapper json, InputStream line) {
         LineMembers read = new LineMembers();
         try (JsonParser parser = json.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -50,7 +52,7 @@ final class LineMembers {
             }
             return read;
         } catch (JacksonException e) {
-            throw bad("not JSON");
+            throw bad(JsonInput.describeInLine(e));
         }
     }
 
@@ -65,7 +67,7 @@ final class LineMembers {
         try {
             return Bytes.wrap(parser.getBinaryValue(BASE64));
         } catch (JacksonException e) {
-            throw bad("\"value\" is not Base64");
+            throw bad("\"value\" is not Base64; " + JsonInput.describeInLine(e));
         }
     }
 

@@ -12,6 +12,13 @@ sealed interface Order {
     /** The method of a request that asks for the same. */
     String method();
 
+    /** The size of the value that the operation holds in memory. */
+    default int valueBytes() {
+        return this instanceof Write write && write.mutation().effect() instanceof Effect.Put put
+                ? put.body().value().length()
+                : 0;
+    }
+
     /** To read a key. */
     record Get(Key key) implements Order {
 

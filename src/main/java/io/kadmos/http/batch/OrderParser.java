@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -56,7 +57,7 @@ final class OrderParser {
      *
      * @throws io.kadmos.http.problem.Problem if it is malformed
      */
-    Order parse(byte[] line) {
+    Order parse(InputStream line) {
         LineMembers members = LineMembers.read(json, line);
         Optional<Key> get = members.text("get").map(keys::of);
         Optional<Key> put = members.text("put").map(keys::of);

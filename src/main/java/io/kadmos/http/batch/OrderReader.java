@@ -77,13 +77,17 @@ final class OrderReader {
     }
 
     private @Nullable Reply read() {
-        byte[] line;
+        Order order;
         try {
-            line = lines.next();
+            order = lines.next(parts.parser()::parse);
+            if (order == null) {
+                return null;
+            }
+            parts.admission().take(order.valueBytes());
         } catch (Problem problem) {
-            return hold(0, () -> refusal("PUT", problem)); // it may have been to write
+            return hold(0, () -> counted(() -> refusal("PUT", problem))); // the line may have been a write
         }
-        return line == null ? null : hold(line.length, () -> begin(line));
+        return hold(order.valueBytes(), () -> counted(() -> begin(order)));
     }
 
     /**
@@ -108,14 +112,15 @@ final class OrderReader {
         }
     }
 
-    private Reply begin(byte[] line) {
+    /** Counts a line against the limits of the batch and the client, then handles it. */
+    private Reply counted(Supplier<Reply> handler) {
         try {
             if (count == limits.operations() || lines.bytes() > limits.bytes()) {
                 isOver = true;
                 throw limits.exceeded(REST_UNDONE);
             }
             client.count();
-            return begin(parts.parser().parse(line));
+            return handler.get();
         } catch (Problem problem) {
             return refusal("PUT", problem);
         }

@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.http.JsonInput;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.core.JacksonException;
@@ -21,17 +22,17 @@ final class DamagedKeys {
     static List<Key> parse(JsonMapper json, Bytes body, KeyPath paths) {
         List<Key> keys = new ArrayList<>();
         try {
-            for (JsonNode each : json.readTree(body.array()).path("keys")) {
+            for (JsonNode each : json.readTree(JsonInput.text(body.array())).path("keys")) {
                 if (!each.isString()) {
-                    throw malformed();
+                    throw malformed("keys[" + keys.size() + "] must be a string");
                 }
                 keys.add(key(each.stringValue(), paths));
             }
         } catch (JacksonException e) {
-            throw malformed();
+            throw malformed(JsonInput.describe(e));
         }
         if (keys.isEmpty() || keys.size() > DamageController.MAX_KEYS) {
-            throw malformed();
+            throw malformed("found " + keys.size() + " keys");
         }
         return keys;
     }
@@ -48,8 +49,8 @@ final class DamagedKeys {
         return paths.of(text);
     }
 
-    private static Problem malformed() {
-        return new Problem(Kind.BAD_REQUEST, "the body is {\"keys\":[\"a key\"]}, with 1 to "
+    private static Problem malformed(String cause) {
+        return new Problem(Kind.BAD_REQUEST, cause + "; the body is {\"keys\":[\"a key\"]}, with 1 to "
                 + DamageController.MAX_KEYS + " keys");
     }
 }

@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.http.JsonInput;
 import java.util.HashSet;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
@@ -28,23 +29,31 @@ record LostDisks(Set<Member> members) {
 
     /** Parses a body. @throws Problem if it has any other form */
     static LostDisks parse(JsonMapper json, Bytes body) {
-        if (body.array().length == 0) {
+        String text = JsonInput.text(body.array());
+        if (text.isBlank()) {
             return new LostDisks(Set.of());
         }
         try {
             Set<Member> members = new HashSet<>();
-            JsonNode root = json.readTree(body.array());
+            JsonNode root = json.readTree(text);
             JsonNode lost = root.path("lost");
             if (!root.isObject() || !(lost.isMissingNode() || lost.isArray())) {
                 throw new Problem(Kind.BAD_REQUEST, SHAPE);
             }
-            for (JsonNode each : lost) {
-                members.add(new Member(Id.parse(each.path("node").asString("")),
-                        DiskId.parse(each.path("disk").asString(""))));
+            for (int i = 0; i < lost.size(); i++) {
+                members.add(member(lost.path(i), i));
             }
             return new LostDisks(members);
-        } catch (JacksonException | IllegalArgumentException e) {
-            throw new Problem(Kind.BAD_REQUEST, SHAPE);
+        } catch (JacksonException e) {
+            throw new Problem(Kind.BAD_REQUEST, JsonInput.describe(e) + "; " + SHAPE);
+        }
+    }
+
+    private static Member member(JsonNode entry, int index) {
+        try {
+            return new Member(Id.parse(entry.path("node").asString("")), DiskId.parse(entry.path("disk").asString("")));
+        } catch (IllegalArgumentException e) {
+            throw new Problem(Kind.BAD_REQUEST, "lost[" + index + "] must have a node ID and a disk ID; " + SHAPE);
         }
     }
 }

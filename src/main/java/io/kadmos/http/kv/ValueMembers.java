@@ -12,7 +12,7 @@ public final class ValueMembers {
 
     private ValueMembers() {}
 
-    /** The longest line, without its end, for values of so many bytes. */
+    /** The longest line for values of this size, without its line feed and with each escape counted as one byte. */
     public static int maxLineBytes(int maxValueBytes) {
         return OVERHEAD_BYTES + (maxValueBytes + 2) / 3 * 4;
     }

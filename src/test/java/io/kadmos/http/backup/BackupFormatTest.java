@@ -38,9 +38,9 @@ final class BackupFormatTest {
     @Test
     void linesReadAsTheyWereWritten() {
         Header header = new Header("c", "0123", TIME);
-        assertThat(format.parse(format.header(header))).isEqualTo(header);
-        assertThat(format.parse(format.end(new End(7)))).isEqualTo(new End(7));
-        assertThat(format.parse(format.broken(new Broken("why")))).isEqualTo(new Broken("why"));
+        assertThat(parse(format.header(header))).isEqualTo(header);
+        assertThat(parse(format.end(new End(7)))).isEqualTo(new End(7));
+        assertThat(parse(format.broken(new Broken("why")))).isEqualTo(new Broken("why"));
     }
 
     @Test
@@ -51,12 +51,12 @@ final class BackupFormatTest {
             bytes[i] = (byte) i;
         }
         Body body = new Body("text/plain; a=\"b\"", Bytes.wrap(bytes));
-        assertThat(format.parse(format.entry(key, new Value(new Version(1, 2), body, TIME))))
+        assertThat(parse(format.entry(key, new Value(new Version(1, 2), body, TIME))))
                 .isEqualTo(new Entry(key, body, TIME));
-        assertThat(format.parse(format.entry(key, new Value(new Version(1, 2), body, null))))
+        assertThat(parse(format.entry(key, new Value(new Version(1, 2), body, null))))
                 .isEqualTo(new Entry(key, body, null));
         Body encoded = new Body("text/plain", "gzip, br", Bytes.wrap(bytes));
-        assertThat(format.parse(format.entry(key, new Value(new Version(1, 2), encoded, null))))
+        assertThat(parse(format.entry(key, new Value(new Version(1, 2), encoded, null))))
                 .isEqualTo(new Entry(key, encoded, null));
     }
 
@@ -97,14 +97,14 @@ final class BackupFormatTest {
             "{\"key\":\"k\",\"contentType\":\"a/b\",\"contentEncoding\":7,\"value\":\"\"}",
             "{\"key\":\"k\",\"contentType\":\"a/b\",\"value\":\"\",\"expiresAt\":5}"})
     void refusesEverythingElse(String line) {
-        assertThatThrownBy(() -> format.parse(line.getBytes(UTF_8))).isInstanceOf(Problem.class);
+        assertThatThrownBy(() -> parse(line.getBytes(UTF_8))).isInstanceOf(Problem.class);
     }
 
     @Test
     void refusesAValueThatIsTooLarge() {
         Body body = new Body("a/b", Bytes.wrap(new byte[MAX_VALUE_BYTES + 1]));
         byte[] line = format.entry(Key.of("k"), new Value(new Version(1, 2), body, null));
-        assertThatThrownBy(() -> format.parse(line)).hasMessage("a value has at most 1000 bytes");
+        assertThatThrownBy(() -> parse(line)).hasMessage("a value has at most 1000 bytes");
     }
 
     @Test
@@ -112,9 +112,9 @@ final class BackupFormatTest {
         BackupReader reader = reader("{\"keys\":1}\r\n\n  \n{\"keys\":2}\n{");
         assertThat(reader.next()).isEqualTo(new End(1));
         assertThat(reader.next()).isEqualTo(new End(2));
-        assertThatThrownBy(reader::next).hasMessage("line 5: not JSON");
+        assertThatThrownBy(reader::next).hasMessageStartingWith("line 5: invalid JSON at column ");
         assertThat(reader.next()).isNull();
-        assertThatThrownBy(reader("\n" + "x".repeat(format.maxLineBytes() + 1))::next)
+        assertThatThrownBy(reader("\n\"" + "x".repeat(format.maxLineBytes() + 1))::next)
                 .hasMessage("line 2: longer than " + format.maxLineBytes() + " bytes");
     }
 
@@ -148,5 +148,9 @@ final class BackupFormatTest {
 
     private BackupReader reader(String text) {
         return new BackupReader(new ByteArrayInputStream(text.getBytes(UTF_8)), format);
+    }
+
+    private BackupLine parse(byte[] line) {
+        return format.parse(new ByteArrayInputStream(line));
     }
 }

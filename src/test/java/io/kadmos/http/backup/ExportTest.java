@@ -1,5 +1,6 @@
 package io.kadmos.http.backup;
 
+import java.io.ByteArrayInputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,7 +52,7 @@ final class ExportTest {
         assertThat(lines.subList(1, lines.size() - 1)).isEqualTo(IntStream.range(0, SLOTS).boxed()
                 .flatMap(slot -> keysOf(new Slot(slot)))
                 .map(key -> new String(format.entry(key, value(key)), UTF_8).strip()).toList());
-        assertThat(format.parse(lines.getLast().getBytes(UTF_8))).isEqualTo(new End(SLOTS * KEYS_OF_A_SLOT));
+        assertThat(format.parse(new ByteArrayInputStream(lines.getLast().getBytes(UTF_8)))).isEqualTo(new End(SLOTS * KEYS_OF_A_SLOT));
     }
 
     @Test
@@ -86,7 +87,7 @@ final class ExportTest {
         assertThat(export.write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
         assertThat(export.missing()).isOne();
         assertThat(lines().getLast()).isEqualTo("{\"keys\":319,\"missing\":1,\"damaged\":[\"3-1\"]}");
-        assertThat(format.parse(lines().getLast().getBytes(UTF_8)))
+        assertThat(format.parse(new ByteArrayInputStream(lines().getLast().getBytes(UTF_8))))
                 .isEqualTo(new End(319, 1, List.of("3-1"), List.of()));
     }
 

@@ -127,7 +127,7 @@ final class ImportTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"'' | line 1: a backup must begin with its header",
             "k | line 1: a backup must begin with its header", "h | line 2: the backup is cut off behind 0 keys",
-            "hk | line 3: the backup is cut off behind 1 keys", "hkx | line 3: not JSON",
+            "hk | line 3: the backup is cut off behind 1 keys", "hkx | line 3: invalid JSON at column",
             "hkh | line 3: a second header", "hk2 | line 3: the end of a backup of 2 keys, behind 1",
             "hk1k | line 4: something behind the end of the backup",
             "hkb | line 3: the export failed here: no majority"})
@@ -140,7 +140,7 @@ final class ImportTest {
             default -> "{\"keys\":" + (char) c + "}\n";
         }).collect(Collectors.joining());
         Import running = running(this::write, Duration.ZERO);
-        assertThatThrownBy(() -> running.read(lines(text))).isInstanceOf(Problem.class).hasMessage(problem);
+        assertThatThrownBy(() -> running.read(lines(text))).isInstanceOf(Problem.class).hasMessageStartingWith(problem);
         assertTally(running, shape.startsWith("hk") ? 1 : 0, 0, 0);
     }
 

@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import java.io.ByteArrayInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,6 +84,6 @@ final class OrderParserTest {
     }
 
     private Order parse(String line) {
-        return parser.parse(line.getBytes(StandardCharsets.UTF_8));
+        return parser.parse(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
     }
 }
