@@ -1,7 +1,17 @@
 package io.kadmos.http.kv;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.problem.Problem;
+import io.kadmos.http.JsonInput;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.JsonGenerator;
+import java.util.function.BiConsumer;
+import java.util.Arrays;
+import java.io.Reader;
+import java.io.InputStreamReader;
+import java.io.ByteArrayOutputStream;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
@@ -28,37 +38,81 @@ final class LiteralJson {
     /** How deep objects and arrays may lie in each other: each level takes room on the stack of the thread. */
     static final int MAX_DEPTH = 500;
 
+    /** Some editors write it first (RFC 8259 §8.1). */
+    private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH)
                     .maxNumberLength(Integer.MAX_VALUE).build())
             .build());
 
     private LiteralJson() {}
 
-    /** One JSON value in UTF-8; empty for other bytes, also if it is too deep or an object has a member twice. */
-    static Optional<JsonNode> read(Bytes bytes) {
-        try (JsonParser parser = JSON.createParser(text(bytes))) {
-            if (parser.nextToken() == null) {
-                return Optional.empty();
-            }
+    /** Parses a request body. @throws Problem with the cause and position if it is not one JSON value */
+    static JsonNode read(Bytes body) {
+        try (JsonParser parser = JSON.createParser(JsonInput.text(body.array()))) {
+            begin(parser);
             JsonNode value = value(parser);
-            return parser.nextToken() == null ? Optional.of(value) : Optional.empty();
-        } catch (CharacterCodingException | JacksonException _) {
-            return Optional.empty();
+            end(parser);
+            return value;
+        } catch (JacksonException e) {
+            throw new Problem(Kind.BAD_REQUEST, JsonInput.describe(e));
         }
     }
 
-    /** The value in UTF-8, without spaces. */
-    static Bytes write(JsonNode value) {
-        return Bytes.wrap(JSON.writeValueAsBytes(value));
+    /**
+     * Streams a stored value through an edit, which must consume the value that starts at the current token. No tree is
+     * built: a tree of small elements takes dozens of times the memory of its text.
+     *
+     * @return the output in UTF-8 without spaces; empty if the input is not one JSON value in UTF-8
+     */
+    static Optional<Bytes> rewrite(Bytes value, BiConsumer<JsonParser, JsonGenerator> edit) {
+        byte[] bytes = value.array();
+        int start = Arrays.equals(bytes, 0, Math.min(bytes.length, BYTE_ORDER_MARK.length), BYTE_ORDER_MARK, 0,
+                BYTE_ORDER_MARK.length) ? BYTE_ORDER_MARK.length : 0;
+        Reader text = new InputStreamReader(new ByteArrayInputStream(bytes, start, bytes.length - start),
+                StandardCharsets.UTF_8.newDecoder());
+        ByteArrayOutputStream edited = new ByteArrayOutputStream(bytes.length);
+        try (JsonParser in = JSON.createParser(text); JsonGenerator out = JSON.createGenerator(edited)) {
+            begin(in);
+            edit.accept(in, out);
+            end(in);
+        } catch (JacksonException _) {
+            return Optional.empty();
+        }
+        return Optional.of(Bytes.wrap(edited.toByteArray()));
     }
 
-    /** Without the byte order mark that some editors put first (RFC 8259 §8.1). */
-    private static String text(Bytes bytes) throws CharacterCodingException {
-        String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.array())).toString();
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    /** Copies the value that starts at the current token. */
+    static void copy(JsonParser in, JsonGenerator out) {
+        int depth = 0;
+        do {
+            JsonToken token = in.currentToken();
+            if (token.isNumeric()) {
+                out.writeNumber(in.getString());
+            } else {
+                out.copyCurrentEvent(in);
+            }
+            if (token.isStructStart()) {
+                depth++;
+            } else if (token.isStructEnd()) {
+                depth--;
+            }
+        } while (depth > 0 && in.nextToken() != null);
+    }
+
+    private static void begin(JsonParser parser) {
+        if (parser.nextToken() == null) {
+            throw new StreamReadException(parser, "expected a value, found none");
+        }
+    }
+
+    private static void end(JsonParser parser) {
+        if (parser.nextToken() != null) {
+            throw new StreamReadException(parser, "expected one value, found another after it");
+        }
     }
 
     private static JsonNode value(JsonParser parser) {

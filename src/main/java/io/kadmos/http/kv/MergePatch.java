@@ -1,8 +1,11 @@
 package io.kadmos.http.kv;
 
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonGenerator;
+import java.util.Set;
+import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
@@ -17,7 +20,7 @@ import io.kadmos.http.problem.Problem.Kind;
 record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
 
     static final String CONTENT_TYPE = "application/merge-patch+json";
-    /** For patch and value each: a node merges them on its event loop, where more would keep all others waiting. */
+    /** The limit of a patch, which is held as a tree. The value is streamed and may have any size. */
     static final int MAX_BYTES = 64 << 10;
 
     /** What patch and value have to be, for a client that is told that one of them is not. */
@@ -30,8 +33,7 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
             throw new Problem(Kind.VALUE_TOO_LARGE, "a patch has at most " + MAX_BYTES + " bytes")
                     .with("limit", MAX_BYTES);
         }
-        return new MergePatch(LiteralJson.read(body).orElseThrow(
-                () -> new Problem(Kind.BAD_REQUEST, "the body is not " + FORM + ": see RFC 7396")), maxValueBytes);
+        return new MergePatch(LiteralJson.read(body), maxValueBytes);
     }
 
     @Override
@@ -39,33 +41,55 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
         if (present == null) {
             return new Next.None(Cause.ABSENT);
         }
-        if (present.value().length() > MAX_BYTES) {
-            return new Next.None(Cause.TOO_LARGE_TO_PATCH);
-        }
-        JsonNode value = LiteralJson.read(present.value()).orElse(null);
-        if (value == null) {
+        Bytes merged = LiteralJson.rewrite(present.value(), (in, out) -> merge(in, patch, out)).orElse(null);
+        if (merged == null) {
             return new Next.None(Cause.NOT_JSON);
         }
-        Bytes merged = LiteralJson.write(merge(value, patch));
         return merged.length() > maxValueBytes
                 ? new Next.None(Cause.TOO_LARGE)
                 : new Next.Value(new Body(present.contentType(), present.contentEncoding(), merged));
     }
 
     /** The function MergePatch of RFC 7396 §2. The parser bounds how deep both are. */
-    private static JsonNode merge(JsonNode target, JsonNode patch) {
-        if (!(patch instanceof ObjectNode changes)) {
-            return patch;
+    private static void merge(JsonParser target, JsonNode patch, JsonGenerator out) {
+        if (!patch.isObject() || !target.isExpectedStartObjectToken()) {
+            target.skipChildren();
+            insert(patch, out);
+            return;
         }
-        ObjectNode merged = target instanceof ObjectNode object ? object : changes.objectNode();
-        changes.properties().forEach(change -> {
-            if (change.getValue().isNull()) {
-                merged.remove(change.getKey());
+        Set<String> merged = new HashSet<>();
+        out.writeStartObject();
+        for (String name = target.nextName(); name != null; name = target.nextName()) {
+            target.nextToken();
+            JsonNode change = patch.get(name);
+            if (change == null) {
+                LiteralJson.copy(target, out.writeName(name));
+            } else if (change.isNull()) {
+                target.skipChildren();
             } else {
-                JsonNode before = merged.path(change.getKey());
-                merged.set(change.getKey(), merge(before, change.getValue()));
+                merged.add(name);
+                merge(target, change, out.writeName(name));
+            }
+        }
+        insertMembers(patch, merged, out);
+        out.writeEndObject();
+    }
+
+    /** Writes a part of the patch that has no object to merge with. */
+    private static void insert(JsonNode patch, JsonGenerator out) {
+        if (patch.isObject()) {
+            insertMembers(patch, Set.of(), out.writeStartObject());
+            out.writeEndObject();
+        } else {
+            out.writeTree(patch);
+        }
+    }
+
+    private static void insertMembers(JsonNode patch, Set<String> except, JsonGenerator out) {
+        patch.forEachEntry((name, change) -> {
+            if (!change.isNull() && !except.contains(name)) {
+                insert(change, out.writeName(name));
             }
         });
-        return merged;
     }
 }

@@ -55,8 +55,6 @@ public record Results(int maxValueBytes) {
             case OVERFLOW -> unsuitable("the sum has more than 64 bits");
             case OTHER_ENCODING -> unsuitable("it has another Content-Encoding than these bytes");
             case NOT_JSON -> unsuitable("it is not " + MergePatch.FORM);
-            case TOO_LARGE_TO_PATCH -> unsuitable("it has more than " + MergePatch.MAX_BYTES
-                    + " bytes: read it, change it, and PUT it with If-Match");
         };
     }
 

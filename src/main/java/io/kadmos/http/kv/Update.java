@@ -104,7 +104,7 @@ sealed interface Update extends Function
 
     /** Why a function has no result. */
     enum Cause implements Reason {
-        NOT_A_NUMBER, OVERFLOW, TOO_LARGE, OTHER_ENCODING, ABSENT, NOT_JSON, TOO_LARGE_TO_PATCH
+        NOT_A_NUMBER, OVERFLOW, TOO_LARGE, OTHER_ENCODING, ABSENT, NOT_JSON
     }
 
     /** Its name in operation ids. It never changes: a retry may come to a node of another release. */
