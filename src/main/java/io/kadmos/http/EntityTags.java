@@ -1,5 +1,6 @@
 package io.kadmos.http;
 
+import java.util.List;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Collections;
 import java.util.HashSet;
@@ -18,9 +19,11 @@ import io.kadmos.http.problem.Problem.Kind;
 /** Converts versions to entity tags, and parses the lists of tags in conditions (RFC 9110 §8.8.3, §13.1.1, §13.1.2). */
 public final class EntityTags {
 
-    /** One element of a list with the comma before it; an element may be empty. */
+    /** One element of a list with the comma before it: a tag, an unquoted version as in listings, or nothing. */
     private static final Pattern ELEMENT = Pattern
-            .compile("(?:^|\\G,)[ \\t]*(?:(W/)?\"([\\x21\\x23-\\x7e\\x80-\\xff]*)\")?[ \\t]*");
+            .compile("(?:^|\\G,)[ \\t]*(?:(W/)?\"([\\x21\\x23-\\x7e\\x80-\\xff]*)\"|([0-9a-f]{32}))?[ \\t]*");
+
+    private static final Pattern WEAK = Pattern.compile("W/\"[^\"]*\"");
 
     private EntityTags() {}
 
@@ -39,6 +42,35 @@ public final class EntityTags {
         return ifMatch.isEmpty() && ifNoneMatch.isEmpty()
                 ? Conditions.NONE
                 : new Conditions(tags("If-Match", ifMatch, false), tags("If-None-Match", ifNoneMatch, true));
+    }
+
+    /**
+     * Rejects conditions on a resource that has no version. A read may carry cache validators: none of them matches, so
+     * the full response is correct.
+     *
+     * @throws Problem if the request has a condition that would be ignored
+     */
+    public static void refuseConditions(HttpServletRequest request) {
+        boolean isRead = request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
+        for (String name : isRead ? List.of("If-Match") : List.of("If-Match", "If-None-Match", "If-Unmodified-Since")) {
+            if (request.getHeader(name) != null) {
+                throw new Problem(Kind.BAD_REQUEST, name + " is supported only on requests for a single key");
+            }
+        }
+    }
+
+    /** The same problem, with the cause and remedy if it is a 412 and the header If-Match has a weak tag. */
+    public static Problem explainWeakTag(Problem problem, HttpServletRequest request) {
+        return explainWeakTag(problem, list(request, "If-Match"));
+    }
+
+    /** The same for the value of an If-Match condition. */
+    public static Problem explainWeakTag(Problem problem, Optional<String> ifMatch) {
+        Matcher weak = WEAK.matcher(ifMatch.orElse(""));
+        return problem.kind() == Kind.PRECONDITION_FAILED && weak.find()
+                ? problem.withDetail("If-Match has the weak ETag " + weak.group() + ", which never matches. A proxy"
+                        + " that compresses responses weakens ETags: remove the W/, or send the value of Kadmos-Version")
+                : problem;
     }
 
     private static Optional<String> list(HttpServletRequest request, String header) {
@@ -69,9 +101,10 @@ public final class EntityTags {
         boolean any = false;
         while (element.find()) {
             end = element.end();
-            any |= element.group(2) != null;
-            if (element.group(2) != null && (weakMatches || element.group(1) == null)) {
-                Version.parse(element.group(2)).ifPresent(versions::add);
+            String tag = element.group(2) == null ? element.group(3) : element.group(2);
+            any |= tag != null;
+            if (tag != null && (weakMatches || element.group(1) == null)) {
+                Version.parse(tag).ifPresent(versions::add);
             }
         }
         return any && end == list.length()

@@ -63,7 +63,7 @@ public final class Outcomes {
     /** The condition of a write does not hold: {@code 412}, with the tag of the current version if there is one. */
     public static Problem preconditionFailed(PreconditionFailed failed) {
         Problem problem = new Problem(Kind.PRECONDITION_FAILED, failed.current().isPresent()
-                ? "the current version is another one"
+                ? "the current ETag does not satisfy If-Match or If-None-Match"
                 : "there is no value under this key");
         failed.current().ifPresent(current -> problem.withHeader("ETag", EntityTags.of(current))
                 .with("etag", current.text()));

@@ -239,7 +239,7 @@ final class KeyValueIT {
     @CsvSource({"PUT,/kv/bad?ttl=0,bad-ttl", "PUT,/kv/bad?ttl=soon,bad-ttl", "PUT,/kv/bad?TTL=1s,bad-request",
             "PUT,/kv/bad?ttl=1s&ttl=1s,bad-request",
             "GET,/kv/bad?consistency=strong,bad-request", "GET,/kv/bad?consistency=local&consistency=local,bad-request",
-            "DELETE,/kv/bad?consistency=local,bad-request", "PUT,/kv/bad?consistency=local,bad-request",
+            "DELETE,/kv/bad?consistency=odd,bad-request", "PUT,/kv/bad?append,bad-request",
             "DELETE,/kv/bad?ttl=1s,bad-request", "GET,/kv/%zz,bad-key", "PUT,/kv/%FF,bad-key",
             "PUT,/kv/,bad-key", "GET,/kv/?limit=0,bad-request",
             "GET,/kv/a/../b,bad-key", "GET,/kv/a/%2e%2e/b,bad-key", "GET,/cluster/placement,bad-request",

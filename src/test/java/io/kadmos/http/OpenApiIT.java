@@ -36,6 +36,7 @@ final class OpenApiIT {
     private static final String GIVE_UP = "/cluster/nodes/{id}/give-up";
     private static final String LONG_AGO = "1-0000000000000001";
     private static final String PATCH = "Content-Type: application/merge-patch+json";
+    private static final String BROWSER = "Sec-Fetch-Site: same-origin";
     private static final String LINES = "Content-Type: application/x-ndjson";
     /** Requests to a node that works, and the status that each of them gets. */
     private static final List<Call> CALLS = List.of(
@@ -78,7 +79,7 @@ final class OpenApiIT {
             new Call("delete", KEY, "/kv/a", NO_BODY, 204),
             Call.post(KEYS, "", "{\"get\":\"a\"}", 200).with(LINES),
             Call.post(KEYS, "?ttl=1s", "{\"get\":\"a\"}", 400).with(LINES),
-            Call.post(KEYS, "", "x".repeat((8 << 20) + 1), 413).with(LINES),
+            Call.post(KEYS, "", "x".repeat(9 << 20), 413).with(LINES),
             Call.post(KEYS, "", "{\"get\":\"a\"}", 415),
             Call.get(KEYS, "?delimiter=/", 200),
             Call.get(KEYS, "?limit=0", 400),
@@ -99,12 +100,12 @@ final class OpenApiIT {
             Call.get("/cluster/damaged", "", 200),
             Call.get("/cluster/damaged", "?from=-1", 400),
             Call.post("/cluster/damaged", "", "{}", 400),
-            Call.post("/cluster/damaged", "", "{}", 415).with("Content-Type: text/plain"),
+            Call.post("/cluster/damaged", "", "{}", 415).with("Content-Type: text/plain", BROWSER),
             Call.post("/cluster/damaged", "?confirm=" + NO_ID, "{\"keys\":[\"a\"]}", 409),
             Call.post("/cluster/damaged", "", " ".repeat((64 << 10) + 1), 413),
             Call.post("/cluster/recover", "", "{}", 200),
             Call.post("/cluster/recover", "", "[]", 400),
-            Call.post("/cluster/recover", "", "{}", 415).with("Content-Type: text/plain"),
+            Call.post("/cluster/recover", "", "{}", 415).with("Content-Type: text/plain", BROWSER),
             Call.post("/cluster/recover", "?confirm=" + NO_ID,
                     "{\"lost\":[{\"node\":\"" + NO_ID + "\",\"disk\":\"" + "0".repeat(32) + "\"}]}", 409),
             Call.post("/cluster/recover", "", " ".repeat((64 << 10) + 1), 413),
@@ -113,7 +114,7 @@ final class OpenApiIT {
             giveUp(NO_ID, "?confirm=" + NO_ID, 409),
             Call.get("/cluster/export", "", 200),
             Call.post("/cluster/import", "", "nonsense", 400),
-            Call.post("/cluster/import", "", "nonsense", 415).with("Content-Type: text/plain"),
+            Call.post("/cluster/import", "", "nonsense", 415).with("Content-Type: text/plain", BROWSER),
             Call.post("/cluster/import", "", "nonsense", 415).with("Content-Encoding: br"),
             Call.get("/v3/api-docs", "", 200),
             new Call("put", KEY, "/kv/for-the-backup", "one", 201));
@@ -177,6 +178,8 @@ final class OpenApiIT {
             assertThat(described).isEqualTo(new TreeSet<>(gateway.mappedPaths()));
 
             CALLS.forEach(call -> happens(call, gateway));
+            document.operationsWith(400).stream().filter(each -> each.path().startsWith("/cluster"))
+                    .forEach(each -> happens(Call.of(each, 400).with("If-Match: *"), gateway));
             happens(Call.post("/cluster/import", "", gateway.get("/cluster/export").body(), 200), gateway);
             String confirm = "?confirm=" + clusterId(gateway);
             happens(Call.post("/cluster/damaged", confirm, "{\"keys\":[\"a\"]}", 200), gateway);

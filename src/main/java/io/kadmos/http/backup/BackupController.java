@@ -1,5 +1,6 @@
 package io.kadmos.http.backup;
 
+import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -84,11 +84,12 @@ final class BackupController {
     record Summary(long imported, long skipped, long failed) {}
 
     @PostMapping("/cluster/import")
+    @Parameters("existing")
     Summary importBackup(HttpServletRequest request) throws IOException {
         BodyRules.refuseForms(request, BackupFormat.CONTENT_TYPE);
         BodyRules.requireLength(request);
         Rules rules = new Rules(OperationIds.idempotencyKey(request).orElseGet(this::newName),
-                conditions(new Query(request.getQueryString()).of(Set.of("existing"))));
+                conditions(new Query(request.getQueryString())));
         try {
             Tally tally = backups.importFrom(() -> open(request), rules);
             return new Summary(tally.imported(), tally.skipped(), tally.failed());

@@ -1,5 +1,7 @@
 package io.kadmos.http.batch;
 
+import io.kadmos.http.EntityTags;
+import java.util.Optional;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -62,7 +64,8 @@ final class AnswerFormat {
         try {
             json.writeValue(out, members.get());
         } catch (Problem problem) {
-            out.write(refusal(line, order.method(), problem));
+            Optional<String> ifMatch = order instanceof Order.Write write ? write.ifMatch() : Optional.empty();
+            out.write(refusal(line, order.method(), EntityTags.explainWeakTag(problem, ifMatch)));
         } catch (JacksonException e) {
             if (e.getCause() instanceof IOException gone) {
                 throw gone;

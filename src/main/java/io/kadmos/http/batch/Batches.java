@@ -1,5 +1,7 @@
 package io.kadmos.http.batch;
 
+import io.kadmos.http.kv.Query;
+import java.util.Set;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -27,7 +29,7 @@ final class Batches implements KeyHandlers.Handler {
     private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
     private static final String CONTENT_TYPE = "application/x-ndjson";
     /** Headers that would mean nothing here, though a client counts on them. */
-    private static final List<String> OF_LINES = List.of("If-Match", "If-None-Match", "Idempotency-Key");
+    private static final List<String> OF_LINES = List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Idempotency-Key");
 
     private final BatchLimits limits;
     private final OrderReader.Parts parts;
@@ -64,10 +66,7 @@ final class Batches implements KeyHandlers.Handler {
     }
 
     private void check(HttpServletRequest request) {
-        if (request.getQueryString() != null) {
-            throw new Problem(Kind.BAD_REQUEST,
-                    "a batch has no query: its keys and what they are to hold are its lines");
-        }
+        var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
         if (!ContentTypes.is(CONTENT_TYPE, request) || request.getHeader("Content-Encoding") != null) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "send \"Content-Type: " + CONTENT_TYPE + "\", a line an"
                     + " operation, without Content-Encoding").withHeader("Accept-Post", CONTENT_TYPE);

@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import java.util.Optional;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -32,8 +33,9 @@ sealed interface Order {
      * To change a key.
      *
      * @param isKeyed whether the client may send it again under the same idempotency key
+     * @param ifMatch the condition as the client wrote it
      */
-    record Write(Key key, Mutation mutation, boolean isKeyed) implements Order {
+    record Write(Key key, Mutation mutation, boolean isKeyed, Optional<String> ifMatch) implements Order {
 
         @Override
         public String method() {

@@ -11,7 +11,6 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -75,14 +74,10 @@ final class OrderParser {
 
     private Order write(Key key, String kind, Effect effect, LineMembers members) {
         Optional<String> idempotencyKey = members.text("idempotencyKey").map(OperationIds::checked);
-        Conditions conditions = EntityTags.conditions(tags("ifMatch", members), tags("ifNoneMatch", members));
+        Optional<String> ifMatch = members.text("ifMatch");
+        Conditions conditions = EntityTags.conditions(ifMatch, members.text("ifNoneMatch"));
         return new Order.Write(key, new Mutation(operationIds.of(idempotencyKey, kind, key), conditions, effect),
-                idempotencyKey.isPresent());
-    }
-
-    /** As in a header, or one tag without its quotes, as the answers of a batch have it. */
-    private static Optional<String> tags(String name, LineMembers members) {
-        return members.text(name).map(text -> Version.parse(text).isPresent() ? '"' + text + '"' : text);
+                idempotencyKey.isPresent(), ifMatch);
     }
 
     private Effect value(LineMembers members) {

@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -52,12 +53,14 @@ final class ClusterController {
     }
 
     @GetMapping("/cluster/routing-table")
+    @Parameters("node")
     RoutingTableView routingTable(HttpServletRequest request) {
         Optional<Id> other = new Query(request.getQueryString()).id("node");
         return RoutingTableView.of(other.map(operations::routingTable).orElseGet(operations::routingTable));
     }
 
     @GetMapping("/cluster/placement")
+    @Parameters("key")
     PlacementView placement(HttpServletRequest request) {
         Key key = new Query(request.getQueryString()).once("key").map(keys::of)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is missing"));

@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -78,6 +79,7 @@ final class DamageController {
     record Damaged(List<String> keys, List<Integer> unlisted, @Nullable Integer next) {}
 
     @GetMapping("/cluster/damaged")
+    @Parameters("from")
     Damaged damaged(HttpServletRequest request) {
         int slots = operations.status().slots().total();
         int first = new Query(request.getQueryString()).once("from").map(text -> slot(text, slots)).orElse(0);
@@ -129,6 +131,7 @@ final class DamageController {
     record Decided(List<String> kept, List<String> lost, List<String> undecided) {}
 
     @PostMapping("/cluster/damaged")
+    @Parameters("confirm")
     Decided giveUp(HttpServletRequest request) {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         BodyRules.refuseForms(request, "application/json");

@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -38,12 +39,14 @@ final class IntrospectionController {
     }
 
     @GetMapping("/cluster/lookup")
+    @Parameters({"key", "id"})
     LookupView lookup(HttpServletRequest request) {
         Id target = target(new Query(request.getQueryString()));
         return admitted(() -> LookupView.of(operations.lookup(target)));
     }
 
     @GetMapping("/cluster/explain")
+    @Parameters("key")
     ExplainView explain(HttpServletRequest request) {
         Key key = new Query(request.getQueryString()).once("key").map(keys::of)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is missing"));

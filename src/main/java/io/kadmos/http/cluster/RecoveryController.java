@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -54,10 +55,10 @@ final class RecoveryController {
     }
 
     @PostMapping("/cluster/recover")
+    @Parameters("confirm")
     RecoveryView recover(HttpServletRequest request) {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         BodyRules.refuseForms(request, "application/json");
-        BodyRules.requireLength(request);
         LostDisks lost = lostDisks(request);
         NodeStatus status = operations.status();
         Intent intent = isConfirmed(confirmed, status) ? Intent.ACT : Intent.PREVIEW;
@@ -65,6 +66,7 @@ final class RecoveryController {
     }
 
     @PostMapping("/cluster/nodes/{id}/give-up")
+    @Parameters("confirm")
     RecoveryView giveUp(@PathVariable("id") String id, HttpServletRequest request) {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         Id node = node(id);

@@ -1,5 +1,6 @@
 package io.kadmos.http.kv;
 
+import java.io.IOException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Set;
 
@@ -28,15 +29,25 @@ public final class BodyRules {
         }
     }
 
-    /** Refuses a body where none is read. @throws Problem if the request has one */
-    static void refuseBody(HttpServletRequest request) {
-        if (request.getContentLengthLong() > 0 || request.getHeader("Transfer-Encoding") != null) {
-            throw new Problem(Kind.BAD_REQUEST, "this request has no body: everything is in its query");
+    /** Rejects a body where none is read; an empty body counts as none. @throws Problem if the request has one */
+    static void refuseBody(HttpServletRequest request) throws IOException {
+        if (request.getContentLengthLong() > 0
+                || (request.getHeader("Transfer-Encoding") != null && request.getInputStream().read() >= 0)) {
+            throw new Problem(Kind.BAD_REQUEST,
+                    "this request must not have a body; pass the arguments in the query string");
         }
     }
 
-    /** Refuses a body of a content type that a form can send. @throws Problem if it has one */
+    /**
+     * Rejects a request from a browser with a content type that any web page can send without a preflight. Other
+     * clients may use these types: {@code curl -d} does by default.
+     *
+     * @throws Problem if the request has such a type, and the header Origin or Sec-Fetch-Site
+     */
     public static void refuseForms(HttpServletRequest request, String wanted) {
+        if (request.getHeader("Origin") == null && request.getHeader("Sec-Fetch-Site") == null) {
+            return;
+        }
         String type = request.getContentType();
         String essence = type == null ? "" : ContentTypes.essence(type);
         if (OF_FORMS.contains(essence)) {

@@ -41,7 +41,9 @@ public final class KeyValueServlet extends HttpServlet {
 
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE";
     private static final Set<String> PARAMETERS_OF_VALUES = Set.of("ttl");
-    private static final Set<String> FUNCTIONS = Set.of("add", "append", "touch", "ttl");
+    /** A read ignores "ttl", so that a client can use one URL to write a key and to read it. */
+    private static final Set<String> PARAMETERS_OF_READS = Set.of("consistency", "wait", "follow", "ttl");
+    private static final Set<String> FUNCTIONS = Set.of("add", "append", "touch", "ttl", "initialTtl");
 
     private final transient KeyPath keys;
     private final transient BodyReader bodies;
@@ -91,7 +93,7 @@ public final class KeyValueServlet extends HttpServlet {
                 default -> throw notAllowed();
             }
         } catch (Problem problem) {
-            problems.write(problem, request, response);
+            problems.write(EntityTags.explainWeakTag(problem, request), request, response);
         }
     }
 
@@ -113,8 +115,8 @@ public final class KeyValueServlet extends HttpServlet {
 
     private void read(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
         Key key = keys.parse(request.getRequestURI());
-        Query query = query(request);
-        Consistency consistency = consistency(query);
+        Query query = query(request, PARAMETERS_OF_READS);
+        Consistency consistency = query.consistency();
         Conditions conditions = EntityTags.conditions(request);
         if (consistency == Consistency.LOCAL) {
             response.setHeader("Kadmos-Consistency", "local");
@@ -136,16 +138,13 @@ public final class KeyValueServlet extends HttpServlet {
 
     private void put(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
         Key key = keys.parse(request.getRequestURI());
-        Query query = new Query(request.getQueryString()).of(PARAMETERS_OF_VALUES);
+        Query query = query(request, PARAMETERS_OF_VALUES);
         Duration timeToLive = query.once("ttl").map(TimeToLive::parse).orElse(null);
         Conditions conditions = conditionsOfMutation(request);
         OpId op = operationIds.of(request, "PUT", key);
         String contentType = ContentTypes.of(request);
         String contentEncoding = ContentEncodings.of(request);
         BodyRules.requireLength(request);
-        if (request.getHeader("Content-Range") != null) {
-            throw new Problem(Kind.BAD_REQUEST, "a part of a value cannot be put");
-        }
         Bytes value = bodies.read(request);
         Written written;
         try {
@@ -170,7 +169,7 @@ public final class KeyValueServlet extends HttpServlet {
     private void change(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         Key key = keys.parse(request.getRequestURI());
-        Query query = new Query(request.getQueryString()).of(FUNCTIONS);
+        Query query = query(request, FUNCTIONS);
         Optional<String> add = query.once("add");
         Optional<String> append = query.once("append");
         Optional<String> touch = query.once("touch");
@@ -179,12 +178,15 @@ public final class KeyValueServlet extends HttpServlet {
                 || (touch.isPresent() && query.once("ttl").isEmpty())) {
             throw new Problem(Kind.BAD_REQUEST, "POST changes a key by ?add=5, ?append or ?touch&ttl=30s; PUT sets it");
         }
-        BodyRules.requireLength(request);
+        if (query.once("initialTtl").isPresent() && query.once("ttl").isPresent()) {
+            throw new Problem(Kind.BAD_REQUEST, "\"initialTtl\" cannot be combined with \"ttl\" or \"touch\"");
+        }
         if (append.isEmpty()) {
             BodyRules.refuseBody(request);
             change(request, response, traced, key, add.<Update>map(Update.Add::parse).orElseGet(Update.Touch::new));
             return;
         }
+        BodyRules.requireLength(request);
         String contentType = ContentTypes.of(request);
         String contentEncoding = ContentEncodings.of(request);
         Bytes more = bodies.read(request);
@@ -198,7 +200,7 @@ public final class KeyValueServlet extends HttpServlet {
 
     private void patch(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
         Key key = keys.parse(request.getRequestURI());
-        var _ = new Query(request.getQueryString()).of(PARAMETERS_OF_VALUES);
+        var _ = query(request, PARAMETERS_OF_VALUES);
         if (!ContentTypes.is(MergePatch.CONTENT_TYPE, request)) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "send \"Content-Type: " + MergePatch.CONTENT_TYPE + "\"")
                     .withHeader("Accept-Patch", MergePatch.CONTENT_TYPE);
@@ -214,10 +216,12 @@ public final class KeyValueServlet extends HttpServlet {
 
     private void change(HttpServletRequest request, HttpServletResponse response, Operations traced, Key key,
             Update change) throws IOException {
-        Duration timeToLive = new Query(request.getQueryString()).once("ttl").map(TimeToLive::parse).orElse(null);
+        Query query = new Query(request.getQueryString());
+        Optional<String> ttl = query.once("ttl");
+        Duration timeToLive = ttl.or(() -> query.once("initialTtl")).map(TimeToLive::parse).orElse(null);
         OpId op = operationIds.of(request, change.kind(), key);
         Written written = write(request, traced, key,
-                new Mutation(op, conditionsOfMutation(request), new Effect.Update(change, timeToLive)));
+                new Mutation(op, conditionsOfMutation(request), new Effect.Update(change, timeToLive, ttl.isEmpty())));
         tell(written, response);
         describe(written.applied(), response);
         Body value = written.applied().value();
@@ -247,7 +251,7 @@ public final class KeyValueServlet extends HttpServlet {
 
     private void delete(HttpServletRequest request, HttpServletResponse response, Operations traced) {
         Key key = keys.parse(request.getRequestURI());
-        var _ = new Query(request.getQueryString()).of(Set.of());
+        var _ = query(request, Set.of());
         Conditions conditions = conditionsOfMutation(request);
         OpId op = operationIds.of(request, "DELETE", key);
         tell(write(request, traced, key, new Mutation(op, conditions, new Effect.Delete())), response);
@@ -264,6 +268,9 @@ public final class KeyValueServlet extends HttpServlet {
      * If-Match, in whose favor RFC 9110 §13.1.4 ignores it.
      */
     private static Conditions conditionsOfMutation(HttpServletRequest request) {
+        if (request.getHeader("Content-Range") != null) {
+            throw new Problem(Kind.BAD_REQUEST, "Content-Range is not supported on " + request.getMethod());
+        }
         Conditions conditions = EntityTags.conditions(request);
         if (conditions.ifMatch() == null && request.getHeader("If-Unmodified-Since") != null) {
             throw new Problem(Kind.BAD_REQUEST, "If-Unmodified-Since is too coarse for a write: use If-Match");
@@ -271,19 +278,11 @@ public final class KeyValueServlet extends HttpServlet {
         return conditions;
     }
 
-    /** The query of a read. Refuses a repeated parameter or an unknown value even where it has no meaning. */
-    private static Query query(HttpServletRequest request) {
-        Query query = new Query(request.getQueryString());
-        query.once("ttl");
-        consistency(query);
+    /** The checked query. A repeated "ttl" or an unknown consistency is rejected even where it would be ignored. */
+    private static Query query(HttpServletRequest request, Set<String> supported) {
+        Query query = new Query(request.getQueryString()).of(supported);
+        var _ = query.once("ttl");
+        var _ = query.consistency();
         return query;
-    }
-
-    private static Consistency consistency(Query query) {
-        return switch (query.once("consistency").orElse("linearizable")) {
-            case "linearizable" -> Consistency.LINEARIZABLE;
-            case "local" -> Consistency.LOCAL;
-            default -> throw new Problem(Kind.BAD_REQUEST, "consistency is linearizable or local");
-        };
     }
 }

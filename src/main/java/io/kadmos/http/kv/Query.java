@@ -1,10 +1,10 @@
 package io.kadmos.http.kv;
 
+import io.kadmos.dht.node.Consistency;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +13,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/**
- * The query string of a request, decoded as HTML forms are ({@code +} is a space). Unknown names are ignored where
- * nothing is written: browsers and caches add some.
- */
+/** The query string of a request, decoded as HTML forms are ({@code +} is a space). */
 public record Query(@Nullable String raw) {
 
     /** The value of a parameter, if it is there. @throws Problem if it is there twice or cannot be decoded */
@@ -37,16 +34,41 @@ public record Query(@Nullable String raw) {
         return Optional.ofNullable(found);
     }
 
-    /** The same query. @throws Problem if it has any other name: a write must not go on without what it was to say */
-    public Query of(Set<String> names) {
+    /**
+     * The same query, checked for an operation that supports these parameters. Other names are ignored: browsers,
+     * caches and client libraries add their own.
+     *
+     * @throws Problem if a name is a near miss of a supported one, or asks for an effect of another operation
+     */
+    public Query of(Set<String> supported) {
         if (raw != null) {
-            Stream.of(raw.split("&")).map(Query::name).filter(name -> !name.isEmpty() && !names.contains(name))
-                    .findFirst().ifPresent(name -> {
-                        throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name
-                                + "\" has no meaning here; " + (names.isEmpty()
-                                        ? "this request has none"
-                                        : "known are: " + names.stream().sorted().collect(Collectors.joining(", "))));
-                    });
+            Stream.of(raw.split("&")).map(Query::name).forEach(name -> ParameterNames.check(name, supported));
+        }
+        return this;
+    }
+
+    /** Whether a parameter stands alone or is {@code true}. @throws Problem if it is not that, or {@code false} */
+    public boolean flag(String name) {
+        return switch (once(name).orElse("false")) {
+            case "", "true" -> true;
+            case "false" -> false;
+            default -> throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must be true, false or have no value");
+        };
+    }
+
+    /** The consistency that a read asks for. @throws Problem if it is unknown */
+    public Consistency consistency() {
+        return switch (once("consistency").orElse("linearizable")) {
+            case "linearizable" -> Consistency.LINEARIZABLE;
+            case "local" -> Consistency.LOCAL;
+            default -> throw new Problem(Kind.BAD_REQUEST, "consistency must be linearizable or local");
+        };
+    }
+
+    /** The same query, for a read that always needs a quorum. @throws Problem if it asks for a local read */
+    public Query linearizable() {
+        if (consistency() == Consistency.LOCAL) {
+            throw new Problem(Kind.BAD_REQUEST, "consistency=local is supported only for reading a single key");
         }
         return this;
     }

@@ -49,7 +49,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
                 ? ifMatch.match(version)
                 : date("If-Unmodified-Since").map(since -> !HttpDate.isAfter(changed, since)).orElse(true);
         if (!matches) {
-            throw new Problem(Kind.PRECONDITION_FAILED, "the current version is another one")
+            throw new Problem(Kind.PRECONDITION_FAILED, "the current version does not satisfy If-Match or If-Unmodified-Since")
                     .withHeader("ETag", EntityTags.of(value.version()));
         }
         Tags ifNoneMatch = conditions.ifNoneMatch();
@@ -97,7 +97,8 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
     /** Two versions of one second have the same date, so only the strong tag of the current version is true. */
     private boolean isIfRangeTrue() {
         String ifRange = request.getHeader("If-Range");
-        return ifRange == null || ifRange.strip().equals(EntityTags.of(value.version()));
+        return ifRange == null || ifRange.strip().equals(EntityTags.of(value.version()))
+                || ifRange.strip().equals(value.version().text());
     }
 
     /** The date of a condition; several are none (RFC 9110 §13.1.3, §13.1.4). */

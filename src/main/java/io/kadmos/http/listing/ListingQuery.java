@@ -17,12 +17,12 @@ record ListingQuery(KeyRange range, int limit) {
     /** What fits on a screen; who wants more says so. */
     static final int DEFAULT_LIMIT = 100;
 
-    private static final Set<String> PARAMETERS = Set.of("prefix", "after", "delimiter", "limit");
+    private static final Set<String> PARAMETERS = Set.of("prefix", "after", "delimiter", "limit", "follow");
     private static final int MAX_DIGITS = 6;
 
-    /** Reads the parameters. @throws Problem if one is not valid, or not known */
+    /** Reads the parameters. @throws Problem if one is not valid, or not supported */
     static ListingQuery parse(Query query, int maxPageKeys) {
-        query.of(PARAMETERS);
+        var _ = query.of(PARAMETERS).linearizable();
         KeyRange range = KeyRange.of(query.partOfKey("prefix"), query.partOfKey("delimiter"));
         String after = query.atMostAKey("after"); // a page may have said any text here
         return new ListingQuery(after.isEmpty() ? range : range.after(after),

@@ -1,15 +1,15 @@
 package io.kadmos.http.listing;
 
+import org.springframework.http.MediaType;
+import io.kadmos.http.EntityTags;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.record.KeyRange;
@@ -27,7 +27,7 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * {@code GET /kv/}: answers with a page of keys, or streams all pages as lines of JSON if the client accepts that.
+ * {@code GET /kv/}: answers with a page of keys, or streams all pages as lines of JSON if the client prefers that.
  * Memory holds one page of a stream, so a slow reader slows the listing down. Callable from any thread; runs on the
  * thread of the request.
  */
@@ -60,7 +60,9 @@ public final class Listings implements KeyHandlers.Handler {
     @Override
     public void answer(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
-        ListingQuery query = ListingQuery.parse(new Query(request.getQueryString()), maxPageKeys);
+        Query parameters = new Query(request.getQueryString());
+        ListingQuery query = ListingQuery.parse(parameters, maxPageKeys);
+        EntityTags.refuseConditions(request);
         response.setHeader("Vary", "Accept");
         response.setHeader("Cache-Control", "no-store");
         if (!wantsLines(request)) {
@@ -72,7 +74,8 @@ public final class Listings implements KeyHandlers.Handler {
             });
         } else if (streams.tryAcquire()) {
             try {
-                stream(query.range(), traced, request, response);
+                long limit = parameters.once("limit").isPresent() ? query.limit() : Long.MAX_VALUE;
+                stream(query.range(), limit, traced, request, response);
             } finally {
                 streams.release();
             }
@@ -82,30 +85,37 @@ public final class Listings implements KeyHandlers.Handler {
         }
     }
 
-    private void stream(KeyRange range, Operations traced, HttpServletRequest request, HttpServletResponse response)
+    private void stream(KeyRange range, long limit, Operations traced, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         ServedConnection.markStream(request, true);
         response.setContentType(LINES);
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold lines back until its buffer is full
         OutputStream out = response.getOutputStream();
         try {
-            KeyRange left = range;
-            String next;
-            do {
-                next = list(new ListingQuery(left, maxPageKeys), request, traced, page -> {
-                    for (Line line : PageView.lines(page)) {
-                        out.write(json.writeValueAsBytes(line));
-                        out.write('\n');
-                    }
-                    response.flushBuffer();
-                });
-                left = next == null ? left : left.after(next);
-            } while (next != null);
+            writeLines(range, limit, request, traced, out);
         } catch (Problem problem) {
             if (!response.isCommitted()) {
                 throw problem;
             }
             ServedConnection.abortResponse(request);
+        }
+    }
+
+    private void writeLines(KeyRange range, long limit, HttpServletRequest request, Operations traced, OutputStream out)
+            throws IOException {
+        KeyRange rest = range;
+        long left = limit;
+        while (rest != null && left > 0) {
+            RangePage sent = list(new ListingQuery(rest, (int) Math.min(left, maxPageKeys)), request, traced, page -> {
+                for (Line line : PageView.lines(page)) {
+                    out.write(json.writeValueAsBytes(line));
+                    out.write('\n');
+                }
+                out.flush();
+            });
+            left -= sent.entries().size();
+            String next = sent.next();
+            rest = next == null ? null : rest.after(next);
         }
     }
 
@@ -116,8 +126,8 @@ public final class Listings implements KeyHandlers.Handler {
         void send(RangePage page) throws IOException;
     }
 
-    /** Answers with a page, and returns the key or folder behind which the next one begins; null if there is none. */
-    private @Nullable String list(ListingQuery query, HttpServletRequest request, Operations traced, Answer answer)
+    /** Sends a page and returns it. */
+    private RangePage list(ListingQuery query, HttpServletRequest request, Operations traced, Answer answer)
             throws IOException {
         KeyRanges ranges = KeyRanges.of(query.range(), readable.apply(request));
         return switch (traced.list(ranges, query.limit(), admission)) {
@@ -128,14 +138,13 @@ public final class Listings implements KeyHandlers.Handler {
                 } finally {
                     admission.give(page.footprintBytes());
                 }
-                yield page.next();
+                yield page;
             }
         };
     }
 
     private static boolean wantsLines(HttpServletRequest request) {
-        return request.getMethod().equals("GET") && Collections.list(request.getHeaders("Accept")).stream()
-                .flatMap(each -> Arrays.stream(each.split(",")))
-                .anyMatch(type -> type.split(";", 2)[0].strip().equalsIgnoreCase(LINES));
+        return request.getMethod().equals("GET") && AcceptedTypes.of(Collections.list(request.getHeaders("Accept")))
+                .prefers(MediaType.APPLICATION_NDJSON, MediaType.APPLICATION_JSON);
     }
 }

@@ -119,6 +119,14 @@ public final class Problem extends RuntimeException {
         return this;
     }
 
+    /** A copy of this problem with another detail. */
+    public Problem withDetail(String detail) {
+        Problem copy = new Problem(kind, status, detail);
+        copy.details.putAll(details);
+        copy.headers.putAll(headers);
+        return copy;
+    }
+
     /** Adds a header to the answer. */
     public Problem withHeader(String name, String value) {
         headers.put(name, value);

@@ -10,7 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Answers a request with a problem, as {@code application/problem+json}. For a PUT or DELETE the answer also says what
+ * Answers a request with a problem, as {@code application/problem+json}. For a write to keys the answer also says what
  * became of the write, and whether a retry is safe. Callable from any thread.
  */
 @Component
@@ -33,6 +33,9 @@ public final class ProblemWriter {
         }
         response.resetBuffer();
         response.setStatus(problem.status());
+        if (!response.containsHeader("Cache-Control")) {
+            response.setHeader("Cache-Control", "no-store"); // caches may otherwise store a 404, 405, 410 or 414
+        }
         problem.headers().forEach(response::setHeader);
         byte[] body = body(problem, request.getMethod(), request.getRequestURI());
         response.setContentType(CONTENT_TYPE);
@@ -48,13 +51,20 @@ public final class ProblemWriter {
      */
     public byte[] body(Problem problem, @Nullable String method, @Nullable String path) {
         var members = problem.members(path == null ? "" : path);
-        if ("PUT".equals(method) || "DELETE".equals(method)) {
-            members.putIfAbsent("outcome", problem.kind() == Kind.OUTCOME_UNKNOWN ? "unknown" : "not-applied");
+        if (isWrite(method, path)) {
+            boolean isUnknown = problem.kind() == Kind.OUTCOME_UNKNOWN || problem.kind() == Kind.INTERNAL;
+            members.putIfAbsent("outcome", isUnknown ? "unknown" : "not-applied");
             members.putIfAbsent("retryable", false);
         } else {
             members.remove("outcome");
             members.remove("retryable");
         }
         return json.writeValueAsBytes(members);
+    }
+
+    /** A POST under {@code /cluster} has no single outcome: a failed import keeps the keys that it has written. */
+    private static boolean isWrite(@Nullable String method, @Nullable String path) {
+        return "PUT".equals(method) || "DELETE".equals(method) || "PATCH".equals(method)
+                || ("POST".equals(method) && path != null && path.startsWith("/kv/"));
     }
 }

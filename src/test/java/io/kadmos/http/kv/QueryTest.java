@@ -36,12 +36,12 @@ final class QueryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"TTL=1s", "tll=1s", "ttl=1s&x"})
-    void refusesOtherNamesWhereAWriteWouldGoOnWithoutThem(String query) {
+    @ValueSource(strings = {"TTL=1s", "tll=1s", "tlt=1s", "ttlMs=1", "consistancy=local"})
+    void rejectsNearMissesAndIgnoresOtherNames(String query) {
         Set<String> names = Set.of("ttl", "consistency");
         assertThatThrownBy(() -> new Query(query).of(names)).isInstanceOf(Problem.class)
-                .hasMessageContaining("has no meaning here; known are: consistency, ttl");
-        assertThat(new Query("ttl=1s&consistency=local&").of(names).once("ttl")).contains("1s");
+                .hasMessageContaining("did you mean");
+        assertThat(new Query("ttl=1s&consistency=local&&t=1&url=a&_=2&").of(names).once("ttl")).contains("1s");
         assertThat(new Query(null).of(names).raw()).isNull();
     }
 

@@ -147,9 +147,31 @@ final class UpdateIT {
     }
 
     @Test
-    void mergesNothingThatWouldHoldUpTheNode() {
-        gateway.put("/kv/large", "{\"a\":\"" + "x".repeat(MergePatch.MAX_BYTES) + "\"}");
-        assertThat(gateway.send("PATCH", "/kv/large", "{\"a\":1}", MERGE).body()).contains("PUT it with If-Match");
+    void anInitialTtlStartsAWindowThatLaterAdditionsDoNotExtend() {
+        String end = post("/kv/window?add=1&initialTtl=1h").headers().firstValue("Kadmos-Expires-At").orElseThrow();
+        HttpResponse<String> second = post("/kv/window?add=1&initialTtl=2h");
+        assertThat(second.body()).isEqualTo("2");
+        assertThat(second.headers().firstValue("Kadmos-Expires-At")).contains(end);
+        gateway.send("DELETE", "/kv/window", "");
+        assertThat(post("/kv/window?append&initialTtl=2h").headers().firstValue("Kadmos-Expires-At").orElseThrow())
+                .isGreaterThan(end);
+        assertThat(post("/kv/window?add=1&initialTtl=1h&ttl=1h").statusCode()).isEqualTo(400);
+        assertThat(post("/kv/window?add=1&initialTtl=0").body()).contains("bad-ttl");
+    }
+
+    @Test
+    void aValueStaysPatchableUpToTheLargestSize() {
+        gateway.put("/kv/large", "{}");
+        List<Integer> statuses = IntStream.range(0, 18).mapToObj(i -> gateway.send("PATCH", "/kv/large",
+                "{\"m" + i + "\":\"" + "x".repeat(60_000) + "\"}", MERGE).statusCode()).toList();
+        assertThat(statuses.subList(0, 17)).containsOnly(204);
+        assertThat(statuses.getLast()).isEqualTo(413);
+        assertThat(gateway.send("PATCH", "/kv/large", "{\"m0\":null}", MERGE).statusCode()).isEqualTo(204);
+        assertThat(gateway.get("/kv/large").body()).startsWith("{\"m1\":");
+    }
+
+    @Test
+    void rejectsAPatchAboveItsLimit() {
         String large = "{\"b\":\"" + "x".repeat(MergePatch.MAX_BYTES) + "\"}";
         assertThat(gateway.send("PATCH", "/kv/json", large, MERGE).statusCode()).isEqualTo(413);
     }
