@@ -136,7 +136,7 @@ final class KeyValueIT {
     @Test
     void readsConditionally() {
         String tag = header(gateway.put("/kv/conditional", "x"), "ETag");
-        String date = header(gateway.get("/kv/conditional"), "Last-Modified");
+        String date = header(gateway.get("/kv/conditional"), "Date");
         HttpResponse<String> same = gateway.get("/kv/conditional", "If-None-Match: \"other\", W/" + tag);
         assertThat(same.statusCode()).isEqualTo(304);
         assertThat(header(same, "ETag")).isEqualTo(tag);
@@ -158,6 +158,14 @@ final class KeyValueIT {
         assertThat(late.statusCode()).isEqualTo(200);
         assertThat(DateTimeFormatter.RFC_1123_DATE_TIME.parse(header(late, "Date"), Instant::from))
                 .isAfterOrEqualTo(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
+    }
+
+    @Test
+    void aValueRewrittenAtOnceIsModified() {
+        gateway.put("/kv/rewritten", "old");
+        String date = header(gateway.get("/kv/rewritten"), "Last-Modified");
+        gateway.put("/kv/rewritten", "new");
+        assertThat(gateway.get("/kv/rewritten", "If-Modified-Since: " + date).body()).isEqualTo("new");
     }
 
     @Test

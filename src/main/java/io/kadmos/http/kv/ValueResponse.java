@@ -1,5 +1,6 @@
 package io.kadmos.http.kv;
 
+import java.time.Duration;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -23,13 +24,16 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 record ValueResponse(Value value, HttpServletRequest request, HttpServletResponse response, Instant now) {
 
+    /** A write gets its version when it starts, and is acknowledged within the request deadline: 2 s by default. */
+    private static final Duration WRITE_TIME = Duration.ofSeconds(2);
+
     void write(Conditions conditions) throws IOException {
         boolean modified = isModified(conditions);
         response.setHeader("Date", HttpDate.format(now));
         response.setHeader("ETag", EntityTags.of(value.version()));
         response.setHeader("Kadmos-Version", value.version().text());
         response.setHeader("Cache-Control", "no-cache");
-        response.setHeader("Last-Modified", HttpDate.format(changed()));
+        lastModified().ifPresent(time -> response.setHeader("Last-Modified", HttpDate.format(time)));
         if (value.expiresAt() != null) {
             response.setHeader("Kadmos-Expires-At", value.expiresAt().toString());
         }
@@ -55,7 +59,24 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         Tags ifNoneMatch = conditions.ifNoneMatch();
         return ifNoneMatch != null
                 ? !ifNoneMatch.match(version)
-                : date("If-Modified-Since").map(since -> HttpDate.isAfter(changed, since)).orElse(true);
+                : date("If-Modified-Since").map(this::isChangedAfter).orElse(true);
+    }
+
+    private boolean isChangedAfter(Instant since) {
+        return HttpDate.isAfter(value.version().time(), since);
+    }
+
+    /**
+     * The date for a client to revalidate with. Dates have whole seconds, so a recent value is dated back to a second
+     * in which no further write can get its version. If that date would not show a change that the client has asked
+     * about, there is none: wget discards a response that is not newer than its file.
+     */
+    private Optional<Instant> lastModified() {
+        Instant closed = now.minus(WRITE_TIME).minusSeconds(1);
+        Instant time = changed().isAfter(closed) ? closed : changed();
+        boolean hidesChange = date("If-Modified-Since")
+                .filter(since -> isChangedAfter(since) && !HttpDate.isAfter(time, since)).isPresent();
+        return hidesChange ? Optional.empty() : Optional.of(time);
     }
 
     /** When the value was set; never later than the answer, though a clock was ahead then (RFC 9110 §8.8.2.1). */

@@ -1,5 +1,12 @@
 package io.kadmos.http.kv;
 
+import io.kadmos.dht.register.Conditions;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.jspecify.annotations.Nullable;
+import org.apache.coyote.Response;
+import java.util.Objects;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,10 +31,10 @@ final class ValueResponseTest {
     @Test
     void aValueIsNeverNewerThanItsAnswer() throws IOException {
         MockHttpServletResponse ahead = notModified(NOW.plusSeconds(3600), "If-None-Match", "*");
-        assertThat(ahead.getHeader("Last-Modified")).isEqualTo(NOW_IN_HTTP);
+        assertThat(ahead.getHeader("Last-Modified")).isEqualTo("Wed, 31 Dec 2025 23:59:57 GMT");
         assertThat(ahead.getHeader("Date")).isEqualTo(NOW_IN_HTTP);
-        MockHttpServletResponse behind = notModified(NOW.minusSeconds(2), "If-None-Match", "*");
-        assertThat(behind.getHeader("Last-Modified")).isEqualTo("Wed, 31 Dec 2025 23:59:58 GMT");
+        MockHttpServletResponse behind = notModified(NOW.minusSeconds(5), "If-None-Match", "*");
+        assertThat(behind.getHeader("Last-Modified")).isEqualTo("Wed, 31 Dec 2025 23:59:55 GMT");
         assertThat(behind.getHeader("Date")).isEqualTo(NOW_IN_HTTP);
     }
 
@@ -37,6 +44,37 @@ final class ValueResponseTest {
                 "Thu Jan  1 00:00:00 2026"}) {
             assertThat(notModified(NOW.minusSeconds(2), "If-Modified-Since", date).getStatus()).as(date).isEqualTo(304);
         }
+    }
+
+    /** A write gets its version when it starts, so a later value may even have an earlier version. */
+    @ParameterizedTest
+    @ValueSource(longs = {-1900, -1, 0, 50, 1000})
+    void aValueThatChangedAfterAReadIsAlwaysModified(long millisAfterRead) throws IOException {
+        String since = Objects.requireNonNull(head(NOW.minusMillis(100), NOW, null).getHeader("Last-Modified"));
+        Instant rewritten = NOW.plusMillis(millisAfterRead);
+        for (Instant now : List.of(NOW.plusMillis(60), NOW.plusSeconds(2), NOW.plusSeconds(60))) {
+            MockHttpServletResponse response = head(rewritten, now, since);
+            assertThat(response.getStatus()).isEqualTo(200);
+            assertThat(response.getHeader("Last-Modified")).as("wget would keep its file").isNotEqualTo(since);
+        }
+    }
+
+    @Test
+    void anUnchangedValueIsNotModifiedSinceItsOwnDate() throws IOException {
+        Instant set = NOW.minusSeconds(3);
+        assertThat(head(set, NOW, head(set, NOW, null).getHeader("Last-Modified")).getStatus()).isEqualTo(304);
+    }
+
+    private static MockHttpServletResponse head(Instant set, Instant now, @Nullable String since) throws IOException {
+        MockHttpServletRequest request = new MockHttpServletRequest("HEAD", "/kv/a");
+        if (since != null) {
+            request.addHeader("If-Modified-Since", since);
+        }
+        StoredContentType.prepare(request, new Response());
+        MockHttpServletResponse response = new MockHttpServletResponse();
+        new ValueResponse(new Value(new Version(HybridClock.at(set), 1), new Body("a/b", Bytes.EMPTY), null), request,
+                response, now).write(Conditions.NONE);
+        return response;
     }
 
     private static MockHttpServletResponse notModified(Instant set, String header, String value) throws IOException {
