@@ -1,5 +1,9 @@
 package io.kadmos.http;
 
+import io.kadmos.http.kv.Spools;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Random;
+import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -159,9 +163,15 @@ final class BackupIT {
     @ParameterizedTest
     @ValueSource(strings = {"text/plain", "TEXT/Plain; charset=utf-8", "application/x-www-form-urlencoded",
             "multipart/form-data; boundary=x"})
-    void takesNothingThatAFormOfAWebPageCanSend(String type) {
+    void rejectsFormContentTypesOnlyFromBrowsers(String type) {
+        assertThat(gateway.send("POST", "/cluster/import?existing=keep", backup, "Content-Type: " + type).body())
+                .isEqualTo("{\"imported\":0,\"skipped\":305,\"failed\":0}");
+        assertThat(gateway.send("POST", "/cluster/recover", "{}", "Content-Type: " + type).statusCode()).isEqualTo(200);
+        assertThat(gateway.send("POST", "/cluster/recover", "{}", "Content-Type: " + type,
+                "Origin: http://127.0.0.1:" + gateway.port("local.server.port")).statusCode()).isEqualTo(415);
         for (String path : List.of("/cluster/import", "/cluster/recover")) {
-            HttpResponse<String> refused = gateway.send("POST", path, "{}", "Content-Type: " + type);
+            HttpResponse<String> refused = gateway.send("POST", path, "{}", "Content-Type: " + type,
+                    "Sec-Fetch-Site: same-origin");
             assertThat(refused.statusCode()).as(path).isEqualTo(415);
             assertThat(refused.body()).contains("/problems/unsupported-media-type", "Content-Type: application/");
         }
@@ -174,5 +184,34 @@ final class BackupIT {
         assertThat(gateway.get("/cluster/import").statusCode()).isEqualTo(405);
         assertThat(gateway.send("POST", "/cluster/import?existing=no", "").statusCode()).isEqualTo(400);
         assertThat(gateway.send("POST", "/cluster/import?exist=keep", "").statusCode()).isEqualTo(400);
+    }
+
+    /** HTTP/1.0 has no chunks, so only a length lets a client detect a truncated response. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /cluster/export HTTP/1.0||", "GET /cluster/export HTTP/1.0|Accept-Encoding: gzip||",
+            "GET /kv/ HTTP/1.0|Accept: application/x-ndjson||",
+            "POST /kv/ HTTP/1.0|Content-Type: application/x-ndjson|Content-Length: 15||{\"get\":\"large\"}"})
+    void everyStreamOverHttp10HasALength(String request) throws IOException {
+        String[] response = gateway.raw(request.replace("|", "\r\n").getBytes(US_ASCII), Duration.ofSeconds(20))
+                .split("\r\n\r\n", 2);
+        assertThat(response[0] + "\r\n").startsWith("HTTP/1.1 200")
+                .contains("\r\nContent-Length: " + response[1].length() + "\r\n");
+        assertThat(response[1].length()).isGreaterThan(1000);
+    }
+
+    @Test
+    void aStreamBeyondTheSpoolLimitNamesTheRemedy(@TempDir Path directory) throws IOException {
+        try (RunningGateway small = RunningGateway.startWith(Spools.class, new Spools(directory, 1))) {
+            byte[] noise = new byte[100_000];
+            new Random(1).nextBytes(noise);
+            small.stream("PUT", "/kv/large", noise);
+            String export = small.raw("GET /cluster/export HTTP/1.0\r\nAccept-Encoding: gzip\r\n\r\n".getBytes(US_ASCII),
+                    Duration.ofSeconds(20));
+            assertThat(export).startsWith("HTTP/1.1 505").contains("proxy_http_version 1.1")
+                    .doesNotContain("Content-Encoding", "Content-Disposition");
+            String batch = small.raw(("POST /kv/ HTTP/1.0\r\nContent-Type: application/x-ndjson\r\n"
+                    + "Content-Length: 15\r\n\r\n{\"get\":\"large\"}").getBytes(US_ASCII), Duration.ofSeconds(20));
+            assertThat(batch).startsWith("HTTP/1.1 505").contains("proxy_http_version 1.1", "\"outcome\":\"unknown\"");
+        }
     }
 }

@@ -177,7 +177,7 @@ final class BatchIT {
         assertThat(gateway.send("POST", "/kv/", "{\"get\":\"a\"}").statusCode()).isEqualTo(415);
         assertThat(gateway.send("POST", "/kv/", "x", TYPE, "Content-Encoding: gzip").statusCode()).isEqualTo(415);
         assertThat(gateway.send("POST", "/kv/?ttl=1s", "{\"get\":\"a\"}", TYPE).statusCode()).isEqualTo(400);
-        assertThat(gateway.send("POST", "/kv/", "x".repeat((8 << 20) + 1), TYPE).statusCode()).isEqualTo(413);
+        assertThat(gateway.send("POST", "/kv/", "x".repeat(9 << 20), TYPE).statusCode()).isEqualTo(413);
         assertThat(batch("")).isEmpty();
     }
 
@@ -206,6 +206,22 @@ final class BatchIT {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             assertThat(answer.split("\"status\":200", -1)).hasSize(401);
             assertThat(answer).doesNotContain("/problems/").endsWith("\r\n0\r\n\r\n");
+        }
+    }
+
+    /** nginx stops sending a request body as soon as the response begins. */
+    @Test
+    void respondsOnlyAfterABodyOfKnownLengthIsComplete() throws IOException, InterruptedException {
+        byte[] first = "{\"put\":\"held\",\"text\":\"1\"}\n{\"put\":\"held\",\"text\":\"2\"}\n"
+                .getBytes(StandardCharsets.US_ASCII);
+        byte[] last = "{\"get\":\"held\"}\n".getBytes(StandardCharsets.US_ASCII);
+        try (Socket socket = connect("Connection: close\r\nContent-Length: " + (first.length + last.length))) {
+            socket.getOutputStream().write(first);
+            await(() -> gateway.get("/kv/held").body().equals("2"));
+            assertThat(socket.getInputStream().available()).isZero();
+            socket.getOutputStream().write(last);
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .containsSubsequence("\"status\":201", "\"status\":204", "\"text\":\"2\"");
         }
     }
 

@@ -1,5 +1,8 @@
 package io.kadmos.process;
 
+import java.net.URI;
+import java.net.Socket;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse.BodyHandlers;
@@ -45,6 +48,7 @@ final class DamagedRecordIT {
             assertThat(node.get("color").statusCode()).isEqualTo(503);
             assertThat(node.put("color", "too early")).isEqualTo(503);
             exportsAllOthers(node);
+            failsTheTransferAfterAllReadableKeys(node);
             assertThat(node.cluster("/damaged")).hasToString("{\"keys\":[\"color\"],\"unlisted\":[],\"next\":null}");
 
             giveUp(node);
@@ -56,7 +60,7 @@ final class DamagedRecordIT {
     }
 
     private void exportsAllOthers(ProcessNode node) throws Exception {
-        List<JsonNode> lines = node.send(node.request("/cluster/export"), BodyHandlers.ofString()).body().lines()
+        List<JsonNode> lines = node.send(node.request("/cluster/export?partial"), BodyHandlers.ofString()).body().lines()
                 .map(json::readTree).toList();
         assertThat(lines.subList(1, lines.size() - 1))
                 .allSatisfy(line -> assertThat(line.get("value").binaryValue()).asString(StandardCharsets.UTF_8)
@@ -64,6 +68,24 @@ final class DamagedRecordIT {
                 .map(line -> line.get("key").asString()).containsExactlyInAnyOrderElementsOf(SOUND);
         assertThat(lines.getLast())
                 .hasToString("{\"keys\":" + SOUND.size() + ",\"missing\":1,\"damaged\":[\"color\"]}");
+    }
+
+    private static void failsTheTransferAfterAllReadableKeys(ProcessNode node) throws IOException {
+        String lastLine = "{\"keys\":" + SOUND.size() + ",\"missing\":1,\"damaged\":[\"color\"]}\n";
+        assertThat(export(node, "HTTP/1.1")).contains(lastLine).doesNotEndWith("\r\n0\r\n\r\n");
+        String[] response = export(node, "HTTP/1.0").split("\r\n\r\n", 2);
+        assertThat(response[1]).endsWith(lastLine);
+        assertThat(response[0]).contains("Content-Length: " + (response[1].length() + 1));
+    }
+
+    private static String export(ProcessNode node, String protocol) throws IOException {
+        URI uri = node.request("/cluster/export").build().uri();
+        try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(("GET /cluster/export " + protocol
+                    + "\r\nHost: localhost\r\nConnection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static void giveUp(ProcessNode node) throws Exception {

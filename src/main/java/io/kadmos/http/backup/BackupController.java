@@ -1,5 +1,12 @@
 package io.kadmos.http.backup;
 
+import io.kadmos.http.backup.BackupLine.End;
+import io.kadmos.http.kv.Spools;
+import org.springframework.util.StreamUtils;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.List;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -34,31 +41,42 @@ final class BackupController {
     private final Backups backups;
     private final ProblemWriter problems;
     private final RandomGenerator random;
+    private final Spools spools;
 
-    BackupController(Backups backups, ProblemWriter problems, RandomGenerator random) {
+    BackupController(Backups backups, ProblemWriter problems, RandomGenerator random, Spools spools) {
+        this.spools = spools;
         this.backups = backups;
         this.problems = problems;
         this.random = random;
     }
 
     @GetMapping("/cluster/export")
+    @Parameters("partial")
     void export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (request.getMethod().equals("HEAD")) {
             throw new Problem(Kind.METHOD_NOT_ALLOWED, "only GET makes an export").withHeader("Allow", "GET");
         }
+        boolean mayBePartial = new Query(request.getQueryString()).flag("partial");
+        boolean succeeded = false;
         try {
-            backups.exportTo(header -> open(header, request, response));
+            succeeded = spools.send(request, response,
+                    out -> backups.exportTo(header -> open(header, request, response, out)) || mayBePartial);
         } catch (Problem problem) {
             if (!response.isCommitted()) {
+                response.setHeader("Content-Encoding", null);
+                response.setHeader("Content-Disposition", null);
                 throw problem;
             }
+        }
+        if (!succeeded) {
             response.flushBuffer();
             ServedConnection.abortResponse(request);
         }
     }
 
-    private static OutputStream open(Header header, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
+    /** Closing the returned stream ends the backup, but not the response, which may still have to fail. */
+    private static OutputStream open(Header header, HttpServletRequest request, HttpServletResponse response,
+            OutputStream body) throws IOException {
         ServedConnection.markStream(request, true);
         boolean compressed = Compression.isAsked(request);
         String time = header.startedAt().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
@@ -69,8 +87,9 @@ final class BackupController {
             response.setHeader("Content-Encoding", Compression.GZIP);
         }
         response.setHeader("Content-Disposition", "attachment; filename=\"kadmos-" + time + ".ndjson\"");
-        response.flushBuffer();
-        return compressed ? Compression.compress(response.getOutputStream()) : response.getOutputStream();
+        body.flush();
+        OutputStream kept = StreamUtils.nonClosing(body);
+        return compressed ? Compression.compress(kept) : kept;
     }
 
     /** Reads the head of a compressed body within the time that every body has, and the rest of it in its own time. */
@@ -80,8 +99,10 @@ final class BackupController {
         return plain;
     }
 
-    /** The answer of an import: the number of keys by outcome. */
-    record Summary(long imported, long skipped, long failed) {}
+    /** The response to an import: the number of keys by outcome and, for a partial backup, what the file lacks. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Summary(long imported, long skipped, long failed, @Nullable Long missing, @Nullable List<String> damaged,
+            @Nullable List<Integer> gaps) {}
 
     @PostMapping("/cluster/import")
     @Parameters("existing")
@@ -92,7 +113,9 @@ final class BackupController {
                 conditions(new Query(request.getQueryString())));
         try {
             Tally tally = backups.importFrom(() -> open(request), rules);
-            return new Summary(tally.imported(), tally.skipped(), tally.failed());
+            Optional<End> partial = tally.partial();
+            return new Summary(tally.imported(), tally.skipped(), tally.failed(), partial.map(End::missing).orElse(null),
+                    partial.map(End::damaged).orElse(null), partial.map(End::gaps).orElse(null));
         } finally {
             ServedConnection.markStream(request, false);
         }

@@ -62,11 +62,12 @@ public final class Backups {
     }
 
     /**
-     * Writes a backup to a stream, which is opened after all checks have passed, and closed if the backup is complete.
+     * Writes a backup to a stream, which is opened after all checks have passed, and closed after the last line.
      *
-     * @throws Problem if the backup is incomplete
+     * @return whether the backup has every key; if not, its last line says what is missing
+     * @throws Problem if the export failed before its last line
      */
-    void exportTo(Opening opening) throws IOException {
+    boolean exportTo(Opening opening) throws IOException {
         enter(exports, "export");
         try {
             NodeStatus status = operations.status();
@@ -76,11 +77,13 @@ public final class Backups {
             Export export = new Export(source(), format, values, out);
             long keys = export.write(header, status.slots().total());
             out.close();
-            if (export.missing() > 0 || !export.gaps().isEmpty()) {
+            boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
+            if (!isWhole) {
                 LOG.warn("Export lacks {} keys, because too many copies of their values are damaged, and maybe others"
                         + " of {} slots: see GET /cluster/damaged", export.missing(), export.gaps().size());
             }
             LOG.debug("Export complete: keys={}", keys); // it has changed nothing
+            return isWhole;
         } catch (Problem problem) {
             LOG.warn("Export failed: {}", problem.getMessage());
             throw problem;
@@ -112,6 +115,8 @@ public final class Backups {
             LOG.atLevel(tally.isEmpty() ? Level.DEBUG : Level.INFO).log(
                     "Import failed: {} imported={} skipped={} failed={}", problem.getMessage(), tally.imported(),
                     tally.skipped(), tally.failed());
+            tally.partial().ifPresent(end -> problem.with("missing", end.missing()).with("damaged", end.damaged())
+                    .with("gaps", end.gaps()));
             throw problem.with("imported", tally.imported()).with("skipped", tally.skipped())
                     .with("failed", tally.failed());
         } finally {
@@ -124,6 +129,8 @@ public final class Backups {
             throw new Problem(Kind.INCOMPLETE, tally.failed() + " keys could not be written; the first: " + why);
         });
         LOG.info("Import complete: imported={} skipped={}", tally.imported(), tally.skipped());
+        tally.partial().ifPresent(end -> LOG.warn("The imported backup is partial: it lacks {} corrupt keys, and"
+                + " possibly more keys of {} slots", end.missing(), end.gaps().size()));
         return tally;
     }
 

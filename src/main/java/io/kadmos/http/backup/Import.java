@@ -75,6 +75,7 @@ final class Import {
         private long skipped;
         private long failed;
         private @Nullable String firstFailure;
+        private @Nullable End end;
 
         long imported() {
             return imported;
@@ -86,6 +87,11 @@ final class Import {
 
         long failed() {
             return failed;
+        }
+
+        /** The last line of the backup, if it says that the export left keys out. */
+        Optional<End> partial() {
+            return Optional.ofNullable(end).filter(last -> last.missing() > 0 || !last.gaps().isEmpty());
         }
 
         /** Whether no key was reached. */
@@ -156,7 +162,10 @@ final class Import {
         }
         switch (line) {
             case Entry _ -> {} // too many failures
-            case End(var count, _, _, _) -> end(lines, keys, count);
+            case End end -> {
+                end(lines, keys, end.keys());
+                tally.end = end;
+            }
             case Header _ -> throw lines.bad("a second header");
             case Broken(var error) -> throw lines.bad("the export failed here: " + error);
             case null -> throw lines.bad("the backup is cut off behind " + keys + " keys");

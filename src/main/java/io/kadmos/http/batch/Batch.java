@@ -35,6 +35,9 @@ final class Batch {
         /** The client has sent a line or taken an answer, and has its time anew. Called from two threads. */
         void renew();
 
+        /** No more lines will be read. Called once, from the thread that reads them. */
+        void linesEnded();
+
         /** Closes the connection, so that a thread that waits for it goes on when it is interrupted. */
         void close();
     }
@@ -81,6 +84,7 @@ final class Batch {
             }
         } finally {
             replies.add(Optional.empty());
+            client.linesEnded();
         }
     }
 

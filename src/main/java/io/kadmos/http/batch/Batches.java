@@ -1,5 +1,7 @@
 package io.kadmos.http.batch;
 
+import io.kadmos.http.kv.Spools;
+import java.util.concurrent.CountDownLatch;
 import io.kadmos.http.kv.Query;
 import java.util.Set;
 import jakarta.servlet.http.HttpServletRequest;
@@ -11,7 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-import io.kadmos.http.Admission;
 import io.kadmos.http.LineReader;
 import io.kadmos.http.Operations;
 import io.kadmos.http.access.KeyAccess;
@@ -35,11 +36,12 @@ final class Batches implements KeyHandlers.Handler {
     private final OrderReader.Parts parts;
     private final KeyAccess access;
     private final BatchListener listener;
+    private final Spools spools;
 
-    Batches(BatchLimits limits, OrderParser parser, AnswerFormat format, Admission admission, KeyAccess access,
-            BatchListener listener) {
+    Batches(BatchLimits limits, OrderReader.Parts parts, KeyAccess access, BatchListener listener, Spools spools) {
         this.limits = limits;
-        this.parts = new OrderReader.Parts(parser, format, admission);
+        this.parts = parts;
+        this.spools = spools;
         this.access = access;
         this.listener = listener;
     }
@@ -50,16 +52,27 @@ final class Batches implements KeyHandlers.Handler {
         check(request);
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), parts.admission(),
                 System::nanoTime);
-        Batch batch = new Batch(new OrderReader(lines, limits, parts, traced, access.of(request)), client(request));
+        CountDownLatch bodyRead = new CountDownLatch(request.getContentLengthLong() > 0 ? 1 : 0);
+        Batch batch = new Batch(new OrderReader(lines, limits, parts, traced, access.of(request)),
+                client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold answers back until its buffer is full
         boolean isComplete = false;
         try {
-            batch.answerTo(response.getOutputStream());
-            isComplete = true;
+            isComplete = spools.send(request, response, out -> {
+                try (HeldOutput held = new HeldOutput(out, bodyRead, parts.admission())) {
+                    batch.answerTo(held);
+                    held.release();
+                }
+                return true;
+            });
+        } catch (Problem unsent) {
+            throw unsent.withDetail(unsent.getMessage() + "; the batch was applied in part or in whole")
+                    .with("outcome", "unknown");
         } catch (InterruptedIOException e) {
             LOG.debug("a client took too long over a batch, and its connection is closed", e);
+            ServedConnection.close(request);
         } finally {
             listener.ended(isComplete, batch.answered());
         }
@@ -81,7 +94,7 @@ final class Batches implements KeyHandlers.Handler {
         }
     }
 
-    private static Batch.Client client(HttpServletRequest request) {
+    private static Batch.Client client(HttpServletRequest request, LineReader lines, CountDownLatch bodyRead) {
         Runnable renewal = ServedConnection.renewal(request);
         return new Batch.Client() {
 
@@ -91,8 +104,23 @@ final class Batches implements KeyHandlers.Handler {
             }
 
             @Override
+            public void linesEnded() {
+                try {
+                    if (bodyRead.getCount() > 0) {
+                        lines.skipRest(); // of a batch that ended at a limit
+                    }
+                } catch (Problem problem) {
+                    LOG.debug("the unused rest of a batch did not arrive: {}", problem.getMessage());
+                } finally {
+                    bodyRead.countDown();
+                }
+            }
+
+            @Override
             public void close() {
-                ServedConnection.close(request);
+                if (!Spools.isNeeded(request)) { // a spooled response has not begun, and can still become a problem
+                    ServedConnection.close(request);
+                }
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import org.springframework.stereotype.Component;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,6 +50,7 @@ final class OrderReader {
     private boolean isOver;
 
     /** What all batches of a node share. */
+    @Component
     record Parts(OrderParser parser, AnswerFormat format, Admission admission) {}
 
     OrderReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations, KeyAccess.Client client) {

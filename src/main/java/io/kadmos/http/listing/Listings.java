@@ -1,5 +1,7 @@
 package io.kadmos.http.listing;
 
+import io.kadmos.http.kv.Spools;
+import java.nio.file.Path;
 import org.springframework.http.MediaType;
 import io.kadmos.http.EntityTags;
 import jakarta.servlet.http.HttpServletRequest;
@@ -42,6 +44,7 @@ public final class Listings implements KeyHandlers.Handler {
     private final Function<HttpServletRequest, List<String>> readable;
     private final Admission admission;
     private final JsonMapper json;
+    private final Spools spools;
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
 
     /**
@@ -50,11 +53,19 @@ public final class Listings implements KeyHandlers.Handler {
      * @param readable the prefixes of all keys that the client of a request may read, asked anew for each page
      */
     public Listings(int maxPageKeys, Function<HttpServletRequest, List<String>> readable, Admission admission,
-            JsonMapper json) {
+            JsonMapper json, Spools spools) {
+        this.spools = spools;
         this.maxPageKeys = maxPageKeys;
         this.readable = readable;
         this.admission = admission;
         this.json = json;
+    }
+
+    /** The same, with spools in the temporary directory. */
+    public Listings(int maxPageKeys, Function<HttpServletRequest, List<String>> readable, Admission admission,
+            JsonMapper json) {
+        this(maxPageKeys, readable, admission, json,
+                new Spools(Path.of(System.getProperty("java.io.tmpdir")), Spools.MAX_BYTES));
     }
 
     @Override
@@ -90,9 +101,11 @@ public final class Listings implements KeyHandlers.Handler {
         ServedConnection.markStream(request, true);
         response.setContentType(LINES);
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold lines back until its buffer is full
-        OutputStream out = response.getOutputStream();
         try {
-            writeLines(range, limit, request, traced, out);
+            spools.send(request, response, out -> {
+                writeLines(range, limit, request, traced, out);
+                return true;
+            });
         } catch (Problem problem) {
             if (!response.isCommitted()) {
                 throw problem;

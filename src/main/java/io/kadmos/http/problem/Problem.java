@@ -97,6 +97,8 @@ public final class Problem extends RuntimeException {
         OUTCOME_UNKNOWN(503, "outcome-unknown", "The write may or may not appear"),
         /** Some writes of an import failed; the answer gives their number. */
         INCOMPLETE(503, "incomplete", "Not everything was done"),
+        /** A stream is too long to spool, and HTTP/1.0 cannot signal that a stream was truncated. */
+        HTTP_VERSION(505, "http-version", "This response needs HTTP/1.1"),
         /** The disks have too little room for values to grow; deletes still work. */
         STORAGE_FULL(507, "storage-full", "The disks are too full");
 
