@@ -129,11 +129,14 @@ public final class BackupFormat {
     }
 
     private Entry entry(JsonNode members) {
-        String contentType = text(members, "contentType");
+        // Version 0.1.0 exports an encoding that a later version stored as part of the type, after this separator.
+        String[] label = text(members, "contentType").split("\\x1f", 2);
+        String contentType = label[0];
+        String embeddedEncoding = label.length > 1 ? label[1] : Body.NOT_ENCODED;
         if (!ContentTypes.isValid(contentType)) {
             throw bad("\"contentType\" is not a media type");
         }
-        String contentEncoding = members.has("contentEncoding") ? text(members, "contentEncoding") : Body.NOT_ENCODED;
+        String contentEncoding = members.has("contentEncoding") ? text(members, "contentEncoding") : embeddedEncoding;
         if (!contentEncoding.isEmpty() && !ContentEncodings.isValid(contentEncoding)) {
             throw bad("\"contentEncoding\" is not a list of codings like gzip");
         }
