@@ -1,9 +1,9 @@
 package io.kadmos.http;
 
-import java.util.List;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -69,7 +69,7 @@ public final class EntityTags {
         Matcher weak = WEAK.matcher(ifMatch.orElse(""));
         return problem.kind() == Kind.PRECONDITION_FAILED && weak.find()
                 ? problem.withDetail("If-Match has the weak ETag " + weak.group() + ", which never matches. A proxy"
-                        + " that compresses responses weakens ETags: remove the W/, or send the value of Kadmos-Version")
+                        + " that compresses responses weakens ETags: remove the W/, or send Kadmos-Version instead")
                 : problem;
     }
 

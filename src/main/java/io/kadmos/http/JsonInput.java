@@ -29,7 +29,8 @@ public final class JsonInput {
     private static final String FIRST = "{ \t\r\n";
     /** Jackson appends the names of its own settings to some messages, which a client cannot change. */
     private static final Pattern PARSER_DETAILS = Pattern.compile(
-            "(?s)( \\(start marker| \\(for \\w+ starting| \\(not recognized|: enable `| \\(consider|, from `| \\(bound).*");
+            "(?s)( \\(start marker| \\(for \\w+ starting| \\(not recognized|: enable `"
+                    + "| \\(consider|, from `| \\(bound).*");
 
     private JsonInput() {}
 

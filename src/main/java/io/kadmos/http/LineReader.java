@@ -1,14 +1,14 @@
 package io.kadmos.http;
 
-import java.nio.charset.CharacterCodingException;
-import java.util.zip.ZipException;
-import java.util.function.Function;
-import java.util.Arrays;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.problem.Problem;
@@ -169,7 +169,8 @@ public final class LineReader {
         private void reserve() {
             int needed = length * BYTES_PER_CHARACTER;
             if (needed > reserved) {
-                int total = Math.min(needed + Math.min(reserved, MAX_RESERVED_AHEAD), maxLineBytes * BYTES_PER_CHARACTER);
+                int total = Math.min(needed + Math.min(reserved, MAX_RESERVED_AHEAD),
+                        maxLineBytes * BYTES_PER_CHARACTER);
                 room.take(total - reserved);
                 reserved = total;
             }

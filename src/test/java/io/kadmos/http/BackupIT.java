@@ -1,9 +1,5 @@
 package io.kadmos.http;
 
-import io.kadmos.http.kv.Spools;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Random;
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,16 +7,21 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.http.kv.Spools;
 
 /** Backup and restore, from one node of one to another and back. */
 final class BackupIT {
@@ -205,7 +206,8 @@ final class BackupIT {
             byte[] noise = new byte[100_000];
             new Random(1).nextBytes(noise);
             small.stream("PUT", "/kv/large", noise);
-            String export = small.raw("GET /cluster/export HTTP/1.0\r\nAccept-Encoding: gzip\r\n\r\n".getBytes(US_ASCII),
+            String export = small.raw(
+                    "GET /cluster/export HTTP/1.0\r\nAccept-Encoding: gzip\r\n\r\n".getBytes(US_ASCII),
                     Duration.ofSeconds(20));
             assertThat(export).startsWith("HTTP/1.1 505").contains("proxy_http_version 1.1")
                     .doesNotContain("Content-Encoding", "Content-Disposition");

@@ -135,7 +135,7 @@ final class BatchIT {
         try (Socket socket = connect("Connection: close\r\nTransfer-Encoding: chunked")) {
             sendChunk(socket, IntStream.range(0, 200).mapToObj(i -> "{\"get\":\"few/" + i + "\"}\n")
                     .collect(Collectors.joining()));
-            await(() -> gateway.admission().bytes() > 200 * 1024); // all lines have been read
+            await(() -> gateway.admission().bytes() >= 200 * 1024); // all lines have been read
             assertThat(gateway.admission().inFlight()).isEqualTo(64);
             release.run();
             sendChunk(socket, "");

@@ -32,7 +32,7 @@ final class InputFilesIT {
     private static String clusterId;
 
     /** A valid request, and a part of the response that shows that its body was understood. */
-    private record Input(String method, String target, String type, String body, String result) {
+    record Input(String method, String target, String type, String body, String result) {
 
         String send(byte[] bytes) {
             gateway.put("/kv/json", "{}");

@@ -34,7 +34,7 @@ final class ParametersIT {
      *
      * @param accepted the parameters that select or modify the operation, separated by spaces
      */
-    private record Route(String method, String target, String accepted, String type, String body) {
+    record Route(String method, String target, String accepted, String type, String body) {
 
         Route(String method, String target, String accepted) {
             this(method, target, accepted, "text/plain", "");

@@ -1,10 +1,10 @@
 package io.kadmos.process;
 
-import java.net.URI;
-import java.net.Socket;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -60,7 +60,8 @@ final class DamagedRecordIT {
     }
 
     private void exportsAllOthers(ProcessNode node) throws Exception {
-        List<JsonNode> lines = node.send(node.request("/cluster/export?partial"), BodyHandlers.ofString()).body().lines()
+        List<JsonNode> lines = node.send(node.request("/cluster/export?partial"), BodyHandlers.ofString()).body()
+                .lines()
                 .map(json::readTree).toList();
         assertThat(lines.subList(1, lines.size() - 1))
                 .allSatisfy(line -> assertThat(line.get("value").binaryValue()).asString(StandardCharsets.UTF_8)

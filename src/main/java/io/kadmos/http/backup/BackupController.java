@@ -1,13 +1,6 @@
 package io.kadmos.http.backup;
 
-import io.kadmos.http.backup.BackupLine.End;
-import io.kadmos.http.kv.Spools;
-import org.springframework.util.StreamUtils;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -15,7 +8,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StreamUtils;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -23,13 +20,16 @@ import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.http.backup.BackupLine.End;
 import io.kadmos.http.backup.BackupLine.Header;
 import io.kadmos.http.backup.Import.Rules;
 import io.kadmos.http.backup.Import.Tally;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.kv.BodyRules;
 import io.kadmos.http.kv.OperationIds;
+import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
+import io.kadmos.http.kv.Spools;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
@@ -114,7 +114,8 @@ final class BackupController {
         try {
             Tally tally = backups.importFrom(() -> open(request), rules);
             Optional<End> partial = tally.partial();
-            return new Summary(tally.imported(), tally.skipped(), tally.failed(), partial.map(End::missing).orElse(null),
+            return new Summary(tally.imported(), tally.skipped(), tally.failed(),
+                    partial.map(End::missing).orElse(null),
                     partial.map(End::damaged).orElse(null), partial.map(End::gaps).orElse(null));
         } finally {
             ServedConnection.markStream(request, false);

@@ -1,6 +1,5 @@
 package io.kadmos.http.backup;
 
-import io.kadmos.http.JsonInput;
 import java.io.InputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -17,6 +16,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.GatewaySettings;
+import io.kadmos.http.JsonInput;
 import io.kadmos.http.backup.BackupLine.Broken;
 import io.kadmos.http.backup.BackupLine.End;
 import io.kadmos.http.backup.BackupLine.Entry;

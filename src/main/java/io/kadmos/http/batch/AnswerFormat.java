@@ -1,13 +1,12 @@
 package io.kadmos.http.batch;
 
-import io.kadmos.http.EntityTags;
-import java.util.Optional;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
@@ -28,6 +27,7 @@ import io.kadmos.dht.register.Read.Value;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.http.EntityTags;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.kv.ContentTypes;
 import io.kadmos.http.kv.KeyPath;

@@ -1,14 +1,12 @@
 package io.kadmos.http.batch;
 
-import io.kadmos.http.kv.Spools;
-import java.util.concurrent.CountDownLatch;
-import io.kadmos.http.kv.Query;
-import java.util.Set;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -20,6 +18,8 @@ import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.kv.BodyRules;
 import io.kadmos.http.kv.ContentTypes;
 import io.kadmos.http.kv.KeyHandlers;
+import io.kadmos.http.kv.Query;
+import io.kadmos.http.kv.Spools;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -30,7 +30,8 @@ final class Batches implements KeyHandlers.Handler {
     private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
     private static final String CONTENT_TYPE = "application/x-ndjson";
     /** Headers that would mean nothing here, though a client counts on them. */
-    private static final List<String> OF_LINES = List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Idempotency-Key");
+    private static final List<String> OF_LINES = List.of("If-Match", "If-None-Match", "If-Unmodified-Since",
+            "Idempotency-Key");
 
     private final BatchLimits limits;
     private final OrderReader.Parts parts;

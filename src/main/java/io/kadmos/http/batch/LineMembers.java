@@ -1,6 +1,5 @@
 package io.kadmos.http.batch;
 
-import io.kadmos.http.JsonInput;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,6 +14,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.http.JsonInput;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 

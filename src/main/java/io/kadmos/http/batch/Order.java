@@ -1,6 +1,7 @@
 package io.kadmos.http.batch;
 
 import java.util.Optional;
+
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;

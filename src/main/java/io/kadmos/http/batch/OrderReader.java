@@ -1,12 +1,12 @@
 package io.kadmos.http.batch;
 
-import org.springframework.stereotype.Component;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.ReadOutcome;

@@ -1,6 +1,5 @@
 package io.kadmos.http.cluster;
 
-import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import io.kadmos.http.Admission;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.Operations;
 import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;

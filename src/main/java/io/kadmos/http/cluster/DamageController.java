@@ -1,6 +1,5 @@
 package io.kadmos.http.cluster;
 
-import io.kadmos.http.kv.Parameters;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,6 +31,7 @@ import io.kadmos.http.Outcomes;
 import io.kadmos.http.kv.BodyReader;
 import io.kadmos.http.kv.BodyRules;
 import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;

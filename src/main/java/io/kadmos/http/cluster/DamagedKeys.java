@@ -1,6 +1,5 @@
 package io.kadmos.http.cluster;
 
-import io.kadmos.http.JsonInput;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.core.JacksonException;
@@ -9,6 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.http.JsonInput;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;

@@ -1,6 +1,5 @@
 package io.kadmos.http.cluster;
 
-import io.kadmos.http.JsonInput;
 import java.util.HashSet;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
@@ -11,6 +10,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
+import io.kadmos.http.JsonInput;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 

@@ -1,7 +1,7 @@
 package io.kadmos.http.kv;
 
-import java.io.IOException;
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
 import java.util.Set;
 
 import io.kadmos.http.problem.Problem;

@@ -1,24 +1,21 @@
 package io.kadmos.http.kv;
 
-import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.JsonInput;
-import tools.jackson.core.exc.StreamReadException;
-import tools.jackson.core.TokenStreamFactory;
-import tools.jackson.core.JsonGenerator;
-import java.util.function.BiConsumer;
-import java.util.Arrays;
-import java.io.Reader;
-import java.io.InputStreamReader;
-import java.io.ByteArrayOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -28,6 +25,9 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.http.JsonInput;
+import io.kadmos.http.problem.Problem;
+import io.kadmos.http.problem.Problem.Kind;
 
 /**
  * Reads and writes JSON of clients, whose numbers stay the texts that they are: none is too large for that, and none

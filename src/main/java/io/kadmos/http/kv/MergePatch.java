@@ -1,10 +1,10 @@
 package io.kadmos.http.kv;
 
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonGenerator;
-import java.util.Set;
 import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 
 import io.kadmos.dht.record.Body;

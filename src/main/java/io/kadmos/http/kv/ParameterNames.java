@@ -26,7 +26,8 @@ final class ParameterNames {
             return;
         }
         if (EFFECTS.contains(name)) {
-            throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" is not supported on this request");
+            throw new Problem(Kind.BAD_REQUEST,
+                    "the query parameter \"" + name + "\" is not supported on this request");
         }
         supported.stream().filter(each -> isNearMiss(normalized(name), normalized(each))).sorted().findFirst()
                 .ifPresent(meant -> {

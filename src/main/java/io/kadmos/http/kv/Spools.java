@@ -104,8 +104,9 @@ public final class Spools {
     }
 
     private static SpoolException unavailable(String cause) {
-        return new SpoolException(new Problem(Kind.NOT_APPLIED, "cannot spool this HTTP/1.0 response: " + cause + REMEDY)
-                .withHeader("Retry-After", "10"));
+        return new SpoolException(
+                new Problem(Kind.NOT_APPLIED, "cannot spool this HTTP/1.0 response: " + cause + REMEDY)
+                        .withHeader("Retry-After", "10"));
     }
 
     private static SpoolException failed(IOException cause) {

@@ -1,9 +1,9 @@
 package io.kadmos.http.kv;
 
-import java.time.Duration;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -53,7 +53,8 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
                 ? ifMatch.match(version)
                 : date("If-Unmodified-Since").map(since -> !HttpDate.isAfter(changed, since)).orElse(true);
         if (!matches) {
-            throw new Problem(Kind.PRECONDITION_FAILED, "the current version does not satisfy If-Match or If-Unmodified-Since")
+            throw new Problem(Kind.PRECONDITION_FAILED,
+                    "the current version does not satisfy If-Match or If-Unmodified-Since")
                     .withHeader("ETag", EntityTags.of(value.version()));
         }
         Tags ifNoneMatch = conditions.ifNoneMatch();

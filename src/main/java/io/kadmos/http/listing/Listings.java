@@ -1,17 +1,15 @@
 package io.kadmos.http.listing;
 
-import io.kadmos.http.kv.Spools;
-import java.nio.file.Path;
-import org.springframework.http.MediaType;
-import io.kadmos.http.EntityTags;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.springframework.http.MediaType;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.record.KeyRange;
@@ -19,11 +17,13 @@ import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.http.Admission;
+import io.kadmos.http.EntityTags;
 import io.kadmos.http.Operations;
 import io.kadmos.http.Outcomes;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.Query;
+import io.kadmos.http.kv.Spools;
 import io.kadmos.http.listing.PageView.Line;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
@@ -96,7 +96,8 @@ public final class Listings implements KeyHandlers.Handler {
         }
     }
 
-    private void stream(KeyRange range, long limit, Operations traced, HttpServletRequest request, HttpServletResponse response)
+    private void stream(KeyRange range, long limit, Operations traced, HttpServletRequest request,
+            HttpServletResponse response)
             throws IOException {
         ServedConnection.markStream(request, true);
         response.setContentType(LINES);

@@ -133,11 +133,14 @@ final class BackupFormatTest {
             @Override
             public int read() {
                 now.addAndGet(Duration.ofSeconds(1).toNanos());
-                return 'x';
+                return '1';
             }
 
             @Override
             public int read(byte[] buffer, int offset, int length) {
+                if (length == 0) {
+                    return 0;
+                }
                 buffer[offset] = (byte) read();
                 return 1;
             }

@@ -81,6 +81,7 @@ final class CompressionTest {
     void aBombIsRefusedAtTheBoundOfALine() throws IOException {
         ByteArrayOutputStream bomb = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bomb)) {
+            out.write('"');
             byte[] megabyte = new byte[1 << 20];
             Arrays.fill(megabyte, (byte) 'x');
             for (int i = 0; i < 64; i++) {

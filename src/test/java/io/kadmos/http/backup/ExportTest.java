@@ -1,10 +1,10 @@
 package io.kadmos.http.backup;
 
-import java.io.ByteArrayInputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,7 +52,8 @@ final class ExportTest {
         assertThat(lines.subList(1, lines.size() - 1)).isEqualTo(IntStream.range(0, SLOTS).boxed()
                 .flatMap(slot -> keysOf(new Slot(slot)))
                 .map(key -> new String(format.entry(key, value(key)), UTF_8).strip()).toList());
-        assertThat(format.parse(new ByteArrayInputStream(lines.getLast().getBytes(UTF_8)))).isEqualTo(new End(SLOTS * KEYS_OF_A_SLOT));
+        assertThat(format.parse(new ByteArrayInputStream(lines.getLast().getBytes(UTF_8))))
+                .isEqualTo(new End(SLOTS * KEYS_OF_A_SLOT));
     }
 
     @Test

@@ -1,17 +1,16 @@
 package io.kadmos.http.kv;
 
-import io.kadmos.dht.register.Conditions;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.jspecify.annotations.Nullable;
-import org.apache.coyote.Response;
-import java.util.Objects;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.apache.coyote.Response;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
@@ -19,6 +18,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.EntityTags;
 
