@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import org.apache.coyote.Response;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +69,6 @@ final class ValueResponseTest {
         if (since != null) {
             request.addHeader("If-Modified-Since", since);
         }
-        StoredContentType.prepare(request, new Response());
         MockHttpServletResponse response = new MockHttpServletResponse();
         new ValueResponse(new Value(new Version(HybridClock.at(set), 1), new Body("a/b", Bytes.EMPTY), null), request,
                 response, now).write(Conditions.NONE);
