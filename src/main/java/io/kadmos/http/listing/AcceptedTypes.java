@@ -6,14 +6,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
-import org.springframework.util.MimeTypeUtils;
 
 /** The media ranges of an Accept header, in the client's order (RFC 9110 §12.5.1). */
 record AcceptedTypes(List<MediaType> ranges) {
 
     /** Parses the values of the header. A malformed range matches nothing. */
     static AcceptedTypes of(List<String> headers) {
-        return new AcceptedTypes(headers.stream().flatMap(each -> MimeTypeUtils.tokenize(each).stream())
+        return new AcceptedTypes(headers.stream().flatMap(each -> Stream.of(each.split(",")))
                 .flatMap(AcceptedTypes::range).toList());
     }
 

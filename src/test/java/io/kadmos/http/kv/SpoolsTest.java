@@ -76,7 +76,7 @@ final class SpoolsTest {
     }
 
     private static MockHttpServletResponse send(Spools spools, Spools.Source source) throws IOException {
-        MockHttpServletRequest request = new MockHttpServletRequest("GET", "/kv/");
+        MockHttpServletRequest request = MockRequests.connected("GET", "/kv/");
         request.setProtocol("HTTP/1.0");
         MockHttpServletResponse response = new MockHttpServletResponse();
         spools.send(request, response, source);

@@ -65,7 +65,7 @@ final class ValueResponseTest {
     }
 
     private static MockHttpServletResponse head(Instant set, Instant now, @Nullable String since) throws IOException {
-        MockHttpServletRequest request = new MockHttpServletRequest("HEAD", "/kv/a");
+        MockHttpServletRequest request = MockRequests.connected("HEAD", "/kv/a");
         if (since != null) {
             request.addHeader("If-Modified-Since", since);
         }
