@@ -24,7 +24,7 @@ image:
 
 # Nodes. Three survive the loss of one; kubectl scale loses nothing either.
 replicaCount: 3
-# The only choice: a node is not ready without the others, so with OrderedReady the first pod would wait for ever.
+# Keep Parallel: a node is not ready without the others, so with OrderedReady the first pod can wait forever.
 podManagementPolicy: Parallel
 updateStrategy:
   type: RollingUpdate

@@ -75,10 +75,11 @@ volumeMounts:
 - { name: KADMOS_HTTP_AUTH_MODE, value: token }
 - { name: KADMOS_HTTP_AUTH_TOKENSFILE, value: /etc/kadmos/tokens/tokens.yaml }
 {{- end }}
-{{- with .Values.browsers.allowedOrigins }}
+{{- /* With --reuse-values, a value that an earlier chart lacks is missing: the parentheses allow that. */}}
+{{- with (.Values.browsers).allowedOrigins }}
 - { name: KADMOS_HTTP_ALLOWEDORIGINS, value: {{ join "," . | quote }} }
 {{- end }}
-{{- with .Values.browsers.allowedHosts }}
+{{- with (.Values.browsers).allowedHosts }}
 - { name: KADMOS_HTTP_ALLOWEDHOSTS, value: {{ join "," . | quote }} }
 {{- end }}
 {{- if .Values.scaleDownDetection.enabled }}

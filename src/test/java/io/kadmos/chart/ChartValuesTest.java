@@ -33,7 +33,7 @@ final class ChartValuesTest {
             peer.secret                   | x        | at '/peer': additional properties 'secret' not allowed
             replicaCount                  | three    | at '/replicaCount': got string, want integer
             replicaCount                  | -1       | at '/replicaCount': minimum: got -1, want 0
-            podManagementPolicy           | OrderedReady | at '/podManagementPolicy': value must be 'Parallel'
+            podManagementPolicy           | Ordered  | at '/podManagementPolicy': value must be one of 'Parallel'
             service.type                  | Cluster  | at '/service/type': value must be one of 'ClusterIP', 'NodePort'
             containerPorts.http           | 80       | at '/containerPorts/http': minimum: got 80, want 1,024
             scaleDownDetection.drainTimeout | soon   | at '/scaleDownDetection/drainTimeout': 'soon' does not match

@@ -75,17 +75,17 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
     }
 
     /** Without a cluster to talk to, the engine takes Kubernetes for an older one than the chart wants. */
-    private static void copyTo(Path copy) throws IOException {
+    static void copyTo(Path copy) throws IOException {
         FileSystemUtils.copyRecursively(CHART, copy);
         Path chart = copy.resolve("Chart.yaml");
         Files.writeString(chart, Files.readString(chart).replaceFirst("(?m)^kubeVersion: .*$", ""));
     }
 
-    private static TemplateCommand command(Path chart) {
+    static TemplateCommand command(Path chart) {
         return new Helm(chart).template().withName(RELEASE).withNamespace(NAMESPACE);
     }
 
-    private static RenderedChart render(TemplateCommand command) throws IOException {
+    static RenderedChart render(TemplateCommand command) throws IOException {
         List<KubernetesObject> objects = new ArrayList<>();
         List<Map<String, Object>> customObjects = new ArrayList<>();
         for (String document : BETWEEN_DOCUMENTS.splitAsStream(command.call()).toList()) {

@@ -1,0 +1,103 @@
+package io.kadmos.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.marcnuri.helm.TemplateCommand;
+import io.kubernetes.client.openapi.models.V1ConfigMap;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Upgrades from released charts. {@code helm upgrade --reuse-values} replaces the chart's {@code values.yaml} with the
+ * values of the installed release, so every value that was added later is missing.
+ */
+final class ChartUpgradeTest {
+
+    private static final Path VALUES = Path.of("src", "test", "resources", "chart");
+    private static final Path RELEASED = VALUES.resolve("released");
+
+    @TempDir
+    private Path directory;
+
+    static List<Path> releasedValues() throws IOException {
+        try (Stream<Path> files = Files.list(RELEASED)) {
+            return files.sorted().toList();
+        }
+    }
+
+    /** Fails for a new value unless the templates treat its absence as its default. */
+    @ParameterizedTest
+    @MethodSource("releasedValues")
+    void rendersMissingValuesAsTheirDefaults(Path released) throws IOException {
+        Path reused = directory.resolve("reused");
+        Path current = directory.resolve("current");
+        RenderedChart.copyTo(reused);
+        RenderedChart.copyTo(current);
+        Files.copy(released, reused.resolve("values.yaml"), StandardCopyOption.REPLACE_EXISTING);
+
+        for (Path given : List.of(released, VALUES.resolve("bare.yaml"), VALUES.resolve("everything.yaml"),
+                VALUES.resolve("existing-secrets.yaml"))) {
+            assertThat(comparable(RenderedChart.command(reused).withValuesFile(given))).as("with %s", given)
+                    .isEqualTo(comparable(
+                            RenderedChart.command(current).withValuesFile(released).withValuesFile(given)));
+        }
+    }
+
+    @Test
+    void hasTheValuesOfEveryEarlierMinorVersion() throws IOException {
+        String[] version = Files.readAllLines(RenderedChart.CHART.resolve("Chart.yaml")).stream()
+                .filter(line -> line.startsWith("version: ")).findFirst().orElseThrow().split("[ .]", -1);
+        for (int minor = 1; minor < Integer.parseInt(version[2]); minor++) {
+            assertThat(RELEASED.resolve(version[1] + "." + minor + ".0.yaml")).exists();
+        }
+    }
+
+    @Test
+    void warnsThatTokensProtectNothingWithoutEncryption() throws IOException {
+        assertThat(notes(Map.of("peer.encryption.enabled", false))).contains("WARNING", "tokens protect nothing");
+        assertThat(notes(Map.of("peer.encryption.enabled", false, "auth.enabled", false, "tls.enabled", true,
+                "tls.existingSecret", "web", "tls.clientAuth", "need")))
+                .contains("client certificates protect nothing");
+        assertThat(notes(Map.of())).doesNotContain("WARNING");
+    }
+
+    /** The policy of a StatefulSet cannot be changed, so a release that has it could never be upgraded. */
+    @Test
+    void acceptsOrderedReadyWithAWarning() throws IOException {
+        assertThat(notes(Map.of("podManagementPolicy", "OrderedReady"))).contains("WARNING", "OrderedReady");
+    }
+
+    /** {@code helm template} prints no notes, so a copy of the chart puts them into a ConfigMap. */
+    private String notes(Map<String, ?> values) throws IOException {
+        Path chart = Files.createTempDirectory(directory, "chart");
+        RenderedChart.copyTo(chart);
+        Files.writeString(chart.resolve("templates").resolve("notes.yaml"), """
+                apiVersion: v1
+                kind: ConfigMap
+                metadata: { name: notes }
+                data: { text: {{ include (print .Template.BasePath "/NOTES.txt") . | toJson }} }
+                """);
+        TemplateCommand command = RenderedChart.command(chart);
+        values.forEach(command::set);
+        return Objects.toString(RenderedChart.render(command).one(V1ConfigMap.class, "notes").getData());
+    }
+
+    /**
+     * The manifests without what is random, and without the grace period of probes: 0.1.0 has none, and its pods' own
+     * period of five minutes is short enough.
+     */
+    private static List<String> comparable(TemplateCommand command) {
+        return command.call().lines().filter(line -> !line.matches(
+                " +(main\\.key: .*|token: .*|(- )?sha256: .*|terminationGracePeriodSeconds: 60)")).toList();
+    }
+}
