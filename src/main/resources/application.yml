@@ -105,7 +105,8 @@ kadmos:
       tokens-file:
   tracing:
     # The collector of spans, in OpenTelemetry's protocol over HTTP: the whole URL, like
-    # http://collector:4318/v1/traces. Blank: nothing is traced, and nothing of OpenTelemetry is loaded.
+    # http://collector:4318/v1/traces. Blank: the standard OTEL_* variables apply; if they name no endpoint either,
+    # nothing is traced and nothing of OpenTelemetry is loaded.
     endpoint:
     # The share, 0 to 1, of the requests without a traceparent that are traced: enough to see what is usual, at a tenth
     # of the cost. With a traceparent the client decides.

@@ -272,7 +272,7 @@ record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication 
     /**
      * Where the node sends spans.
      *
-     * @param endpoint the URL of a collector; without one the node traces nothing
+     * @param endpoint the URL of a collector; without one, OTEL_EXPORTER_OTLP_ENDPOINT applies or nothing is traced
      * @param sample the share, 0 to 1, of the requests without a traceparent that the node traces
      */
     record Tracing(@Nullable String endpoint, double sample) {

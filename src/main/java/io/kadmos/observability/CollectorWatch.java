@@ -3,7 +3,6 @@ package io.kadmos.observability;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
-import java.net.URI;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,11 @@ final class CollectorWatch implements SpanExporter {
     private static final Logger LOG = LoggerFactory.getLogger(CollectorWatch.class);
 
     private final SpanExporter exporter;
-    private final URI endpoint;
+    private final String endpoint;
     private final AtomicBoolean isLost = new AtomicBoolean();
 
-    CollectorWatch(SpanExporter exporter, URI endpoint) {
+    /** The endpoint is the setting that names the collector, with its value. */
+    CollectorWatch(SpanExporter exporter, String endpoint) {
         this.exporter = exporter;
         this.endpoint = endpoint;
     }
@@ -45,7 +45,7 @@ final class CollectorWatch implements SpanExporter {
             if (result.isSuccess()) {
                 LOG.info("spans arrive again at {}", endpoint);
             } else {
-                LOG.warn("spans do not arrive, and are dropped from now on: kadmos.tracing.endpoint={} reason={}",
+                LOG.warn("spans do not arrive, and are dropped from now on: {} reason={}",
                         endpoint, reason(result.getFailureThrowable()));
             }
         }

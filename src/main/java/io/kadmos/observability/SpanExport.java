@@ -4,6 +4,9 @@ import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.ResourceConfiguration;
+import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
@@ -11,12 +14,22 @@ import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.node.NodeIdentity;
 
-/** Sends spans to a collector, once each, through a queue of {@value #MAX_QUEUE} spans. */
+/**
+ * Sends spans to a collector, once each, through a queue of {@value #MAX_QUEUE} spans. If there are {@code OTEL_*}
+ * variables, OpenTelemetry's autoconfiguration applies them. They are often set for a whole machine or namespace, so an
+ * unusable one never stops the node.
+ */
 final class SpanExport {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SpanExport.class);
     /** A few megabytes, and the spans of about one second of a busy node; further spans are dropped. */
     private static final int MAX_QUEUE = 4096;
     private static final int MAX_BATCH = 512;
@@ -24,20 +37,80 @@ final class SpanExport {
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Map<String, String> DEFAULTS = Map.of("otel.bsp.max.queue.size", "" + MAX_QUEUE,
+            "otel.bsp.max.export.batch.size", "" + MAX_BATCH, "otel.bsp.schedule.delay", "" + DELAY.toMillis(),
+            "otel.bsp.export.timeout", "" + TIMEOUT.toMillis(), "otel.exporter.otlp.timeout", "" + TIMEOUT.toMillis(),
+            "otel.java.exporter.otlp.retry.disabled", "true");
+    /** A node exports only traces, only over HTTP, and reads {@code traceparent} itself. */
+    private static final Map<String, String> FIXED = Map.of("otel.metrics.exporter", "none", "otel.logs.exporter",
+            "none", "otel.propagators", "none", "otel.exporter.otlp.traces.protocol", "http/protobuf");
 
     private SpanExport() {}
 
     /**
-     * A provider that sends the spans of a node to a collector. A caller that sends a trace context decides whether its
-     * request is traced; otherwise chance decides.
+     * A provider that sends the spans of a node to a collector. By default, a caller that sends a trace context decides
+     * whether its request is traced; otherwise chance decides.
      */
-    static SdkTracerProvider to(URI endpoint, double sample, NodeIdentity identity) {
-        return SdkTracerProvider.builder().setResource(resource(identity))
-                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(sample)))
-                .addSpanProcessor(BatchSpanProcessor.builder(new CollectorWatch(exporter(endpoint), endpoint))
+    static SdkTracerProvider to(TracingSettings settings, NodeIdentity identity) {
+        URI endpoint = settings.endpoint();
+        if (!settings.otel().isEmpty()) {
+            try {
+                return autoconfigured(settings, identity);
+            } catch (ConfigurationException | IllegalArgumentException e) {
+                LOG.warn("ignoring all OTEL_* variables{}: {}", endpoint == null ? ", so tracing is off" : "",
+                        describe(e));
+            }
+        }
+        if (endpoint == null) {
+            return SdkTracerProvider.builder().setSampler(Sampler.alwaysOff()).build();
+        }
+        return SdkTracerProvider.builder().setResource(resource(identity)).setSampler(sampler(settings))
+                .addSpanProcessor(BatchSpanProcessor.builder(new CollectorWatch(exporter(endpoint), target(settings)))
                         .setMaxQueueSize(MAX_QUEUE).setMaxExportBatchSize(MAX_BATCH).setScheduleDelay(DELAY)
                         .setExporterTimeout(TIMEOUT).build())
                 .build();
+    }
+
+    private static SdkTracerProvider autoconfigured(TracingSettings settings, NodeIdentity identity) {
+        Map<String, @Nullable String> overrides = new HashMap<>();
+        // The library would reject an empty variable, which the specification treats as not set.
+        settings.otel().forEach((name, value) -> overrides.put(name, value.isEmpty() ? null : value));
+        overrides.putAll(FIXED);
+        if (settings.endpoint() != null) {
+            overrides.putAll(Map.of("otel.exporter.otlp.traces.endpoint", settings.endpoint().toString(),
+                    "otel.traces.exporter", "otlp", "otel.sdk.disabled", "false"));
+        } else if (TracingSettings.exporterSetting(settings.otel(), "protocol").filter("grpc"::equals).isPresent()) {
+            throw new ConfigurationException("gRPC is not supported; OTEL_EXPORTER_OTLP_PROTOCOL must be"
+                    + " http/protobuf, with the collector's HTTP endpoint (usually port 4318)");
+        }
+        boolean hasSampler = settings.isSampleDefault() && overrides.get("otel.traces.sampler") != null;
+        return AutoConfiguredOpenTelemetrySdk.builder().disableShutdownHook().addPropertiesSupplier(() -> DEFAULTS)
+                .addPropertiesCustomizer(_ -> overrides)
+                .addResourceCustomizer((_, config) -> resource(identity)
+                        .merge(ResourceConfiguration.createEnvironmentResource(config)))
+                .addSamplerCustomizer((configured, _) -> hasSampler ? configured : sampler(settings))
+                .addSpanExporterCustomizer((exporter, _) -> new CollectorWatch(exporter, target(settings)))
+                .build().getOpenTelemetrySdk().getSdkTracerProvider();
+    }
+
+    /** The library quotes a list of headers that it cannot parse, credentials included. */
+    private static String describe(RuntimeException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.contains("header")
+                ? "OTEL_EXPORTER_OTLP_HEADERS must be a comma-separated list of name=value, with percent-encoded values"
+                : message;
+    }
+
+    /** The setting that names the collector, for the log. */
+    private static String target(TracingSettings settings) {
+        return settings.endpoint() != null
+                ? "kadmos.tracing.endpoint=" + settings.endpoint()
+                : "OTLP endpoint=" + TracingSettings.exporterSetting(settings.otel(), "endpoint").orElse("")
+                        .replaceFirst("//[^/]*@", "//");
+    }
+
+    private static Sampler sampler(TracingSettings settings) {
+        return Sampler.parentBased(Sampler.traceIdRatioBased(settings.sample()));
     }
 
     /** An exporter that tries once: further tries would only fill the queue. */

@@ -5,7 +5,6 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -46,13 +45,9 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
         this.self = self;
     }
 
-    /**
-     * Sends spans to a collector.
-     *
-     * @param sample the share, 0 to 1, of the requests without a {@code traceparent} that are traced
-     */
-    public static Tracing to(URI endpoint, double sample, NodeIdentity identity) {
-        return new Tracing(SpanExport.to(endpoint, sample, identity), identity.id());
+    /** Sends spans to the collector that the settings name. */
+    public static Tracing to(TracingSettings settings, NodeIdentity identity) {
+        return new Tracing(SpanExport.to(settings, identity), identity.id());
     }
 
     /**

@@ -6,7 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class CollectorWatchTest {
 
     private final KeptSpans collector = new KeptSpans();
-    private final CollectorWatch watch = new CollectorWatch(collector, URI.create("http://collector:4318/v1/traces"));
+    private final CollectorWatch watch = new CollectorWatch(collector, "http://collector:4318/v1/traces");
     private final Logger logger = (Logger) LoggerFactory.getLogger(CollectorWatch.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
