@@ -39,8 +39,8 @@ import io.kadmos.dht.storage.StorageException;
  * A RocksDB database and the native objects that belong to it, which takes some 48 MiB of native memory beside its
  * cache. Callable from several threads, but no longer after {@link #close}. Blocks.
  *
- * <p>A log that ends in the middle of a record is what a crash leaves behind: that record was never acknowledged, and
- * it is dropped. Anything else that is wrong with the log or a table is damage, and is never taken for absence.
+ * <p>A crash can leave an incomplete record at the end of the log. That record was never acknowledged and is dropped.
+ * {@link LogCheck} refuses any other corruption of the log. A corrupt table is never taken for absence.
  */
 final class RocksStore implements AutoCloseable {
 
@@ -67,6 +67,8 @@ final class RocksStore implements AutoCloseable {
     private static final long MAX_RECLAIMED_BYTES = 1 << 30;
     private static final String TROUBLE = "; the data may be sound: see that the volume works, is writable and has"
             + " room, then start the node again";
+    /** An operator creates this file to start once with a log that has lost acknowledged writes. */
+    private static final String LOSS_CONSENT = "ACCEPT-DATA-LOSS";
     private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(5);
 
     /** Recently read blocks, with the indexes and filters of the tables, so that those are bounded as well. */
@@ -77,6 +79,7 @@ final class RocksStore implements AutoCloseable {
     private final ReadOptions fromMemory = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final ReadOptions fromDisk = new ReadOptions();
     private final RocksDB database;
+    private final SyncedPosition synced;
     /** RocksDB gives every edit a number, and keeps the last one. */
     private volatile long durableEdits;
     private volatile long bytes;
@@ -93,9 +96,22 @@ final class RocksStore implements AutoCloseable {
         damage = new DamagedTables(path);
         options = options().setDisableAutoCompactions(damage.check());
         writing = new WriteOptions().setSync(sync);
+        Path consent = path.toAbsolutePath().normalize().resolve(LOSS_CONSENT);
+        new LogCheck(path, options).findLoss().ifPresent(loss -> refuseWithoutConsent(path, loss, consent));
         database = RocksDB.open(options, path.toString());
         durableEdits = database.getLatestSequenceNumber();
+        synced = SyncedPosition.open(path, durableEdits);
+        Files.deleteIfExists(consent);
         measure();
+    }
+
+    private static void refuseWithoutConsent(Path path, String loss, Path consent) {
+        if (!Files.exists(consent)) {
+            throw new StorageException(cannotOpen(path, loss) + "; if other nodes hold the data and are ready, empty"
+                    + " the data directory and start this node again; if this is the only node, restore a backup, or"
+                    + " create the empty file " + consent + " to start without the lost writes");
+        }
+        LOG.error("starting without acknowledged writes because {} exists: {}", consent, loss);
     }
 
     /** Opens the database, which is created if there is none. @throws StorageException if it cannot be trusted */
@@ -141,6 +157,9 @@ final class RocksStore implements AutoCloseable {
             throw e;
         }
         durableEdits = database.getLatestSequenceNumber();
+        if (writing.sync()) {
+            synced.advance(durableEdits);
+        }
         if (System.nanoTime() - measuredNanos > MEASURE_INTERVAL.toNanos()) {
             measure();
         }
@@ -258,6 +277,7 @@ final class RocksStore implements AutoCloseable {
     @Override
     public void close() {
         database.close();
+        synced.close();
         fromDisk.close();
         fromMemory.close();
         writing.close();
@@ -287,7 +307,7 @@ final class RocksStore implements AutoCloseable {
         return new Options()
                 .setCreateIfMissing(true)
                 .setParanoidChecks(true)
-                .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+                .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setWriteBufferSize(MEMTABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)

@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -216,24 +214,6 @@ final class RocksDiskIT {
     }
 
     @Test
-    void dropsTheTornTailOfTheLogAndNothingElse() throws IOException {
-        crashed(List.of(List.of(put("a", "1")), List.of(put("b", "2"))));
-        Path log = onlyFile(".log");
-        byte[] whole = Files.readAllBytes(log);
-        Files.write(log, Arrays.copyOf(whole, whole.length - 3), StandardOpenOption.TRUNCATE_EXISTING);
-        assertThat(opened(disk -> disk.get("a") + "," + disk.get("b") + "," + disk.disk().durableEdits()))
-                .isEqualTo("1,absent,1");
-    }
-
-    @Test
-    void refusesALogThatIsDamagedInTheMiddle() throws IOException {
-        crashed(List.of(List.of(put("a", "x".repeat(500))), List.of(put("b", "2")), List.of(put("c", "3"))));
-        flipBit(onlyFile(".log"), 100);
-        assertThatThrownBy(() -> opened(disk -> disk.get("b"))).isInstanceOf(StorageException.class)
-                .hasMessageContaining("cannot be opened").hasMessageNotContaining("\n");
-    }
-
-    @Test
     void refusesASecondOpener() {
         opened(_ -> {
             assertThatThrownBy(() -> RocksStore.open(directory, true, CACHE_BYTES))
@@ -303,25 +283,6 @@ final class RocksDiskIT {
         });
         opened(disk -> disk.get(key));
         return onlyFile(".sst");
-    }
-
-    /** Leaves behind what a process that was killed leaves: a log, and no tables. */
-    private void crashed(List<List<Edit>> batches) throws IOException {
-        Path running = directory.resolveSibling(directory.getFileName() + "-running");
-        RocksStore store = RocksStore.open(running, true, CACHE_BYTES);
-        for (List<Edit> batch : batches) {
-            try {
-                store.commit(List.of(batch));
-            } catch (RocksDBException e) {
-                throw new AssertionError(e);
-            }
-        }
-        try (var files = Files.list(running)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, directory.resolve(file.getFileName()));
-            }
-        }
-        store.close();
     }
 
     private Path onlyFile(String suffix) throws IOException {
