@@ -135,7 +135,7 @@ class NodeConfiguration {
 
     @Bean
     UdpTransport transport(KadmosSettings settings, Addresses addresses, VertxEventLoop loop) {
-        return UdpTransport.bind(loop, addresses.bind(), settings.peer().port(), settings.peer().maxDatagramBytes());
+        return UdpTransport.bind(loop, addresses.bind(), settings.peer().port());
     }
 
     @Bean

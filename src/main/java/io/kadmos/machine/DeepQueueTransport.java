@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The NIO transport of Vert.x with another receiving side of datagram sockets.
  *
  * <p>Vert.x uses one number for the kernel's queue and for the buffer of every datagram, and reads one datagram per
- * wake-up. A node needs a deep queue, because all its peers may answer while the loop is busy for a moment; small
- * buffers, because a datagram fits a packet; and one wake-up for all that has arrived.
+ * wake-up. A node needs a deep queue, because all its peers may answer while the loop is busy for a moment; buffers
+ * that are small enough to be pooled; and one wake-up for all that has arrived.
  */
 final class DeepQueueTransport implements io.vertx.core.transport.Transport, Transport {
 

@@ -24,10 +24,10 @@ public final class UdpTransport implements Transport, AutoCloseable {
     private static final Duration BIND_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     /**
-     * The least room for a datagram that arrives: operators may have configured peers to send larger ones than this
-     * node.
+     * Every receive buffer holds the largest UDP payload, because peers may be configured to send larger datagrams than
+     * this node. The buffers are pooled, and only the received bytes are copied.
      */
-    private static final int MIN_BUFFER_BYTES = 2048;
+    private static final int RECEIVE_BUFFER_BYTES = 0xffff;
 
     private final VertxEventLoop loop;
     private final DatagramSocket socket;
@@ -42,10 +42,10 @@ public final class UdpTransport implements Transport, AutoCloseable {
      *
      * @throws PortUnavailableException if the address cannot be bound
      */
-    public static UdpTransport bind(VertxEventLoop loop, InetAddress host, int port, int maxDatagramBytes) {
+    public static UdpTransport bind(VertxEventLoop loop, InetAddress host, int port) {
         var options = new DatagramSocketOptions()
                 .setIpV6(host.getAddress().length > 4)
-                .setReceiveBufferSize(Math.max(MIN_BUFFER_BYTES, maxDatagramBytes));
+                .setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
         try {
             DatagramSocket socket = loop.open(vertx -> vertx.createDatagramSocket(options)
                     .listen(port, host.getHostAddress())).await(BIND_TIMEOUT);

@@ -3,6 +3,7 @@ package io.kadmos.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketException;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.id.Endpoint;
 
 final class UdpTransportIT {
@@ -31,7 +33,7 @@ final class UdpTransportIT {
     @Test
     void deliversOnTheThreadOfTheLoopAndKnowsTheSender() throws Exception {
         int port = freePort();
-        try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port, MAX_BYTES)) {
+        try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
             transport.onReceive((from, datagram) -> seen
                     .add(Thread.currentThread().getName() + " " + from + " " + datagram.length));
             loop.execute(() -> seen.add(Thread.currentThread().getName()));
@@ -41,12 +43,25 @@ final class UdpTransportIT {
         }
     }
 
+    /** Peers may be configured to send larger datagrams than this node does. */
+    @Test
+    void receivesTheLargestDatagramThatAnyPeerCanSend() throws Exception {
+        int port = freePort();
+        byte[] largest = new byte[ChannelSettings.MAX_DATAGRAM_BYTES];
+        try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port);
+                DatagramSocket peer = new DatagramSocket(0, LOOPBACK)) {
+            transport.onReceive((_, datagram) -> seen.add(datagram.length + " bytes"));
+            peer.send(new DatagramPacket(largest, largest.length, LOOPBACK, port));
+            assertThat(next()).isEqualTo(largest.length + " bytes");
+        }
+    }
+
     /** As on a machine that has nothing but IPv6, and beside machines that have both. */
     @Test
     void speaksIpv6AndIpv4OnOneSocket() throws Exception {
         int port = freePort();
         InetAddress wildcard = InetAddress.ofLiteral("::");
-        try (UdpTransport transport = UdpTransport.bind(loop, wildcard, port, MAX_BYTES)) {
+        try (UdpTransport transport = UdpTransport.bind(loop, wildcard, port)) {
             transport.onReceive((from, datagram) -> seen.add(from + " " + datagram.length));
             for (InetAddress to : List.of(InetAddress.ofLiteral("::1"), LOOPBACK)) {
                 Endpoint here = Endpoint.of(to.getAddress(), port);
@@ -59,7 +74,7 @@ final class UdpTransportIT {
     @Test
     void goesOnAfterAReceiverThrew() throws Exception {
         int port = freePort();
-        try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port, MAX_BYTES)) {
+        try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
             transport.onReceive((from, datagram) -> {
                 throw new IllegalStateException("on purpose " + datagram.length);
             });
@@ -75,8 +90,8 @@ final class UdpTransportIT {
     @Test
     void refusesAPortThatIsTaken() throws Exception {
         int port = freePort();
-        try (UdpTransport _ = UdpTransport.bind(loop, LOOPBACK, port, MAX_BYTES)) {
-            assertThatThrownBy(() -> UdpTransport.bind(loop, LOOPBACK, port, MAX_BYTES))
+        try (UdpTransport _ = UdpTransport.bind(loop, LOOPBACK, port)) {
+            assertThatThrownBy(() -> UdpTransport.bind(loop, LOOPBACK, port))
                     .isInstanceOf(PortUnavailableException.class).hasMessageContaining("UDP 127.0.0.1 port " + port)
                     .hasMessageContaining("in use");
         }
