@@ -1,5 +1,6 @@
 package io.kadmos.http;
 
+import java.time.ZonedDateTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
@@ -136,20 +137,22 @@ final class KeyValueIT {
     @Test
     void readsConditionally() {
         String tag = header(gateway.put("/kv/conditional", "x"), "ETag");
-        String date = header(gateway.get("/kv/conditional"), "Date");
+        String date = header(gateway.get("/kv/conditional"), "Last-Modified");
+        ZonedDateTime later = ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).plusSeconds(3);
+        String laterDate = DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).format(later);
         HttpResponse<String> same = gateway.get("/kv/conditional", "If-None-Match: \"other\", W/" + tag);
         assertThat(same.statusCode()).isEqualTo(304);
         assertThat(header(same, "ETag")).isEqualTo(tag);
         assertThat(gateway.get("/kv/conditional", "If-None-Match: \"other\"").statusCode()).isEqualTo(200);
         assertThat(gateway.get("/kv/conditional", "If-Match: \"other\"").statusCode()).isEqualTo(412);
-        assertThat(gateway.get("/kv/conditional", "If-Modified-Since: " + date).statusCode()).isEqualTo(304);
+        assertThat(gateway.get("/kv/conditional", "If-Modified-Since: " + laterDate).statusCode()).isEqualTo(304);
         assertThat(gateway.get("/kv/conditional", "If-Unmodified-Since: Sun, 06 Nov 1994 08:49:37 GMT").statusCode())
                 .isEqualTo(412);
-        assertThat(gateway.get("/kv/conditional", "If-None-Match: \"other\"", "If-Modified-Since: " + date)
+        assertThat(gateway.get("/kv/conditional", "If-None-Match: \"other\"", "If-Modified-Since: " + laterDate)
                 .statusCode()).isEqualTo(200);
         assertThat(gateway.get("/kv/conditional-absent", "If-Match: *").statusCode()).isEqualTo(404);
         String long850 = DateTimeFormatter.ofPattern("EEEE, dd-MMM-yy HH:mm:ss 'GMT'", Locale.US)
-                .withZone(ZoneOffset.UTC).format(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
+                .withZone(ZoneOffset.UTC).format(later);
         assertThat(gateway.get("/kv/conditional", "If-Modified-Since: " + long850).statusCode()).isEqualTo(304);
         assertThat(gateway.get("/kv/conditional", "If-Unmodified-Since: Sun Nov  6 08:49:37 1994").statusCode())
                 .isEqualTo(412);

@@ -33,7 +33,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         response.setHeader("ETag", EntityTags.of(value.version()));
         response.setHeader("Kadmos-Version", value.version().text());
         response.setHeader("Cache-Control", "no-cache");
-        lastModified().ifPresent(time -> response.setHeader("Last-Modified", HttpDate.format(time)));
+        lastModified(conditions, modified).ifPresent(time -> response.setHeader("Last-Modified", HttpDate.format(time)));
         if (value.expiresAt() != null) {
             response.setHeader("Kadmos-Expires-At", value.expiresAt().toString());
         }
@@ -60,24 +60,26 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         Tags ifNoneMatch = conditions.ifNoneMatch();
         return ifNoneMatch != null
                 ? !ifNoneMatch.match(version)
-                : date("If-Modified-Since").map(this::isChangedAfter).orElse(true);
+                : date("If-Modified-Since").map(this::mayHaveChangedAfter).orElse(true);
     }
 
-    private boolean isChangedAfter(Instant since) {
-        return HttpDate.isAfter(value.version().time(), since);
+    /** A client that read the key in the second of a write, or while the write was under way, may have missed it. */
+    private boolean mayHaveChangedAfter(Instant since) {
+        return value.version().time().plus(WRITE_TIME).isAfter(since);
     }
 
     /**
-     * The date for a client to revalidate with. Dates have whole seconds, so a recent value is dated back to a second
-     * in which no further write can get its version. If that date would not show a change that the client has asked
-     * about, there is none: wget discards a response that is not newer than its file.
+     * The time of the write. A client that revalidates by date gets a later time, with which its next request can get
+     * 304. It gets none if that time is not later than its own: wget and curl would discard the response.
      */
-    private Optional<Instant> lastModified() {
-        Instant closed = now.minus(WRITE_TIME).minusSeconds(1);
-        Instant time = changed().isAfter(closed) ? closed : changed();
-        boolean hidesChange = date("If-Modified-Since")
-                .filter(since -> isChangedAfter(since) && !HttpDate.isAfter(time, since)).isPresent();
-        return hidesChange ? Optional.empty() : Optional.of(time);
+    private Optional<Instant> lastModified(Conditions conditions, boolean modified) {
+        Optional<Instant> since = date("If-Modified-Since");
+        if (since.isEmpty() || conditions.ifNoneMatch() != null) {
+            return Optional.of(changed());
+        }
+        Instant settled = changed().plus(WRITE_TIME).plusSeconds(1);
+        return Optional.of(settled.isAfter(now) ? now : settled)
+                .filter(time -> !modified || HttpDate.isAfter(time, since.get()));
     }
 
     /** When the value was set; never later than the answer, though a clock was ahead then (RFC 9110 §8.8.2.1). */

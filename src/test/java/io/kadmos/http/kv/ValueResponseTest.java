@@ -30,7 +30,7 @@ final class ValueResponseTest {
     @Test
     void aValueIsNeverNewerThanItsAnswer() throws IOException {
         MockHttpServletResponse ahead = notModified(NOW.plusSeconds(3600), "If-None-Match", "*");
-        assertThat(ahead.getHeader("Last-Modified")).isEqualTo("Wed, 31 Dec 2025 23:59:57 GMT");
+        assertThat(ahead.getHeader("Last-Modified")).isEqualTo(NOW_IN_HTTP);
         assertThat(ahead.getHeader("Date")).isEqualTo(NOW_IN_HTTP);
         MockHttpServletResponse behind = notModified(NOW.minusSeconds(5), "If-None-Match", "*");
         assertThat(behind.getHeader("Last-Modified")).isEqualTo("Wed, 31 Dec 2025 23:59:55 GMT");
@@ -41,7 +41,7 @@ final class ValueResponseTest {
     void understandsEveryFormOfADate() throws IOException {
         for (String date : new String[]{"Thu, 01 Jan 2026 00:00:00 GMT", "Thursday, 01-Jan-26 00:00:00 GMT",
                 "Thu Jan  1 00:00:00 2026"}) {
-            assertThat(notModified(NOW.minusSeconds(2), "If-Modified-Since", date).getStatus()).as(date).isEqualTo(304);
+            assertThat(notModified(NOW.minusSeconds(3), "If-Modified-Since", date).getStatus()).as(date).isEqualTo(304);
         }
     }
 
@@ -50,6 +50,7 @@ final class ValueResponseTest {
     @ValueSource(longs = {-1900, -1, 0, 50, 1000})
     void aValueThatChangedAfterAReadIsAlwaysModified(long millisAfterRead) throws IOException {
         String since = Objects.requireNonNull(head(NOW.minusMillis(100), NOW, null).getHeader("Last-Modified"));
+        assertThat(since).as("also the date of a client that uses its own clock").isEqualTo(NOW_IN_HTTP);
         Instant rewritten = NOW.plusMillis(millisAfterRead);
         for (Instant now : List.of(NOW.plusMillis(60), NOW.plusSeconds(2), NOW.plusSeconds(60))) {
             MockHttpServletResponse response = head(rewritten, now, since);
@@ -59,9 +60,13 @@ final class ValueResponseTest {
     }
 
     @Test
-    void anUnchangedValueIsNotModifiedSinceItsOwnDate() throws IOException {
-        Instant set = NOW.minusSeconds(3);
-        assertThat(head(set, NOW, head(set, NOW, null).getHeader("Last-Modified")).getStatus()).isEqualTo(304);
+    void anUnchangedValueIsNotModifiedFromTheSecondRevalidationOn() throws IOException {
+        Instant set = NOW.minusSeconds(60);
+        MockHttpServletResponse response = head(set, NOW, null);
+        for (int status : List.of(200, 304, 304)) {
+            response = head(set, NOW, response.getHeader("Last-Modified"));
+            assertThat(response.getStatus()).isEqualTo(status);
+        }
     }
 
     private static MockHttpServletResponse head(Instant set, Instant now, @Nullable String since) throws IOException {
