@@ -1,0 +1,33 @@
+package io.kadmos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.config.CommandLine;
+
+final class VersionTest {
+
+    @Test
+    void isTheSameInThePomTheChartTheImageAndTheProgram() throws IOException {
+        String version = find("pom.xml", "<artifactId>kadmos</artifactId>\\s*<version>(.+)</version>");
+
+        assertThat(version).matches("\\d+\\.\\d+\\.\\d+");
+        assertThat(CommandLine.read(List.of("--version"))).isEqualTo(new CommandLine.Print("Kadmos " + version + "\n"));
+        assertThat(find("charts/kadmos/Chart.yaml", "(?m)^version: (.+)")).isEqualTo(version);
+        assertThat(find("charts/kadmos/Chart.yaml", "(?m)^appVersion: (.+)")).isEqualTo(version);
+        assertThat(find("charts/kadmos/README.md", "docker build -t kadmos:(\\S+)")).isEqualTo(version);
+        assertThat(find("Dockerfile", "(?m)^ARG VERSION=(.+)")).isEqualTo(version);
+        assertThat(find("Dockerfile", "image\\.version=\"(.+)\"")).isEqualTo("$VERSION");
+    }
+
+    private static String find(String file, String pattern) throws IOException {
+        return Pattern.compile(pattern).matcher(Files.readString(Path.of(file))).results().findFirst()
+                .orElseThrow(() -> new AssertionError(file + " has no " + pattern)).group(1);
+    }
+}
