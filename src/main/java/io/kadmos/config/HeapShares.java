@@ -1,5 +1,8 @@
 package io.kadmos.config;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.kadmos.dht.channel.Channel;
 import io.kadmos.dht.record.Body;
 
@@ -26,11 +29,12 @@ record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int
         long blockCacheBytes) {
 
     /**
-     * With less a node does not start: {@code -Xmx64m} is enough for a node alone with values of 1 MiB. The collectors
-     * report up to 4 MiB less than that.
+     * With less, a node warns and uses the shares of this size. {@code -Xmx64m} is enough for a single node with values
+     * of 1 MiB. The collectors report up to 4 MiB less than that.
      */
     static final long LEAST_BYTES = 60L << 20;
 
+    private static final Logger LOG = LoggerFactory.getLogger(HeapShares.class);
     /** Classes, beans, buffers of connections, and what a request allocates besides its value: measured, rounded up. */
     private static final long PROGRAM_BYTES = 32L << 20;
     /** What a connection takes while a request on it is served: 48 KiB, up to 127 with as many headers as may be. */
@@ -48,12 +52,13 @@ record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int
     private static final long MOST_VALUES = 512;
     private static final long MOST_FOR_BACKUP = 16;
 
-    /** The shares of a node that may use so much of the heap. @throws SettingException if it is too small */
-    static HeapShares of(long heapBytes) {
-        if (heapBytes < LEAST_BYTES) {
-            throw new SettingException("a heap of " + heapBytes / MIB + " MiB is too small for a node: give Java"
-                    + " -Xmx64m or more, or its container 128 MiB or more (kadmos.limits.heap-share)");
+    /** The shares of a node that may use so much of the heap. */
+    static HeapShares of(long availableBytes) {
+        if (availableBytes < LEAST_BYTES) {
+            LOG.warn("a heap of {} MiB may run out under load; give Java -Xmx64m or more, or its container 128 MiB or"
+                    + " more (see also kadmos.limits.heap-share)", availableBytes / MIB);
         }
+        long heapBytes = Math.max(availableBytes, LEAST_BYTES);
         long rest = heapBytes - PROGRAM_BYTES;
         long sixteenth = rest / 16;
         return new HeapShares(

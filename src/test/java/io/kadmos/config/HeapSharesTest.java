@@ -1,7 +1,6 @@
 package io.kadmos.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,9 +36,7 @@ final class HeapSharesTest {
     }
 
     @Test
-    void aHeapThatIsTooSmallIsRefusedInOneLine() {
-        assertThatThrownBy(() -> HeapShares.of(48 * MIB)).isInstanceOf(SettingException.class)
-                .hasMessage("a heap of 48 MiB is too small for a node: give Java -Xmx64m or more, or its container"
-                        + " 128 MiB or more (kadmos.limits.heap-share)");
+    void aSmallerHeapGetsTheSmallestShares() {
+        assertThat(HeapShares.of(48 * MIB)).isEqualTo(HeapShares.of(HeapShares.LEAST_BYTES));
     }
 }
