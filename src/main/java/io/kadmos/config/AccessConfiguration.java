@@ -12,6 +12,7 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.access.AccessTokens;
 import io.kadmos.http.access.BrowserRules;
+import io.kadmos.http.access.BrowserRules.Authentication;
 import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.access.RateLimit;
 import io.kadmos.http.access.TokenAuthorization;
@@ -29,7 +30,9 @@ class AccessConfiguration {
 
     @Bean
     BrowserRules browserRules(KadmosSettings settings) {
-        return new BrowserRules(settings.http().allowedOrigins(), settings.http().allowedHosts());
+        boolean hasTokens = settings.http().auth().mode() == KadmosSettings.Auth.Mode.TOKEN;
+        return new BrowserRules(settings.http().allowedOrigins(), settings.http().allowedHosts(),
+                hasTokens ? Authentication.TOKENS : Authentication.NONE);
     }
 
     @Bean

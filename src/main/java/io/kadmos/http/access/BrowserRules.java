@@ -23,14 +23,22 @@ public final class BrowserRules {
     private final boolean anyOrigin;
     private final List<Authority> hosts;
     private final boolean anyHost;
+    private final boolean hasTokens;
+
+    /** How clients of the node are authenticated. */
+    public enum Authentication {
+        NONE, TOKENS
+    }
 
     /**
      * Rules with these settings.
      *
      * @param allowedOrigins texts for which {@link #isOrigin} holds, or {@link #ANY}
      * @param allowedHosts texts for which {@link #isHost} holds, or {@link #ANY}; empty for the default
+     * @param authentication with tokens, a page that reaches the node by DNS rebinding can do nothing
      */
-    public BrowserRules(List<String> allowedOrigins, List<String> allowedHosts) {
+    public BrowserRules(List<String> allowedOrigins, List<String> allowedHosts, Authentication authentication) {
+        this.hasTokens = authentication == Authentication.TOKENS;
         this.anyOrigin = allowedOrigins.contains(ANY);
         this.origins = allowedOrigins.stream().map(Origin::parse).flatMap(Optional::stream)
                 .collect(Collectors.toUnmodifiableSet());
@@ -71,10 +79,10 @@ public final class BrowserRules {
      * Whether the node answers to a header {@code Host}. Loopback names always count: no page of another machine has
      * one. Where hosts are named, addresses count too: they cannot be made to point here, and probes use them.
      *
-     * @param loopbackOnly whether the node listens on loopback only; then the default is strict
+     * @param loopbackOnly whether the node listens on loopback only; then the default is strict, unless it has tokens
      */
     public boolean allowsHost(String header, boolean loopbackOnly) {
-        if (anyHost || (hosts.isEmpty() && !loopbackOnly)) {
+        if (anyHost || (hosts.isEmpty() && (!loopbackOnly || hasTokens))) {
             return true;
         }
         return Authority.parse(header).filter(asked -> asked.isLoopback() || (!hosts.isEmpty() && asked.isAddress())

@@ -57,8 +57,9 @@ final class BrowserValve extends ValveBase {
         if (response.isError()) { // it is refused already, and the page may read why
             getNext().invoke(request, response);
         } else if (!rules.allowsHost(host(request), listensOnLoopbackOnly(request))) {
-            problems.write(new Problem(Kind.FORBIDDEN, "this node does not answer to the name in the header Host: the"
-                    + " setting kadmos.http.allowed-hosts has the names to which it does"), request, response);
+            problems.write(new Problem(Kind.FORBIDDEN, "the Host header names a host that this node does not accept;"
+                    + " add the name to kadmos.http.allowed-hosts, or make the proxy send \"Host: localhost\""),
+                    request, response);
         } else if (sender.foreign() && allowed == null && !isLinkToPages(request)) {
             problems.write(new Problem(Kind.FORBIDDEN, "a browser says that a page of another origin sends this: the"
                     + " setting kadmos.http.allowed-origins has the origins that may"), request, response);

@@ -7,12 +7,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.http.access.BrowserRules.Authentication;
+
 final class BrowserRulesTest {
 
-    private static final BrowserRules NOTHING_SET = new BrowserRules(List.of(), List.of());
+    private static final BrowserRules NOTHING_SET = new BrowserRules(List.of(), List.of(), Authentication.NONE);
     private static final BrowserRules SET = new BrowserRules(
             List.of("https://app.example.com", "http://Other.example:3000", "chrome-extension://abcdef"),
-            List.of("kadmos.example", "*.internal.example", "ported.example:8080"));
+            List.of("kadmos.example", "*.internal.example", "ported.example:8080"), Authentication.TOKENS);
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "localhost:8080", "LOCALHOST.:8080", "node.localhost", "127.0.0.1",
@@ -30,7 +32,10 @@ final class BrowserRulesTest {
     void aNodeOnLoopbackAnswersToNoOtherName(String host) {
         assertThat(NOTHING_SET.allowsHost(host, true)).isFalse();
         assertThat(NOTHING_SET.allowsHost(host, false)).as("elsewhere").isTrue();
-        assertThat(new BrowserRules(List.of(), List.of("*")).allowsHost(host, true)).as("any").isTrue();
+        assertThat(new BrowserRules(List.of(), List.of("*"), Authentication.NONE).allowsHost(host, true)).as("any")
+                .isTrue();
+        assertThat(new BrowserRules(List.of(), List.of(), Authentication.TOKENS).allowsHost(host, true))
+                .as("with tokens").isTrue();
     }
 
     @ParameterizedTest
@@ -65,7 +70,7 @@ final class BrowserRulesTest {
 
     @Test
     void anyOriginIsAllowedWithoutWhatTheBrowserKnows() {
-        BrowserRules any = new BrowserRules(List.of("*"), List.of());
+        BrowserRules any = new BrowserRules(List.of("*"), List.of(), Authentication.TOKENS);
         assertThat(any.allowsOrigin("https://evil.example")).isTrue();
         assertThat(any.isNamed("https://evil.example")).isFalse();
     }
