@@ -3,6 +3,8 @@
 const TOKEN = 'kadmos-token';
 /** A node says something every 15 seconds, if only that it is there. */
 const MAX_SILENCE_MS = 40000;
+/** The root of the API. A proxy may serve the node below a path prefix. */
+const ROOT = new URL('..', import.meta.url).pathname.slice(0, -1);
 const wanted = new Set();
 
 /** Calls back when a request is refused for want of a token. */
@@ -22,7 +24,7 @@ function headers(more = {}) {
 /** Sends a request; an answer that is no success is returned like any other. */
 export async function send(path, options = {}) {
   const token = sessionStorage.getItem(TOKEN);
-  const response = await fetch(path, { ...options, headers: headers(options.headers), cache: 'no-store' });
+  const response = await fetch(ROOT + path, { ...options, headers: headers(options.headers), cache: 'no-store' });
   // A late answer to a request without the present token says nothing about that one.
   const isCurrent = token === sessionStorage.getItem(TOKEN);
   if (isCurrent && (response.status === 401 || response.status === 403)) {
