@@ -9,6 +9,7 @@ const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 8000;
 const MAX_TOLD = 1000;
 const IDLE = 'Each change appears here at once, while you follow.';
+const MISSED = 'some changes were missed; the list is new';
 const TONES = { put: 'good', delete: 'bad', expire: 'warn' };
 
 const element = id => document.getElementById(id);
@@ -52,18 +53,21 @@ export class Changes {
     };
     const onMessage = message => {
       after = message.id ?? after;
-      if (message.event in TONES) {
+      if (message.event === 'reset') {
+        this.journal.add(MISSED, 'warn');
+        this.onGap();
+      } else if (message.event in TONES) {
         this.take(message);
       }
     };
     while (!signal.aborted) {
-      const trouble = await follow(path, { onMessage, onOpen, after, signal }).then(() => new Error('the stream ended'), problem => problem);
+      const trouble = await follow(after ? `${path}&reset` : path, { onMessage, onOpen, after, signal }).then(() => new Error('the stream ended'), problem => problem);
       if (signal.aborted) {
         return;
       }
-      if (trouble.status === 410) {
+      if (after && trouble.status === 400) { // a node of version 0.2.0, behind the same load balancer, rejects "reset"
         after = undefined;
-        this.journal.add('some changes were missed; the list is new', 'warn');
+        this.journal.add(MISSED, 'warn');
       } else if (trouble.status >= 400 && trouble.status < 429) {
         this.tell('refused', 'bad', trouble.message);
         return;

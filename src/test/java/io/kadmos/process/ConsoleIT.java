@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.SelectOption;
@@ -92,6 +93,7 @@ final class ConsoleIT {
             explainsARead(page);
             runsNoStoredScript(page, cluster);
             findsAndFollowsKeys(cluster);
+            recoversFromAnExpiredEventId(cluster);
             showsTheRoutingTableOfAnotherNode(page);
             followsANodeThatDiesAndReturns(page, cluster);
             isUsableByKeyboard(page);
@@ -261,6 +263,31 @@ final class ConsoleIT {
         assertThat(page).hasTitle("Keys · Kadmos");
         Browser.picture(page, "console-keys");
         page.close();
+    }
+
+    /** The first response to each client is faked: it carries an expired ID and ends, so the client reconnects. */
+    private void recoversFromAnExpiredEventId(ProcessCluster cluster) {
+        Page page = browser.open(1360, 900, ColorScheme.LIGHT);
+        page.navigate("http://" + cluster.node("node-2").address() + "/console/keys.html");
+        expireNextStream(page);
+        page.locator("#follow-list").click();
+        assertThat(page.locator("#journal")).containsText("some changes were missed");
+        assertThat(page.locator("#follow-state")).hasText("live");
+
+        expireNextStream(page);
+        page.evaluate("""
+                const source = new EventSource('/kv/?prefix=reset/&follow&reset');
+                source.addEventListener('reset', () => fetch('/kv/reset/a', { method: 'PUT', body: 'x' }));
+                source.addEventListener('put', event => document.title = JSON.parse(event.data).key);
+                """);
+        assertThat(page).hasTitle("reset/a");
+        page.close();
+    }
+
+    private static void expireNextStream(Page page) {
+        page.route(Pattern.compile("&follow"), route -> route.fulfill(new Route.FulfillOptions()
+                .setContentType("text/event-stream").setBody("retry: 10\nid: 1-0000000000000001\n\n")),
+                new Page.RouteOptions().setTimes(1));
     }
 
     private static void isUsableByKeyboard(Page page) {

@@ -21,22 +21,24 @@ import io.kadmos.http.problem.Problem.Kind;
  *
  * @param key the only key; null for all keys with a prefix
  * @param hasValues whether events have values
+ * @param wantsReset whether an ID that cannot be resumed yields a {@code reset} event instead of 410
  * @param since the position from which to go on
  */
-record FollowQuery(@Nullable Key key, String prefix, boolean hasValues, long since) {
+record FollowQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, long since) {
 
-    private static final Set<String> OF_ONE = Set.of("follow", "values", "since");
-    private static final Set<String> OF_MANY = Set.of("follow", "values", "since", "prefix");
+    private static final Set<String> OF_ONE = Set.of("follow", "values", "reset", "since", "lastEventId");
+    private static final Set<String> OF_MANY = Set.of("follow", "values", "reset", "since", "lastEventId", "prefix");
 
     /** Reads a request. @throws Problem if something is not valid, or not known */
     static FollowQuery parse(HttpServletRequest request, KeyPath keys) {
         boolean isOfMany = request.getRequestURI().equals(KeyPath.PREFIX);
         Query query = new Query(request.getQueryString()).of(isOfMany ? OF_MANY : OF_ONE);
         flag(query, "follow");
-        Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")) // newer than the address
-                .filter(id -> !id.isEmpty()).or(() -> query.once("since"));
+        // A client that reconnects keeps the original "since" and adds a newer ID.
+        Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")).filter(id -> !id.isEmpty())
+                .or(() -> query.once("lastEventId").filter(id -> !id.isEmpty())).or(() -> query.once("since"));
         return new FollowQuery(isOfMany ? null : keys.parse(request.getRequestURI()), query.partOfKey("prefix"),
-                flag(query, "values"), since.map(ResumeToken::parse).orElse(Following.NOW));
+                flag(query, "values"), flag(query, "reset"), since.map(ResumeToken::parse).orElse(Following.NOW));
     }
 
     /** The keys of a client that may read those with these prefixes. @throws Problem if it may read none */

@@ -37,6 +37,7 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
     private final List<String> readable;
 
     private final Telling telling;
+    private boolean isReset;
     private volatile @Nullable EventStreamWriter writer;
 
     /** What all streams share. */
@@ -64,6 +65,11 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
         telling.awaitLive(deadline);
     }
 
+    /** Makes the stream begin with a {@code reset} event. Must be called before the stream is written. */
+    void announceReset() {
+        isReset = true;
+    }
+
     @Override
     public ClientNetwork network() {
         return client.network();
@@ -72,7 +78,8 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
     @Override
     public void writeTo(EventStreamWriter out) throws IOException, InterruptedException {
         writer = out;
-        out.write(Messages.greeting(telling.position()));
+        long position = telling.position();
+        out.write(isReset ? parts.messages().reset(position) : parts.messages().greeting(position));
         try {
             sendChanges(out);
         } catch (Problem e) {
@@ -92,7 +99,7 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
                 return;
             } else if (System.nanoTime() - writtenNanos >= HEARTBEAT_NANOS) {
                 requireRights();
-                out.write(Messages.position(telling.position()));
+                out.write(parts.messages().position(telling.position()));
                 writtenNanos = System.nanoTime();
             }
         }

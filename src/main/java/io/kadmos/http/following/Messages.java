@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -18,6 +19,7 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.http.Admission;
 import io.kadmos.http.Operations;
+import io.kadmos.http.Outcomes;
 import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 
@@ -34,6 +36,8 @@ final class Messages {
     private final Operations operations;
     private final Admission admission;
     private final JsonMapper json;
+    /** Cached: a node never changes its cluster. */
+    private volatile @Nullable ResumeToken ids;
 
     Messages(Operations operations, Admission admission, JsonMapper json) {
         this.operations = operations;
@@ -42,8 +46,28 @@ final class Messages {
     }
 
     /** The beginning of a stream, which tells the client from where to go on though there is no event yet. */
-    static byte[] greeting(long position) {
+    byte[] greeting(long position) {
         return ascii("retry: " + RETRY.toMillis() + "\n" + id(position) + "\n");
+    }
+
+    /**
+     * The beginning of a stream that could not resume. The event and the new ID are one message, so a client cannot
+     * store the ID without receiving the event.
+     */
+    byte[] reset(long position) {
+        return ascii("retry: " + RETRY.toMillis() + "\n" + id(position)
+                + "event: reset\ndata: {\"reason\":\"too-old\"}\n\n");
+    }
+
+    /** The event IDs of this node's cluster. @throws Problem if the node has not joined a cluster yet */
+    ResumeToken ids() {
+        ResumeToken known = ids;
+        if (known == null) {
+            known = new ResumeToken(operations.status().clusterId()
+                    .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED)));
+            ids = known;
+        }
+        return known;
     }
 
     /** A whole stream without an event, for a client that can only come again. */
@@ -52,7 +76,7 @@ final class Messages {
     }
 
     /** Tells from where to go on, and is no event. */
-    static byte[] position(long position) {
+    byte[] position(long position) {
         return ascii(id(position) + "\n");
     }
 
@@ -109,8 +133,8 @@ final class Messages {
         return out.toByteArray();
     }
 
-    private static String id(long position) {
-        return "id: " + ResumeToken.of(position) + "\n";
+    private String id(long position) {
+        return "id: " + ids().of(position) + "\n";
     }
 
     private static byte[] ascii(String text) {

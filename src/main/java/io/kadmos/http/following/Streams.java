@@ -5,8 +5,11 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.dht.register.Followed;
+import io.kadmos.dht.register.Following;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.Operations;
 import io.kadmos.http.access.KeyAccess;
@@ -46,9 +49,10 @@ final class Streams implements KeyHandlers.Handler {
         FollowQuery query = FollowQuery.parse(request, keys);
         KeyAccess.Client client = access.of(request);
         List<String> readable = client.readable();
-        KeyStream stream = new KeyStream(parts, query.keys(readable), query.hasValues(), client, readable);
+        Followed followed = query.keys(readable);
         try {
-            begin(stream, query.since(), request, response);
+            resumeOrReset(query, () -> new KeyStream(parts, followed, query.hasValues(), client, readable), request,
+                    response);
         } catch (Problem problem) {
             if (problem.kind() != Kind.NOT_APPLIED || !isEventSource(request)) {
                 throw problem;
@@ -61,6 +65,24 @@ final class Streams implements KeyHandlers.Handler {
     /** An {@code EventSource} of a browser gives up for good on any answer that is no stream. */
     private static boolean isEventSource(HttpServletRequest request) {
         return EventStreamWriter.CONTENT_TYPE.equals(request.getHeader("Accept"));
+    }
+
+    private void resumeOrReset(FollowQuery query, Supplier<KeyStream> streams, HttpServletRequest request,
+            HttpServletResponse response) throws IOException {
+        try {
+            if (parts.messages().ids().isForeign(query.since())) {
+                throw new Problem(Kind.TOO_OLD, "the event ID was issued by another cluster; reconnect without it,"
+                        + " then list the keys");
+            }
+            begin(streams.get(), query.since(), request, response);
+        } catch (Problem problem) {
+            if (problem.kind() != Kind.TOO_OLD || !query.wantsReset()) {
+                throw problem;
+            }
+            KeyStream fresh = streams.get();
+            fresh.announceReset();
+            begin(fresh, Following.NOW, request, response);
+        }
     }
 
     private void begin(KeyStream stream, long since, HttpServletRequest request, HttpServletResponse response)

@@ -169,8 +169,8 @@ final class Telling implements Follower {
 
     private static Problem problem(End end) {
         return switch (end) {
-            case TOO_OLD -> new Problem(Kind.TOO_OLD, "nodes have forgotten this position, or never were there: follow"
-                    + " without \"Last-Event-ID\" and \"since\", and list the keys when the stream has begun");
+            case TOO_OLD -> new Problem(Kind.TOO_OLD, "the event ID is expired or unknown; reconnect without it, then"
+                    + " list the keys");
             case TOO_MANY -> FollowerPlaces.tooMany();
             case CLOSED -> Outcomes.notApplied(NotApplied.Reason.CLOSED);
         };

@@ -1,5 +1,6 @@
 package io.kadmos.http.following;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Follower;
@@ -22,10 +24,13 @@ import io.kadmos.dht.register.RangePage.Found;
 /** Stands for a node: tells followers what a test says has changed, on a thread of its own. */
 final class RememberedChanges implements Follows, AutoCloseable {
 
+    /** More than an event ID rounds a position down. */
+    private static final long STEP = HybridClock.span(Duration.ofSeconds(2));
+
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final SequencedMap<Key, KeyChange> latest = new LinkedHashMap<>();
     private final List<Told> followers = new ArrayList<>();
-    private long position = 1_000;
+    private long position = HybridClock.at(Instant.parse("2026-01-01T00:00:00Z"));
     private long forgotten;
     private @Nullable End refusal;
 
@@ -98,7 +103,7 @@ final class RememberedChanges implements Follows, AutoCloseable {
 
     private void tell(Key key, Kind kind, @Nullable Found value) {
         loop.execute(() -> {
-            KeyChange change = new KeyChange(key, kind, value, ++position);
+            KeyChange change = new KeyChange(key, kind, value, position += STEP);
             latest.putLast(key, change);
             List.copyOf(followers).forEach(each -> each.tell(change));
         });

@@ -77,6 +77,64 @@ final class StreamIT {
         assertThat(gateway.get("/kv/users/1?follow&since=7").statusCode()).isEqualTo(400);
     }
 
+    /** event-source-polyfill appends the parameter to the original URL when it reconnects. */
+    @Test
+    void prefersLastEventIdToSinceAndTheHeaderToBoth() throws IOException {
+        String expired = currentId();
+        node.forget();
+        node.put("a", VERSION, 1);
+        String valid = currentId();
+        assertThat(status("&since=" + expired + "&lastEventId=" + valid)).contains("200");
+        assertThat(status("&since=" + valid + "&lastEventId=" + expired)).contains("410");
+        assertThat(status("&since=" + expired + "&lastEventId=")).contains("410");
+        assertThat(status("&lastEventId=" + expired, "Last-Event-ID: " + valid)).contains("200");
+    }
+
+    @Test
+    void sendsAResetEventForAnExpiredIdOnlyOnRequest() throws IOException {
+        String expired = currentId();
+        node.forget();
+        node.put("missed", VERSION, 1);
+        assertThat(status("&since=" + expired, "Accept: text/event-stream")).contains("410");
+        try (EventReader reader = follow("/kv/?follow&reset", "Last-Event-ID: " + expired)) {
+            assertThat(reader.message()).as("no ID precedes the reset, or a reconnect could skip it")
+                    .hasToString("Message[event=reset, data={\"reason\":\"too-old\"}]");
+            try (EventReader resumed = follow("/kv/?follow&reset&since=" + reader.lastId())) {
+                assertThat(resumed.message().event()).isEmpty();
+            }
+            node.put("next", VERSION, 1);
+            assertThat(reader.next().key()).isEqualTo("next");
+        }
+    }
+
+    @Test
+    void rejectsAnIdOfAnotherCluster() throws IOException {
+        String foreign;
+        try (RunningGateway other = RunningGateway.start("--kadmos.cluster.name=other");
+                EventReader reader = EventReader.open(other.port("local.server.port"), "/kv/?follow")) {
+            reader.message();
+            foreign = reader.lastId();
+        }
+        assertThat(status("&since=" + foreign)).contains("410");
+        assertThat(gateway.get("/kv/?follow&since=" + foreign).body()).contains("too-old", "another cluster");
+        try (EventReader reader = follow("/kv/?follow&reset&since=" + foreign)) {
+            assertThat(reader.message().event()).isEqualTo("reset");
+        }
+    }
+
+    private String currentId() throws IOException {
+        try (EventReader reader = follow("/kv/?follow")) {
+            reader.message();
+            return reader.lastId();
+        }
+    }
+
+    private String status(String query, String... headers) throws IOException {
+        try (EventReader reader = follow("/kv/?follow" + query, headers)) {
+            return reader.status();
+        }
+    }
+
     @Test
     void refusesWhomTheNodeDoesNotTell() {
         node.refuse(End.TOO_MANY);
