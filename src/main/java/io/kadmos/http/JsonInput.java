@@ -30,7 +30,7 @@ public final class JsonInput {
     /** Jackson appends the names of its own settings to some messages, which a client cannot change. */
     private static final Pattern PARSER_DETAILS = Pattern.compile(
             "(?s)( \\(start marker| \\(for \\w+ starting| \\(not recognized|: enable `"
-                    + "| \\(consider|, from `| \\(bound).*");
+                    + "| \\(consider| \\(bound).*|, from `[^`]*`");
 
     private JsonInput() {}
 

@@ -54,7 +54,7 @@ final class InputFilesIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start("--kadmos.http.max-batch-bytes=8256KB");
+        gateway = RunningGateway.start();
         clusterId = gateway.get("/cluster").body().replaceAll("^.*?\"id\":\"([0-9a-f]{40}).*$", "$1");
     }
 

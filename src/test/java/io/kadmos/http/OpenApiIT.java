@@ -225,6 +225,10 @@ final class OpenApiIT {
             List<Operation> operations = document.operationsWith(503);
             operations.stream().filter(each -> each.path().equals(KEY))
                     .forEach(each -> happens(Call.of(each, 503), gateway));
+            for (String method : List.of("post", "patch")) {
+                assertThat(answer(Call.of(new Operation(method, KEY), 503), gateway).body())
+                        .contains("\"outcome\":\"not-applied\"", "\"retryable\":true");
+            }
             Runnable release = gateway.holdUpLoop();
             operations.stream().filter(each -> !each.path().equals(KEY))
                     .forEach(each -> happens(Call.of(each, 503), gateway));
