@@ -57,6 +57,23 @@ final class ProcessClusterIT {
     }
 
     @Test
+    void nodesMayDifferInTheSizeOfTheirDatagrams() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob"),
+                "--kadmos.http.request-deadline=8s")) {
+            ProcessNode alice = cluster.addInitialMember("alice", ProcessCluster.SECRET);
+            ProcessNode bob = cluster.addInitialMember("bob", ProcessCluster.SECRET);
+            alice.start(List.of("-Dkadmos.peer.max-datagram-bytes=9000"));
+            bob.start();
+            alice.awaitReady();
+            bob.awaitReady();
+            String large = "x".repeat(20_000);
+            assertThat(alice.put("large", large)).isEqualTo(201);
+            assertThat(bob.get("large").body()).isEqualTo(large);
+            assertThat(bob.metrics()).contains("kadmos_datagrams_dropped_total{reason=\"not-authentic\"} 0.0");
+        }
+    }
+
+    @Test
     void saysThatASecretIsWrongAndAnswersNoClient() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
             ProcessNode alice = cluster.addInitialMember("alice", ProcessCluster.SECRET);

@@ -306,7 +306,7 @@ final class ProcessNode {
         return Objects.requireNonNull(process, "not started");
     }
 
-    private Path data() {
+    Path data() {
         return directory.resolve("data");
     }
 
