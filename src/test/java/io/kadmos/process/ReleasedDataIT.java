@@ -1,0 +1,115 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.util.FileSystemUtils;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The data directory and the backup that each release wrote open whole. The release exported the backup just before it
+ * was killed, so the backup also describes the data directory. See developing.md for how to add a release.
+ */
+final class ReleasedDataIT {
+
+    private static final Path RELEASES = Path.of("src/test/resources/releases");
+    private static final List<String> SETTINGS = List.of("--kadmos.peer.bind-host=127.0.0.1",
+            "--kadmos.cluster.secret=" + ProcessCluster.SECRET, "--kadmos.http.request-deadline=20s");
+
+    private final JsonMapper json = new JsonMapper();
+
+    @TempDir
+    private Path directory;
+
+    static List<Path> releases() throws IOException {
+        try (Stream<Path> releases = Files.list(RELEASES)) {
+            return releases.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theDataDirectoryOpensWhole(Path release) throws Exception {
+        ProcessNode node = new ProcessNode(directory.resolve("alice"), FreePorts.draw(), SETTINGS);
+        unzip(release.resolve("data.zip"), node.data());
+        Map<String, ObjectNode> expected = entries(Files.readString(release.resolve("backup.ndjson")));
+        try (AutoCloseable _ = node::kill) {
+            node.start();
+            node.awaitReady();
+            assertThat(export(node)).hasSizeGreaterThan(5).isEqualTo(expected);
+            assertThat(node.get("deleted").statusCode()).isEqualTo(404);
+
+            assertThat(node.send(node.request("/kv/retried").header("Idempotency-Key", "once")
+                    .PUT(BodyPublishers.ofString("first")))).isEqualTo(201);
+            assertThat(node.get("retried").body()).as("after a retry of an earlier write").isEqualTo("second");
+            assertThat(listing(node)).containsExactlyInAnyOrderElementsOf(expected.keySet());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theBackupImportsWhole(Path release) throws Exception {
+        ProcessNode node = new ProcessNode(directory.resolve("bob"), FreePorts.draw(), SETTINGS);
+        String backup = Files.readString(release.resolve("backup.ndjson"));
+        try (AutoCloseable _ = node::kill) {
+            node.start();
+            node.awaitReady();
+            assertThat(node.post("/cluster/import", backup).statusCode()).isEqualTo(200);
+            Map<String, ObjectNode> imported = export(node);
+            Map<String, ObjectNode> expected = entries(backup);
+            assertThat(imported).containsOnlyKeys(expected.keySet());
+            expected.forEach((key, entry) -> {
+                assertThat(Duration.between(expiry(entry), expiry(imported.get(key))).abs().toMinutes()).isZero();
+                assertThat(imported.get(key).remove(List.of("etag", "expiresAt")))
+                        .isEqualTo(entry.remove(List.of("etag", "expiresAt")));
+            });
+        }
+    }
+
+    /** A directory of 0.1.0 has no index of keys, and a listing is refused until the node has built one. */
+    private List<String> listing(ProcessNode node) throws Exception {
+        HttpResponse<String> page = node.get("");
+        for (int attempt = 0; page.statusCode() == 503 && attempt < 600; attempt++) {
+            Thread.sleep(100);
+            page = node.get("");
+        }
+        return json.readTree(page.body()).get("keys").valueStream().map(key -> key.get("key").asString()).toList();
+    }
+
+    private Map<String, ObjectNode> export(ProcessNode node) throws Exception {
+        return entries(node.send(node.request("/cluster/export"), BodyHandlers.ofString()).body());
+    }
+
+    private Map<String, ObjectNode> entries(String backup) {
+        return backup.lines().map(line -> (ObjectNode) json.readTree(line))
+                .filter(line -> line.has("key") && expiry(line).isAfter(Instant.now()))
+                .collect(Collectors.toMap(line -> line.get("key").asString(), line -> line));
+    }
+
+    private static Instant expiry(ObjectNode entry) {
+        return Instant.parse(entry.path("expiresAt").asString("9999-01-01T00:00:00Z"));
+    }
+
+    private static void unzip(Path archive, Path target) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(archive)) {
+            FileSystemUtils.copyRecursively(zip.getPath("/"), target);
+        }
+    }
+}
