@@ -45,6 +45,8 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 public final class Operations implements AutoCloseable {
 
+    /** Longer than it takes to suspect a node that has just died. */
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(8);
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
     /** The share of the deadline that the node may use: the rest is for the way of its answer to the client. */
     private static final double SHARE_OF_NODE = 0.95;
@@ -273,6 +275,11 @@ public final class Operations implements AutoCloseable {
         return await(node.recover(order), LONGEST_RECOVERY, () -> new Problem(Kind.RECOVERY_REFUSED,
                 "the recovery takes more than " + LONGEST_RECOVERY.toSeconds() + " seconds, and goes on:"
                         + " ask again later"));
+    }
+
+    /** Raises the fencing tokens of the cluster for a restore. Returns whether all live nodes confirmed it in time. */
+    public boolean announceRestore() {
+        return await(node.announceRestore(RESTORE_TIMEOUT), RESTORE_TIMEOUT.plus(deadline), Operations::overloaded);
     }
 
     public Placement placement(Key key) {

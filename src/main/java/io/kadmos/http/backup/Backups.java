@@ -105,9 +105,9 @@ public final class Backups {
         enter(imports, "import");
         Import running = new Import(rules, operations::write, insistence, values, operations::time);
         try {
-            clusterId(operations.status());
+            Id own = clusterId(operations.status());
             LOG.debug("Import started");
-            running.read(new BackupReader(intake.open(), format));
+            running.read(new BackupReader(intake.open(), format), header -> raiseFences(header, own));
             return complete(running.tally());
         } catch (Problem problem) {
             Import.Tally tally = running.tally();
@@ -121,6 +121,14 @@ public final class Backups {
                     .with("failed", tally.failed());
         } finally {
             imports.release();
+        }
+    }
+
+    /** Resources that the other cluster protected reject every token below its own (protocol.md R24). */
+    private void raiseFences(Header header, Id ownCluster) {
+        if (!header.clusterId().equals(ownCluster.toString()) && !operations.announceRestore()) {
+            LOG.warn("Not all nodes confirmed the restore in time: a node before 0.3.0, or one that this node cannot"
+                    + " reach, may issue fencing tokens below those of the cluster that wrote the backup");
         }
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
@@ -134,12 +135,14 @@ final class Import {
     /**
      * Reads to the end, or until {@link #MAX_FAILURES} keys have failed.
      *
+     * @param beforeWrites receives the header before the first key is written
      * @throws Problem that names the line if one is malformed, or if the end is missing
      */
-    void read(BackupReader lines) throws IOException {
-        if (!(lines.next() instanceof Header)) {
+    void read(BackupReader lines, Consumer<Header> beforeWrites) throws IOException {
+        if (!(lines.next() instanceof Header header)) {
             throw lines.bad("a backup must begin with its header");
         }
+        beforeWrites.accept(header);
         try (Pipeline<Ending> writes = new Pipeline<>(values, tally::count)) {
             try {
                 readKeys(lines, writes);

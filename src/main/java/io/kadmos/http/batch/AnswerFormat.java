@@ -107,7 +107,10 @@ final class AnswerFormat {
             members.put("expiresAt", applied.expiresAt().toString());
         }
         members.put("replicas", written.durable() + "/" + written.replicas());
-        applied.fence().ifPresent(fence -> members.put("fence", fence));
+        applied.fence().ifPresent(fence -> {
+            members.put("fence", fence);
+            members.put("fenceString", Long.toString(fence)); // a JSON parser may round numbers above 2^53
+        });
         return members;
     }
 

@@ -50,7 +50,7 @@ final class ImportTest {
     void writesWhatStandsThereAndKeepsWhenItEnds() throws IOException {
         Import running = running(this::write, Duration.ZERO);
         running.read(lines(HEADER + entry("a", "") + entry("b", ",\"expiresAt\":\"2026-01-02T00:00:01.5Z\"")
-                + entry("over", ",\"expiresAt\":\"2026-01-02T00:00:00Z\"") + "{\"keys\":3}\n"));
+                + entry("over", ",\"expiresAt\":\"2026-01-02T00:00:00Z\"") + "{\"keys\":3}\n"), _ -> {});
         assertTally(running, 2, 1, 0);
         assertThat(written).containsOnlyKeys("a", "b");
         assertThat(timeToLive("a")).isEmpty();
@@ -63,7 +63,7 @@ final class ImportTest {
             "+1000000000-12-31T23:59:59.999999999Z"})
     void refusesAnExpiryThatNoWriteMakes(String expiry) {
         assertThatThrownBy(() -> running(this::write, Duration.ZERO).read(
-                lines(HEADER + entry("a", ",\"expiresAt\":\"" + expiry + "\"") + "{\"keys\":1}\n")))
+                lines(HEADER + entry("a", ",\"expiresAt\":\"" + expiry + "\"") + "{\"keys\":1}\n"), _ -> {}))
                 .isInstanceOf(Problem.class).hasMessageContaining("line 2").hasMessageContaining("10 years ahead");
         assertThat(written).isEmpty();
     }
@@ -72,13 +72,14 @@ final class ImportTest {
     void takesTheLongestLifeOfAWriteAndSkipsWhatEndedLongAgo() throws IOException {
         Import running = running(this::write, Duration.ZERO);
         running.read(lines(HEADER + entry("a", ",\"expiresAt\":\"2036-01-02T00:00:00Z\"")
-                + entry("b", ",\"expiresAt\":\"-1000000000-01-01T00:00:00Z\"") + "{\"keys\":2}\n"));
+                + entry("b", ",\"expiresAt\":\"-1000000000-01-01T00:00:00Z\"") + "{\"keys\":2}\n"), _ -> {});
         assertTally(running, 1, 1, 0);
     }
 
     @Test
     void theNameOfAWriteIsMadeOfTheNameOfTheImportAndTheKey() throws IOException {
-        running(this::write, Duration.ZERO).read(lines(HEADER + entry("a", "") + entry("b", "") + "{\"keys\":2}"));
+        running(this::write, Duration.ZERO).read(lines(HEADER + entry("a", "") + entry("b", "") + "{\"keys\":2}"),
+                _ -> {});
         assertThat(mutation("a").op()).isEqualTo(OperationIds.hash("name", "IMPORT", Key.of("a")));
         assertThat(mutation("b").op()).isEqualTo(OperationIds.hash("name", "IMPORT", Key.of("b")));
     }
@@ -97,7 +98,7 @@ final class ImportTest {
                 yield write(key, mutation);
             }
         }, Duration.ofMinutes(1));
-        running.read(lines(HEADER + entry("a", "") + "{\"keys\":1}"));
+        running.read(lines(HEADER + entry("a", "") + "{\"keys\":1}"), _ -> {});
         assertTally(running, 1, 0, 0);
         assertThat(tries).hasValue(3);
     }
@@ -109,7 +110,8 @@ final class ImportTest {
             case "full" -> new NotApplied(NotApplied.Reason.STORAGE_FULL);
             default -> write(key, mutation);
         }, Duration.ofMinutes(1));
-        running.read(lines(HEADER + entry("exists", "") + entry("full", "") + entry("a", "") + "{\"keys\":3}"));
+        running.read(lines(HEADER + entry("exists", "") + entry("full", "") + entry("a", "") + "{\"keys\":3}"),
+                _ -> {});
         assertTally(running, 1, 1, 1);
         assertThat(running.tally().firstFailure())
                 .hasValueSatisfying(why -> assertThat(why).contains("too little room"));
@@ -119,7 +121,7 @@ final class ImportTest {
     void givesUpWhenTooMuchFails() throws IOException {
         String entries = IntStream.range(0, 1000).mapToObj(i -> entry("k" + i, "")).collect(Collectors.joining());
         Import running = running((key, mutation) -> new NotApplied(NotApplied.Reason.STORAGE_FULL), Duration.ZERO);
-        running.read(lines(HEADER + entries));
+        running.read(lines(HEADER + entries), _ -> {});
         assertThat(running.tally().failed()).isBetween((long) Import.MAX_FAILURES,
                 (long) Import.MAX_FAILURES + Pipeline.MAX_IN_FLIGHT);
     }
@@ -140,7 +142,8 @@ final class ImportTest {
             default -> "{\"keys\":" + (char) c + "}\n";
         }).collect(Collectors.joining());
         Import running = running(this::write, Duration.ZERO);
-        assertThatThrownBy(() -> running.read(lines(text))).isInstanceOf(Problem.class).hasMessageStartingWith(problem);
+        assertThatThrownBy(() -> running.read(lines(text), _ -> {})).isInstanceOf(Problem.class)
+                .hasMessageStartingWith(problem);
         assertTally(running, shape.startsWith("hk") ? 1 : 0, 0, 0);
     }
 
