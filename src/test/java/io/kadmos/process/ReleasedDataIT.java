@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,8 +77,9 @@ final class ReleasedDataIT {
             Map<String, ObjectNode> expected = entries(backup);
             assertThat(imported).containsOnlyKeys(expected.keySet());
             expected.forEach((key, entry) -> {
-                assertThat(Duration.between(expiry(entry), expiry(imported.get(key))).abs().toMinutes()).isZero();
-                assertThat(imported.get(key).remove(List.of("etag", "expiresAt")))
+                ObjectNode found = Objects.requireNonNull(imported.get(key));
+                assertThat(Duration.between(expiry(entry), expiry(found)).abs().toMinutes()).isZero();
+                assertThat(found.remove(List.of("etag", "expiresAt")))
                         .isEqualTo(entry.remove(List.of("etag", "expiresAt")));
             });
         }
