@@ -26,6 +26,7 @@ import io.kadmos.http.following.Follows;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
+import io.kadmos.http.kv.Spools;
 import io.kadmos.http.listing.Listings;
 import io.kadmos.http.problem.ProblemWriter;
 import io.kadmos.http.tomcat.Farewell;
@@ -84,8 +85,10 @@ class GatewayConfiguration {
     }
 
     @Bean
-    KeyHandlers.Handler listings(KadmosSettings settings, KeyAccess access, Admission admission, JsonMapper json) {
-        return new Listings(settings.http().maxPageKeys(), request -> access.of(request).readable(), admission, json);
+    KeyHandlers.Handler listings(KadmosSettings settings, KeyAccess access, Admission admission, JsonMapper json,
+            Spools spools) {
+        return new Listings(settings.http().maxPageKeys(), request -> access.of(request).readable(), admission, json,
+                spools);
     }
 
     @Bean

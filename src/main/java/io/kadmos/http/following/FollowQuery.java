@@ -11,6 +11,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Following;
+import io.kadmos.http.EntityTags;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
@@ -32,7 +33,8 @@ record FollowQuery(@Nullable Key key, String prefix, boolean hasValues, boolean 
     /** Reads a request. @throws Problem if something is not valid, or not known */
     static FollowQuery parse(HttpServletRequest request, KeyPath keys) {
         boolean isOfMany = request.getRequestURI().equals(KeyPath.PREFIX);
-        Query query = new Query(request.getQueryString()).of(isOfMany ? OF_MANY : OF_ONE);
+        Query query = new Query(request.getQueryString()).of(isOfMany ? OF_MANY : OF_ONE).linearizable();
+        EntityTags.refuseConditions(request);
         flag(query, "follow");
         // A client that reconnects keeps the original "since" and adds a newer ID.
         Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")).filter(id -> !id.isEmpty())

@@ -4,7 +4,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -59,13 +58,6 @@ public final class Listings implements KeyHandlers.Handler {
         this.readable = readable;
         this.admission = admission;
         this.json = json;
-    }
-
-    /** The same, with spools in the temporary directory. */
-    public Listings(int maxPageKeys, Function<HttpServletRequest, List<String>> readable, Admission admission,
-            JsonMapper json) {
-        this(maxPageKeys, readable, admission, json,
-                new Spools(Path.of(System.getProperty("java.io.tmpdir")), Spools.MAX_BYTES));
     }
 
     @Override

@@ -122,6 +122,13 @@ final class StreamIT {
         }
     }
 
+    @Test
+    void ignoresUnknownParametersButRejectsWhatItCannotHonour() throws IOException {
+        assertThat(status("&_=123&consistency=linearizable")).contains("200");
+        assertThat(status("&consistency=local")).contains("400");
+        assertThat(status("", "If-Match: *")).contains("400");
+    }
+
     private String currentId() throws IOException {
         try (EventReader reader = follow("/kv/?follow")) {
             reader.message();
