@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.springframework.boot.tomcat.TomcatWebServer;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -143,6 +145,20 @@ final class TomcatInternalsIT {
         awaitNoAsyncRequests();
     }
 
+    /** Both connections of the first address were just active, so neither gives way for being idle. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux routes all of 127.0.0.0/8 to loopback")
+    void addressAboveItsShareGivesWayToAnotherAddress() throws IOException {
+        try (Socket _ = open();
+                Socket _ = open();
+                Socket other = new Socket(InetAddress.getLoopbackAddress(), server.getPort(),
+                        InetAddress.ofLiteral("127.0.0.2"), 0)) {
+            other.setSoTimeout((int) TIMEOUT.toMillis());
+            other.getOutputStream().write(GET_AND_CLOSE.getBytes(US_ASCII));
+            assertThat(new String(other.getInputStream().readAllBytes(), US_ASCII)).startsWith("HTTP/1.1 200");
+        }
+    }
+
     private Socket open() throws IOException {
         Socket client = send(GET);
         assertThat(new String(client.getInputStream().readNBytes(12), US_ASCII)).isEqualTo("HTTP/1.1 200");
@@ -173,7 +189,7 @@ final class TomcatInternalsIT {
     private TomcatWebServer start() {
         factory.setAddress(InetAddress.getLoopbackAddress());
         TomcatEdge.guard(factory, new ProblemWriter(new JsonMapper()));
-        new ConnectionCustomizer(2, 3, limit -> limit).customize(factory);
+        new ConnectionCustomizer(2, 3, limit -> limit / 2).customize(factory);
         TomcatWebServer tomcat = (TomcatWebServer) factory.getWebServer(context -> {
             ServletRegistration.Dynamic servlet = context.addServlet("test", new HttpServlet() {
 
