@@ -1,0 +1,82 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The nginx of this machine in front of one node, with a bare proxy_pass and with the documented configuration. */
+final class Nginx implements AutoCloseable {
+
+    private static final Path DOCUMENT = Path.of("src/main/docs/proxies.md");
+    private static final Pattern CONFIGURATION = Pattern.compile("(?s)```nginx\\R(.*?)```");
+    /** One process under the test's own user, with every file in the test's directory. */
+    private static final String TEMPLATE = """
+            daemon off;
+            master_process off;
+            pid nginx.pid;
+            error_log stderr;
+            events {}
+            http {
+                access_log off;
+                client_body_temp_path body;
+                proxy_temp_path proxy;
+                fastcgi_temp_path fastcgi;
+                scgi_temp_path scgi;
+                uwsgi_temp_path uwsgi;
+                server {
+                    listen 127.0.0.1:%d;
+                    client_max_body_size 9m;
+                    location / { proxy_pass http://127.0.0.1:%d; }
+                }
+                %s
+            }
+            """;
+
+    private final int barePort = FreePorts.draw();
+    private final int documentedPort = FreePorts.draw();
+    private final Process process;
+
+    /** Starts nginx and waits until it accepts connections. */
+    Nginx(Tool nginx, Path directory, int nodePort) throws IOException {
+        Matcher block = CONFIGURATION.matcher(Files.readString(DOCUMENT));
+        assertThat(block.find()).as("%s has an nginx configuration", DOCUMENT).isTrue();
+        assertThat(block.group(1)).contains("listen 8000;", "127.0.0.1:8080;");
+        String documented = block.group(1).replace("listen 8000;", "listen 127.0.0.1:" + documentedPort + ";")
+                .replace("127.0.0.1:8080;", "127.0.0.1:" + nodePort + ";");
+        Path file = Files.writeString(directory.resolve("nginx.conf"),
+                TEMPLATE.formatted(barePort, nodePort, documented));
+        Path log = directory.resolve("nginx.log");
+        process = new ProcessBuilder(nginx.path().toString(), "-p", directory.toString(), "-c", file.toString())
+                .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        await().atMost(Duration.ofSeconds(30)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            if (process.isAlive()) {
+                new Socket(InetAddress.getLoopbackAddress(), documentedPort).close();
+            }
+            return true;
+        });
+        assertThat(process.isAlive()).as("nginx is running: %s", Files.readString(log)).isTrue();
+    }
+
+    /** The node's root behind a bare proxy_pass. */
+    String bareUrl() {
+        return "http://127.0.0.1:" + barePort;
+    }
+
+    /** The node's root behind the documented configuration. */
+    String documentedUrl() {
+        return "http://127.0.0.1:" + documentedPort + "/kadmos";
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
