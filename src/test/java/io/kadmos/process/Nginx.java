@@ -17,8 +17,8 @@ final class Nginx implements AutoCloseable {
 
     private static final Path DOCUMENT = Path.of("src/main/docs/proxies.md");
     private static final Pattern CONFIGURATION = Pattern.compile("(?s)```nginx\\R(.*?)```");
-    /** One process under the test's own user, with every file in the test's directory. */
-    private static final String TEMPLATE = """
+    /** One process under the test's own user, with every file in the test's directory. Opens the http block. */
+    private static final String PREAMBLE = """
             daemon off;
             master_process off;
             pid nginx.pid;
@@ -31,13 +31,6 @@ final class Nginx implements AutoCloseable {
                 fastcgi_temp_path fastcgi;
                 scgi_temp_path scgi;
                 uwsgi_temp_path uwsgi;
-                server {
-                    listen 127.0.0.1:%d;
-                    client_max_body_size 9m;
-                    location / { proxy_pass http://127.0.0.1:%d; }
-                }
-                %s
-            }
             """;
 
     private final int barePort = FreePorts.draw();
@@ -51,8 +44,14 @@ final class Nginx implements AutoCloseable {
         assertThat(block.group(1)).contains("listen 8000;", "127.0.0.1:8080;");
         String documented = block.group(1).replace("listen 8000;", "listen 127.0.0.1:" + documentedPort + ";")
                 .replace("127.0.0.1:8080;", "127.0.0.1:" + nodePort + ";");
-        Path file = Files.writeString(directory.resolve("nginx.conf"),
-                TEMPLATE.formatted(barePort, nodePort, documented));
+        String bare = """
+                server {
+                    listen 127.0.0.1:%d;
+                    client_max_body_size 9m;
+                    location / { proxy_pass http://127.0.0.1:%d; }
+                }
+                """.formatted(barePort, nodePort);
+        Path file = Files.writeString(directory.resolve("nginx.conf"), PREAMBLE + bare + documented + "}\n");
         Path log = directory.resolve("nginx.log");
         process = new ProcessBuilder(nginx.path().toString(), "-p", directory.toString(), "-c", file.toString())
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
