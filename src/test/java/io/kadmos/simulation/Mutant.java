@@ -15,16 +15,16 @@ enum Mutant {
     PROMISE_IGNORED(Shape.ORDINARY, "register.replica.PromiseIgnoredMutant", "register.replica.Acceptor#accept"),
     /** A gateway does not recognise its own write. */
     OP_IDS_IGNORED(Shape.ORDINARY, "register.gateway.OpIdsIgnoredMutant", "record.Lineage#find",
-            "register.gateway.Operation#isUntraceable"),
+            "register.gateway.Write#isUntraceable"),
     /** A gateway applies a write again although the record may only have forgotten it. */
-    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.gateway.GuardOffMutant", "register.gateway.Operation#isUntraceable"),
+    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.gateway.GuardOffMutant", "register.gateway.Write#isUntraceable"),
     /** A gateway believes too early that an ACCEPT cannot take effect any more. */
     LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.gateway.LeftBehindTooEarlyMutant",
-            "register.gateway.Operation#isLeftBehindBy"),
+            "register.gateway.Write#isLeftBehindBy"),
     /** A condition is judged by what the key held before the write came. */
     SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.gateway.SeenBeforeMutant", "register.gateway.KeyQueues#hasWaited"),
     /** A record forgets a keyed write of which there is no receipt. */
-    RECEIPT_SKIPPED(Shape.ORDINARY, "register.gateway.ReceiptSkippedMutant", "register.gateway.Operation#needsReceipt"),
+    RECEIPT_SKIPPED(Shape.ORDINARY, "register.gateway.ReceiptSkippedMutant", "register.gateway.Write#needsReceipt"),
     /** A write that was never chosen has a receipt. */
     RECEIPT_TOO_EARLY(Shape.RECEIPT_OF_A_STRAGGLER, "register.gateway.ReceiptTooEarlyMutant",
             "register.gateway.Promises#areChosen"),
@@ -33,10 +33,10 @@ enum Mutant {
             "register.gateway.KnownReceipts#isSoughtIn"),
     /** A gateway answers that a condition failed without an identity round. */
     FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.gateway.FailedFromPrepareAloneMutant",
-            "register.gateway.Operation#decide"),
+            "register.gateway.Write#decide"),
     /** A gateway overlooks that an ACCEPT of its own is out when it finds nothing. */
     OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.gateway.OwnAcceptOverlookedMutant",
-            "register.gateway.Operation#decide"),
+            "register.gateway.Write#decide"),
     /** A replica confirms what is not durable yet. */
     ANSWER_BEFORE_DURABLE(Shape.ORDINARY, "storage.AnswerBeforeDurableMutant", "storage.Rows#store"),
     /** Promises are forgotten by a restart. */
@@ -50,7 +50,7 @@ enum Mutant {
     ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
     /** A value whose time is over is accepted again by a write whose condition failed. */
     EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.gateway.ExpiredKeptMutant",
-            "register.gateway.Operation#decide"),
+            "register.gateway.Write#decide"),
     /** A sealed replica answers in the epoch whose rows it hands over. */
     SEAL_IGNORED(Shape.ORDINARY, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
     /** A next member takes over what one present member holds, without a majority. */
@@ -130,13 +130,13 @@ enum Mutant {
     LARGE_QUORUM_TOO_SMALL(Shape.FIVE_COPIES, "quorum.LargeQuorumTooSmallMutant", "quorum.Votes#of"),
     /** A change of a value is made of what the key held earlier. */
     FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.gateway.FunctionAppliedOnceMutant",
-            "register.gateway.Operation#decide"),
+            "register.gateway.Write#decide"),
     /** Changes that were made together count as one write. */
     JOINT_COUNTS_ONCE(Shape.ORDINARY, "record.JointCountsOnceMutant", "record.AppliedOp#writes"),
     /** A proposer goes on from any promise instead of the newest. */
     FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.gateway.FirstPromiseTakenMutant", "register.gateway.Promises#newest"),
     /** A gateway says "not applied" of a write that it has sent. */
-    SENT_FORGOTTEN(Shape.ORDINARY, "register.gateway.SentForgottenMutant", "register.gateway.Operation#isSent"),
+    SENT_FORGOTTEN(Shape.ORDINARY, "register.gateway.SentForgottenMutant", "register.gateway.Write#isSent"),
     /** A promise is forgotten when its row leaves the memory. */
     DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
     /** A member has a say before its takeover. */

@@ -1,12 +1,19 @@
 package io.kadmos.dht.register.gateway;
 
 import io.kadmos.dht.record.AppliedOp;
+import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /** What a round does after a quorum has promised. */
 sealed interface Decision {
+
+    /** Has a quorum accept a record again unchanged, or a tombstone if the key is absent. */
+    static Decision reaccept(Held current, Ballot ballot, Result result) {
+        Held kept = current.outline() == null ? current.tombstone(ballot) : current;
+        return kept.hasBody() ? new Propose(kept.record(ballot), result) : new NeedsBody();
+    }
 
     /** Have a quorum accept this record; then this is the result. */
     record Propose(StoredRecord record, Result result) implements Decision {}

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
@@ -58,6 +59,24 @@ public record Held(@Nullable Outline outline, @Nullable Body body) {
     /** Whether the value has expired and no tombstone has replaced it yet. */
     boolean isExpiredAt(TrustedTime now) {
         return outline != null && outline.isExpiredAt(now);
+    }
+
+    /** The value at a time: this one, or the tombstone that a round at this ballot writes for an expired value. */
+    Held at(TrustedTime now, Ballot ballot) {
+        return isExpiredAt(now) ? tombstone(ballot) : this;
+    }
+
+    /** The tombstone that replaces an expired value or an absent key. Its version is derived from the ballot. */
+    Held tombstone(Ballot ballot) {
+        Version version = outline == null
+                ? new Version(ballot.hlc(), ballot.proposer())
+                : Version.ofExpiry(ballot.hlc());
+        return new Held(new Outline(ballot, version, true, Outline.NEVER, lineage(ballot.epoch())), Body.NONE);
+    }
+
+    /** The write history of the record; a new one that starts in this epoch if the key is absent. */
+    Lineage lineage(int epoch) {
+        return outline == null ? Lineage.beginningIn(epoch) : outline.lineage();
     }
 
     /** What a client is answered. Throws if the body was left out. */

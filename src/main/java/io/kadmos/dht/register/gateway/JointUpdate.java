@@ -103,7 +103,7 @@ final class JointUpdate implements Function {
     }
 
     /** Tells each client the outcome of its update, given that of all. */
-    void end(WriteOutcome all, Operation operation) {
+    void end(WriteOutcome all, Write operation) {
         if (parts.size() == 1) {
             parts.getFirst().done.accept(all);
             return;
@@ -121,7 +121,7 @@ final class JointUpdate implements Function {
     }
 
     /** Makes the updates once more, of the value that the chosen round made them of, to see what each of them did. */
-    private void tellEach(@Nullable Written all, @Nullable Body base, Operation operation) {
+    private void tellEach(@Nullable Written all, @Nullable Body base, Write operation) {
         List<Next> steps = inTurn(base);
         int count = made(steps).size();
         int number = 0;

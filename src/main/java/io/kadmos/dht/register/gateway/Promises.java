@@ -30,6 +30,11 @@ record Promises(List<Held> held, boolean full) {
         return held.stream().allMatch(each -> each.accepted(epoch).equals(first));
     }
 
+    /** Whether no member of the quorum has a row for the key. */
+    boolean areAllAbsent(int epoch) {
+        return newest(epoch).outline() == null && unanimous(epoch);
+    }
+
     /** Whether an absent row outranks a value of an older epoch, so that the round discards it (protocol.md R6). */
     boolean discardValue(int epoch) {
         return newest(epoch).outline() == null

@@ -3,6 +3,7 @@ package io.kadmos.dht.register.gateway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Response;
@@ -44,12 +45,14 @@ final class Proposal {
         this.operation = operation;
         this.configuration = configuration;
         this.ballot = ballot;
-        this.votes = operation.givesUpDamage() ? ofAllLeft(operation, configuration) : Votes.of(configuration);
+        this.votes = operation instanceof DiscardCorruptRows(var isLost)
+                ? ofAllLeft(isLost, configuration)
+                : Votes.of(configuration);
     }
 
     /** Every member is needed whose disk is not given up, and never less than a quorum (protocol.md R18). */
-    private static Votes ofAllLeft(Operation operation, Configuration configuration) {
-        List<Member> left = configuration.members().stream().filter(member -> !operation.isLost(member)).toList();
+    private static Votes ofAllLeft(Predicate<Member> isLost, Configuration configuration) {
+        List<Member> left = configuration.members().stream().filter(isLost.negate()).toList();
         return Votes.of(left, Math.max(left.size(), configuration.quorum()));
     }
 
@@ -107,7 +110,7 @@ final class Proposal {
                 full |= isFull;
                 yield promised(member, List.of(new Held(outline, body)), now);
             }
-            case Response.Damaged() when operation.givesUpDamage() -> promised(member, List.of(), now);
+            case Response.Damaged() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
             default -> refusal(member, response);
         };
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent.Discard;
@@ -127,19 +128,24 @@ final class ProposalRun {
      */
     private void outbid(Configuration configuration, boolean isLarge) {
         Runnable next = isLarge ? this::again : this::soon;
-        if (!operation.isSent()) {
+        if (!(operation instanceof Write write) || !write.isSent()) {
             next.run();
             return;
         }
         ReadRun.ofOutline(gateway, key, deadline, ending -> {
             Optional<Result> result = Optional.empty();
             if (ending instanceof ReadRun.Ending.Agreed(var held)) {
-                operation.learnChosen(held);
-                result = operation.resultIn(held);
+                write.learnChosen(held);
+                result = write.resultIn(held);
             }
             result.ifPresentOrElse(known -> end(new Ending.Succeeded(known, configuration.quorum(),
                     configuration.members().size(), null)), next);
         }).start();
+    }
+
+    /** Only a write has steps that concern idempotency records. */
+    private void learn(UnaryOperator<KnownReceipts> update) {
+        ((Write) operation).learn(update);
     }
 
     private void soon() {
@@ -277,7 +283,7 @@ final class ProposalRun {
                 }
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);
-                    operation.learn(known -> known.withChosen(op));
+                    learn(known -> known.withChosen(op));
                     attempt();
                 }
                 case Step.Done(var result, var durable) -> {
@@ -319,10 +325,10 @@ final class ProposalRun {
         }
 
         /** Goes on at the same ballot when a receipt is known; without it, the mutation is not applied. */
-        private void goOn(Receipts.Answer answer, BiFunction<Held, KnownReceipts, KnownReceipts> learn) {
+        private void goOn(Receipts.Answer answer, BiFunction<Held, KnownReceipts, KnownReceipts> update) {
             switch (answer) {
                 case Receipts.Answer.Known(var held) when !deadline.hasPassed() -> {
-                    operation.learn(known -> learn.apply(held, known));
+                    learn(known -> update.apply(held, known));
                     follow(decide(() -> proposal.goOn(gateway.trustedTime())));
                 }
                 case Receipts.Answer.Known _ -> {

@@ -58,14 +58,14 @@ final class Receipts {
             switch (ending) {
                 case ReadRun.Ending.Agreed(var held) -> done.accept(new Answer.Known(held));
                 case ReadRun.Ending.Failed(var reason) -> done.accept(new Answer.Missing(reason));
-                case ReadRun.Ending.NeedsIdentityRound() -> run(receipt, Operation.identity(), done);
+                case ReadRun.Ending.NeedsIdentityRound() -> run(receipt, new IdentityRound(), done);
             }
         }).start();
     }
 
     /** Writes the receipt of a write, unless there is one. */
     void write(AppliedOp applied, Consumer<Answer> done) {
-        run(receipt(applied.op()), Operation.receipt(applied), done);
+        run(receipt(applied.op()), new ReceiptWrite(applied), done);
     }
 
     /** The key of a receipt: in the slot of the key, whose members are there for both. */

@@ -119,7 +119,7 @@ public final class RegisterClient {
         if (JointUpdate.suits(mutation)) {
             writeJointly(key, new JointUpdate.Part(mutation, gateway.version(), done), deadline);
         } else {
-            write(key, mutation.op(), Operation.apply(mutation, gateway.version(), end), deadline, done);
+            write(key, mutation.op(), new Write(mutation, gateway.version(), end), deadline, done);
         }
     }
 
@@ -131,14 +131,14 @@ public final class RegisterClient {
         }
         JointUpdate change = new JointUpdate(part, deadline.at());
         joint.put(key, change);
-        Operation operation = Operation.apply(change.mutation(), part.version(), Optional.empty());
+        Write operation = new Write(change.mutation(), part.version(), Optional.empty());
         write(key, part.mutation().op(), operation, deadline, outcome -> {
             joint.remove(key, change);
             change.end(outcome, operation);
         });
     }
 
-    private void write(Key key, OpId op, Operation operation, Deadline deadline, Consumer<WriteOutcome> done) {
+    private void write(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
         if (isRestored.getAsBoolean()) {
             operation.useTimedChain();
         }
@@ -168,7 +168,7 @@ public final class RegisterClient {
      * it has none (protocol.md R18). Every member has to answer, but for those whose disks an operator gave up.
      */
     public void giveUpDamage(Key key, Predicate<Member> isGivenUp, Call call, Consumer<ReadOutcome> done) {
-        keep(gateway, key, Operation.givingUpDamage(isGivenUp), Deadline.of(call, gateway.loop()), done);
+        keep(gateway, key, new DiscardCorruptRows(isGivenUp), Deadline.of(call, gateway.loop()), done);
     }
 
     /** Lists keys of a slot from a quorum, behind a key or from the beginning (protocol.md R17). */
@@ -201,7 +201,7 @@ public final class RegisterClient {
     }
 
     private void identityRound(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
-        keep(through, key, Operation.identity(), deadline, done);
+        keep(through, key, new IdentityRound(), deadline, done);
     }
 
     private void keep(GatewayContext through, Key key, Operation identity, Deadline deadline,

@@ -9,7 +9,7 @@ final class ExpiredKeptMutant {
 
     private ExpiredKeptMutant() {}
 
-    static Decision decide(Operation operation, Promises promises, Ballot ballot, TrustedTime now) {
+    static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
         Held newest = promises.newest(ballot.epoch());
         return decision instanceof Decision.Propose(_, Result.Failed failed) && newest.isExpiredAt(now)

@@ -9,7 +9,7 @@ final class FailedFromPrepareAloneMutant {
 
     private FailedFromPrepareAloneMutant() {}
 
-    static Decision decide(Operation operation, Promises promises, Ballot ballot, TrustedTime now) {
+    static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
         return decision instanceof Decision.Propose(_, Result.Failed failed) ? new Decision.Answer(failed) : decision;
     }

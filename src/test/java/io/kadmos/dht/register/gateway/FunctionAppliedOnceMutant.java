@@ -13,11 +13,11 @@ import io.kadmos.dht.register.gateway.Operation.Result;
 /** A mutant: a later round proposes what the function made in the first one, whatever others have written since. */
 final class FunctionAppliedOnceMutant {
 
-    private static final Map<Operation, Body> FIRST = new WeakHashMap<>();
+    private static final Map<Write, Body> FIRST = new WeakHashMap<>();
 
     private FunctionAppliedOnceMutant() {}
 
-    static Decision decide(Operation operation, Promises promises, Ballot ballot, TrustedTime now) {
+    static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
         if (decision instanceof Decision.Propose(var record, Result.Done(Applied applied))
                 && applied.value() != null) {

@@ -7,7 +7,7 @@ final class GuardOffMutant {
 
     private GuardOffMutant() {}
 
-    static boolean isUntraceable(Operation operation, Lineage lineage) {
+    static boolean isUntraceable(Write operation, Lineage lineage) {
         return false;
     }
 }

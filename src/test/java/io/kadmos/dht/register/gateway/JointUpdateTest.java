@@ -38,7 +38,7 @@ class JointUpdateTest {
 
     private final List<WriteOutcome> told = new ArrayList<>();
     private final JointUpdate change = new JointUpdate(part(1, "a"), DEADLINE);
-    private final Operation operation = Operation.apply(change.mutation(), version(50), Optional.empty());
+    private final Write operation = new Write(change.mutation(), version(50), Optional.empty());
 
     @Test
     void eachIsToldWhatItWouldHaveBeenToldAlone() {

@@ -7,7 +7,7 @@ final class LeftBehindTooEarlyMutant {
 
     private LeftBehindTooEarlyMutant() {}
 
-    static boolean isLeftBehindBy(Operation operation, Outline chosen) {
+    static boolean isLeftBehindBy(Write operation, Outline chosen) {
         return true;
     }
 }

@@ -16,7 +16,7 @@ public final class OpIdsIgnoredMutant {
         return Optional.empty();
     }
 
-    static boolean isUntraceable(Operation operation, Lineage lineage) {
+    static boolean isUntraceable(Write operation, Lineage lineage) {
         return false;
     }
 }

@@ -74,7 +74,7 @@ class OperationTest {
 
     @Test
     void aDeleteSetsATombstone() {
-        Operation delete = write(new Mutation(OP, Conditions.NONE, new Effect.Delete()));
+        Write delete = write(new Mutation(OP, Conditions.NONE, new Effect.Delete()));
         assertThat(propose(delete, held(record(1, "old")), Held.NOTHING).record().outline().tombstone()).isTrue();
     }
 
@@ -95,7 +95,7 @@ class OperationTest {
     /** A member that was not asked may hold the record of the earlier round, and the next writer would build on it. */
     @Test
     void aFailedConditionOverNothingIsAcceptedFirstIfTheWriteWasSentBefore() {
-        Operation write = write(put("new", new Conditions(new Tags.Any(), null)));
+        Write write = write(put("new", new Conditions(new Tags.Any(), null)));
         propose(write, held(record(3, "there")), Held.NOTHING);
         Propose propose = propose(write, Held.NOTHING, Held.NOTHING);
         assertThat(propose.result()).isEqualTo(new Result.Failed(Optional.empty()));
@@ -110,7 +110,7 @@ class OperationTest {
 
     @Test
     void aRetryRecognisesItsOwnWriteAndAppliesNothing() {
-        Operation operation = write(put("new", CREATE_ONLY));
+        Write operation = write(put("new", CREATE_ONLY));
         StoredRecord own = propose(operation, Held.NOTHING, Held.NOTHING).record();
         Propose again = (Propose) operation.decide(promises(held(own)), ballot(200), TIME);
         assertThat(again.record()).isEqualTo(own.at(ballot(200)));
@@ -120,7 +120,7 @@ class OperationTest {
     @Test
     void aRetryThroughAnotherGatewayIsToldTheFirstVersion() {
         StoredRecord first = propose(write(put("new", Conditions.NONE)), held(record(1, "old"))).record();
-        Operation retry = Operation.apply(put("other body", Conditions.NONE), version(77), Optional.empty());
+        Write retry = new Write(put("other body", Conditions.NONE), version(77), Optional.empty());
         Propose again = (Propose) retry.decide(promises(held(first)), ballot(200), TIME);
         assertThat(again.result()).isEqualTo(done(VERSION, false, 2));
         assertThat(again.record().body()).isEqualTo(body("new"));
@@ -129,7 +129,7 @@ class OperationTest {
 
     @Test
     void aWriteThatWasSentIsNeverAppliedAgainOnceTheRecordHasForgotten() {
-        Operation operation = write(put("new", Conditions.NONE));
+        Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
         assertThat(operation.decide(promises(held(record(9, "eight later"))), ballot(200), TIME))
                 .isInstanceOf(Propose.class);
@@ -139,7 +139,7 @@ class OperationTest {
 
     @Test
     void theShortestChainThatAWriteWasSentOverTellsWhenTheRecordHasForgottenIt() {
-        Operation operation = write(put("new", Conditions.NONE));
+        Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(4, "never chosen")));
         propose(operation, held(record(3, "chosen")));
         assertThat(operation.decide(promises(held(record(12, "eight after ours"))), ballot(201), TIME))
@@ -148,7 +148,7 @@ class OperationTest {
 
     @Test
     void whatIsChosenLaterWithoutAWriteLeavesItBehind() {
-        Operation operation = write(put("new", Conditions.NONE));
+        Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
         operation.learnChosen(held(record(ballot(99), 2, "accepted before", Outline.NEVER)));
         assertThat(operation.isSent()).isTrue();
@@ -161,7 +161,7 @@ class OperationTest {
     @Test
     void thePromisesOfAQuorumMayShowThatAWriteIsLeftBehind() {
         Conditions ifFirst = new Conditions(new Tags.OneOf(Set.of(version(1))), null);
-        Operation operation = write(put("new", ifFirst));
+        Write operation = write(put("new", ifFirst));
         propose(operation, held(record(1, "old")));
         Held later = held(record(ballot(101), 2, "later", Outline.NEVER));
         operation.decide(promises(later, held(record(1, "old"))), ballot(200), TIME);
@@ -172,7 +172,7 @@ class OperationTest {
 
     @Test
     void whatIsChosenLaterTellsNothingOfAWriteThatItHoldsOrMayHaveForgotten() {
-        Operation operation = write(put("new", Conditions.NONE));
+        Write operation = write(put("new", Conditions.NONE));
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         operation.learnChosen(held(behind(own, 3).at(ballot(101))));
         assertThat(operation.isSent()).isTrue();
@@ -182,7 +182,7 @@ class OperationTest {
 
     @Test
     void aChosenRecordThatHoldsAWriteTellsItsResult() {
-        Operation operation = write(put("new", Conditions.NONE));
+        Write operation = write(put("new", Conditions.NONE));
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         assertThat(operation.resultIn(held(behind(own, 3)))).contains(done(VERSION, false, 2));
         assertThat(operation.resultIn(held(record(2, "another")))).isEmpty();
@@ -192,7 +192,7 @@ class OperationTest {
     @Test
     void aRetryThatFoundItsWriteIsNotAppliedOnceTheRecordHasForgottenIt() {
         StoredRecord own = propose(write(put("new", Conditions.NONE)), held(record(1, "old"))).record();
-        Operation retry = write(put("new", Conditions.NONE));
+        Write retry = write(put("new", Conditions.NONE));
         StoredRecord oldest = behind(own, Lineage.REMEMBERED - 1);
         assertThat(retry.decide(promises(held(oldest)), ballot(200), TIME)).isInstanceOf(Propose.class);
         assertThat(retry.decide(promises(held(behind(own, Lineage.REMEMBERED))), ballot(201), TIME))
@@ -201,7 +201,7 @@ class OperationTest {
 
     @Test
     void aWriteThatWasSentIsNeverAppliedAgainToAChainOfALaterEpoch() {
-        Operation operation = write(put("new", Conditions.NONE));
+        Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
         Ballot later = new Ballot(EPOCH + 1, BALLOT.hlc() + 1, 7);
         assertThat(operation.decide(promises(Held.NOTHING, Held.NOTHING), later, TIME))
@@ -211,7 +211,7 @@ class OperationTest {
     @Test
     void anEndedValueCountsAsAbsentAndIsBuried() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
-        Propose read = propose(Operation.identity(), held(ended));
+        Propose read = propose(new IdentityRound(), held(ended));
         assertThat(read.record().outline().tombstone()).isTrue();
         assertThat(read.record().outline().version().isOfExpiry()).isTrue();
         assertThat(((Result.Kept) read.result()).held().read().value()).isEmpty();
@@ -231,7 +231,7 @@ class OperationTest {
     @Test
     void byAnUnknownTimeNoValueHasEnded() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
-        Decision read = Operation.identity().decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
+        Decision read = new IdentityRound().decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
         assertThat(((Propose) read).record()).isEqualTo(ended.at(BALLOT));
         Decision put = write(put("new", CREATE_ONLY)).decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
         assertThat(((Propose) put).result()).isEqualTo(new Result.Failed(Optional.of(version(3))));
@@ -241,13 +241,13 @@ class OperationTest {
     void aValueEndsWhenTheGatewaySaid() {
         Mutation mutation = new Mutation(OP, Conditions.NONE, new Effect.Put(body("new"), Duration.ofSeconds(30)));
         Instant end = NOW.plusSeconds(30);
-        Propose propose = propose(Operation.apply(mutation, VERSION, Optional.of(end)), Held.NOTHING);
+        Propose propose = propose(new Write(mutation, VERSION, Optional.of(end)), Held.NOTHING);
         assertThat(propose.record().outline().expiresAtMillis()).isEqualTo(end.toEpochMilli());
     }
 
     @Test
     void settlingAcceptsTheNewestRecordAgainUnchanged() {
-        Propose propose = propose(Operation.identity(), held(record(2, "two")), held(record(1, "one")));
+        Propose propose = propose(new IdentityRound(), held(record(2, "two")), held(record(1, "one")));
         assertThat(propose.record()).isEqualTo(record(2, "two").at(BALLOT));
     }
 
@@ -255,7 +255,7 @@ class OperationTest {
     void whatIsAbsentInThisEpochBeatsAStragglerOfAnOlderOne() {
         Ballot older = new Ballot(EPOCH - 1, BALLOT.hlc(), 7);
         Held straggler = held(record(older, 1, "straggler", Outline.NEVER));
-        Propose propose = propose(Operation.identity(), straggler, Held.NOTHING);
+        Propose propose = propose(new IdentityRound(), straggler, Held.NOTHING);
         assertThat(propose.record().outline().tombstone()).isTrue();
         assertThat(propose.record().outline().version().isOfExpiry()).isFalse();
         assertThat(((Result.Kept) propose.result()).held().read().value()).isEmpty();
@@ -267,11 +267,11 @@ class OperationTest {
         assertThat(write(put("new", Conditions.NONE)).decide(full, BALLOT, TIME)).isEqualTo(new Decision.Full());
         assertThat(write(new Mutation(OP, Conditions.NONE, new Effect.Delete())).decide(full, BALLOT, TIME))
                 .isInstanceOf(Propose.class);
-        assertThat(Operation.identity().decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
+        assertThat(new IdentityRound().decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
     }
 
-    private static Operation write(Mutation mutation) {
-        return Operation.apply(mutation, VERSION, Optional.empty());
+    private static Write write(Mutation mutation) {
+        return new Write(mutation, VERSION, Optional.empty());
     }
 
     private static Propose propose(Operation operation, Held... held) {
@@ -312,14 +312,14 @@ class OperationTest {
 
     private static long expiryWithInitialTtl(Held present) {
         Effect update = new Effect.Update(_ -> new Next.Value(body("1")), Duration.ofSeconds(60), true);
-        return propose(Operation.apply(new Mutation(OP, Conditions.NONE, update), VERSION,
+        return propose(new Write(new Mutation(OP, Conditions.NONE, update), VERSION,
                 Optional.of(NOW.plusSeconds(60))), present).record().outline().expiresAtMillis();
     }
 
     /** What was proposed before may still be there, so one version would name two values. */
     @Test
     void aFunctionHasAVersionInEachRound() {
-        Operation operation = write(appending("b"));
+        Write operation = write(appending("b"));
         StoredRecord first = propose(operation, held(record(1, "a"))).record();
         Propose second = (Propose) operation.decide(promises(held(record(2, "c"))), ballot(200), TIME);
         assertThat(second.record().body()).isEqualTo(body("cb"));
@@ -345,7 +345,7 @@ class OperationTest {
     @Test
     void aRetryIsToldWhatItsFunctionMadeWhileThatIsThere() {
         Instant end = NOW.plusSeconds(30);
-        Operation operation = Operation.apply(appending("b"), VERSION, Optional.of(end));
+        Write operation = new Write(appending("b"), VERSION, Optional.of(end));
         StoredRecord own = propose(operation, Held.NOTHING).record();
         Applied there = applied((Propose) operation.decide(promises(held(own)), ballot(200), TIME));
         assertThat(there.value()).isEqualTo(body("b"));

@@ -9,7 +9,7 @@ final class OwnAcceptOverlookedMutant {
 
     private OwnAcceptOverlookedMutant() {}
 
-    static Decision decide(Operation operation, Promises promises, Ballot ballot, TrustedTime now) {
+    static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
         boolean isNothing = promises.held().stream().allMatch(held -> held.outline() == null);
         return isNothing && decision instanceof Decision.Propose(_, Result.Failed failed)

@@ -219,7 +219,7 @@ class ProposalRunTest {
     }
 
     private void write(Mutation mutation) {
-        Operation operation = Operation.apply(mutation, version(50), Optional.empty());
+        Write operation = new Write(mutation, version(50), Optional.empty());
         new ProposalRun(gateway.context, KEY, operation, gateway.deadline(), told::add).start();
     }
 

@@ -31,7 +31,7 @@ class ProposalTest {
 
     private static final Response.Promised PROMISED = new Response.Promised(null, null, false);
 
-    private final Operation operation = Operation.apply(put("new", Conditions.NONE), version(1), Optional.empty());
+    private final Write operation = new Write(put("new", Conditions.NONE), version(1), Optional.empty());
     private final Proposal proposal = new Proposal(operation, CONFIGURATION, ballot(10));
 
     @Test
@@ -114,7 +114,7 @@ class ProposalTest {
 
     @Test
     void aDamagedRowIsGivenUpOnlyWhenEveryMemberHasAnswered() {
-        Proposal givingUp = new Proposal(Operation.givingUpDamage(_ -> false), CONFIGURATION, ballot(10));
+        Proposal givingUp = new Proposal(new DiscardCorruptRows(_ -> false), CONFIGURATION, ballot(10));
         assertThat(givingUp.promiseAnswered(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.promiseAnswered(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.promiseAnswered(C, new Response.Damaged(), TIME)).isInstanceOfSatisfying(Step.Accept.class,

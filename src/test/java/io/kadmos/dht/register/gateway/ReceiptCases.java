@@ -42,7 +42,7 @@ public final class ReceiptCases {
      * record chosen first.
      */
     public static Optional<Boolean> receiptOfAStraggler(long seed) {
-        Operation next = write(OpId.once(2), Conditions.NONE);
+        Write next = write(OpId.once(2), Conditions.NONE);
         Promises promises = promises(held(rememberedLast(new OpId(1, seed))), held(record(1, "old")));
         return switch (next.decide(promises, ballot(WRITES + 1), TIME)) {
             case Decision.WriteReceipt _ -> Optional.of(true);
@@ -57,7 +57,7 @@ public final class ReceiptCases {
      */
     public static Optional<Boolean> appliedBetweenTwoRounds(long seed) {
         OpId op = new OpId(1, seed);
-        Operation retry = write(op, new Conditions(null, new Tags.Any()));
+        Write retry = write(op, new Conditions(null, new Tags.Any()));
         Promises before = promises(outlineOnly(record(WRITES, "there")));
         boolean isSought = retry.decide(before, ballot(WRITES), TIME).equals(new Decision.FindReceipt(op));
         retry.learn(known -> known.read(op, Held.NOTHING, ballot(WRITES)));
@@ -76,8 +76,8 @@ public final class ReceiptCases {
                 new Lineage(Lineage.REMEMBERED, EPOCH, all)), body("newest"));
     }
 
-    private static Operation write(OpId op, Conditions conditions) {
-        return Operation.apply(new Mutation(op, conditions, new Effect.Put(body("new"), null)), version(WRITES),
+    private static Write write(OpId op, Conditions conditions) {
+        return new Write(new Mutation(op, conditions, new Effect.Put(body("new"), null)), version(WRITES),
                 Optional.empty());
     }
 }

@@ -8,7 +8,7 @@ final class ReceiptSkippedMutant {
 
     private ReceiptSkippedMutant() {}
 
-    static boolean needsReceipt(Operation operation, AppliedOp leaving, TrustedTime now) {
+    static boolean needsReceipt(Write operation, AppliedOp leaving, TrustedTime now) {
         return false;
     }
 }

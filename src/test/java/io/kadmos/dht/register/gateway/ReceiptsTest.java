@@ -45,7 +45,7 @@ class ReceiptsTest {
     void aRecordForgetsAKeyedWriteOnlyWhenThereIsAReceipt() {
         StoredRecord full = ReceiptCases.rememberedLast(KEYED);
         AppliedOp leaving = full.outline().lineage().newest().getLast();
-        Operation next = write(put("new", Conditions.NONE));
+        Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises(held(full), held(full)), BALLOT, TIME))
                 .isEqualTo(new Decision.WriteReceipt(leaving));
         next.learn(known -> known.withWritten(KEYED));
@@ -78,9 +78,9 @@ class ReceiptsTest {
     @Test
     void aReceiptTellsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
-        StoredRecord receipt = propose(Operation.receipt(first), Held.NOTHING, Held.NOTHING).record();
+        StoredRecord receipt = propose(new ReceiptWrite(first), Held.NOTHING, Held.NOTHING).record();
         assertThat(receipt.outline().tombstone()).isTrue();
-        Operation retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
+        Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
         Promises later = promises(held(record(20, "later")));
         assertThat(retry.decide(later, BALLOT, TIME)).isEqualTo(new Decision.FindReceipt(first.op()));
         retry.learn(known -> known.read(first.op(), held(receipt), BALLOT));
@@ -93,9 +93,9 @@ class ReceiptsTest {
     void aWriteThatWasTakenForANewOneHasANewReceipt() {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
-        Held old = held(propose(Operation.receipt(first), Held.NOTHING, Held.NOTHING).record());
-        assertThat(propose(Operation.receipt(first), old).record().outline().lineage().newest()).containsExactly(first);
-        assertThat(propose(Operation.receipt(second), old).record().outline().lineage().find(first.op()))
+        Held old = held(propose(new ReceiptWrite(first), Held.NOTHING, Held.NOTHING).record());
+        assertThat(propose(new ReceiptWrite(first), old).record().outline().lineage().newest()).containsExactly(first);
+        assertThat(propose(new ReceiptWrite(second), old).record().outline().lineage().find(first.op()))
                 .contains(second);
     }
 
@@ -103,7 +103,7 @@ class ReceiptsTest {
     void onlyAWriteThatIsChosenHasAReceipt() {
         Held straggler = held(ReceiptCases.rememberedLast(KEYED));
         Promises promises = promises(straggler, held(record(1, "old")));
-        Operation next = write(put("new", Conditions.NONE));
+        Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises, BALLOT, TIME)).isInstanceOfSatisfying(Propose.class,
                 propose -> assertThat(propose.result()).isEqualTo(new Result.Chosen(KEYED)));
         next.learn(known -> known.withChosen(KEYED));
@@ -112,7 +112,7 @@ class ReceiptsTest {
 
     @Test
     void aKeyedWriteLooksForItsReceiptInEachRoundOverARecordThatHasForgottenWrites() {
-        Operation write = write(new Mutation(KEYED, Conditions.NONE, new Effect.Put(body("new"), null)));
+        Write write = write(new Mutation(KEYED, Conditions.NONE, new Effect.Put(body("new"), null)));
         Promises full = promises(held(record(Lineage.REMEMBERED, "nothing forgotten")));
         assertThat(write.decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
         Promises forgetful = promises(held(record(Lineage.REMEMBERED + 1, "one forgotten")));
@@ -123,8 +123,8 @@ class ReceiptsTest {
         }
     }
 
-    private static Operation write(Mutation mutation) {
-        return Operation.apply(mutation, version(50), Optional.empty());
+    private static Write write(Mutation mutation) {
+        return new Write(mutation, version(50), Optional.empty());
     }
 
     private static Propose propose(Operation operation, Held... held) {

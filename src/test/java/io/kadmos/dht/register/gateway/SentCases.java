@@ -31,7 +31,7 @@ public final class SentCases {
      */
     public static Optional<Boolean> acceptedByAnother(long seed) {
         Conditions ifThere = new Conditions(new Tags.OneOf(Set.of(version(1))), null);
-        Operation write = Operation.apply(
+        Write write = new Write(
                 new Mutation(OpId.once(seed), ifThere, new Effect.Put(body("new"), null)), version(2),
                 Optional.empty());
         if (!(write.decide(promises(held(record(1, "there")), Held.NOTHING), ballot(2),

@@ -5,7 +5,7 @@ final class SentForgottenMutant {
 
     private SentForgottenMutant() {}
 
-    static boolean isSent(Operation operation) {
+    static boolean isSent(Write operation) {
         return false;
     }
 }

@@ -1,0 +1,315 @@
+package io.kadmos.dht.register.gateway;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.record.AppliedOp;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.Mutation.Next;
+
+/**
+ * A mutation that is applied at most once, however many rounds it takes.
+ *
+ * <p>
+ * The difficulty is a round that sent an ACCEPT and was then preempted. Another gateway may have adopted the record, so
+ * the mutation may already be applied. Rejections prove nothing, not even from all members: a rejection may be the
+ * response to a duplicate of an ACCEPT that was accepted. So each record carries a short history of its latest writes,
+ * and every later round first looks for its own operation ID there (protocol.md R11). There are three outcomes:
+ *
+ * <ul>
+ * <li>The ID is in the history. The round has the record accepted again and reports success.
+ * <li>The ID is absent, and the history reaches back to the first attempt. The mutation is proposed again.
+ * <li>The history has dropped entries since the first attempt. The outcome is unknown, and the mutation is never
+ * proposed again (protocol.md R12).
+ * </ul>
+ *
+ * <p>
+ * A client can also repeat a request minutes later, through another gateway. Before an idempotent write drops out of
+ * the history, the write that displaces it therefore stores an idempotency record, and a retry looks for that record
+ * (protocol.md R19). Event loop only.
+ */
+sealed class Write implements Operation permits ReceiptWrite {
+
+    private final Mutation mutation;
+    private Version version;
+    private final long expiresAtMillis;
+    private KnownReceipts receipts = KnownReceipts.NONE;
+    private @Nullable Sent sent;
+    /** Whether the cluster was restored from a backup of another one, so that the write needs a timed chain. */
+    private boolean needsTimedChain;
+    /** The step between fences in the chain of the latest result. */
+    private long fenceStep = 1;
+    /** What the latest round made a new value of; null if the key held none. */
+    private @Nullable Body base;
+    /** What each round made of a small value. Any of them may be the chosen one, and be replaced before it is known. */
+    private final Map<Version, Made> small = new HashMap<>();
+
+    /** What a function made of a value, which is null if there was none. */
+    private record Made(@Nullable Body base, Body value) {}
+
+    /**
+     * The chains that the ACCEPTs of the mutation were built on.
+     *
+     * @param epoch of the first ACCEPT
+     * @param base the number of writes in the shortest chain that the mutation was put in front of
+     * @param latest the ballot of the latest ACCEPT
+     */
+    private record Sent(int epoch, long base, Ballot latest) {}
+
+    /**
+     * A mutation, under a version that stays the same in every round, unless the value does not.
+     *
+     * @param expiry when the value expires; empty if it does not
+     */
+    Write(Mutation mutation, Version version, Optional<Instant> expiry) {
+        this.mutation = mutation;
+        this.version = version;
+        this.expiresAtMillis = expiry.map(Instant::toEpochMilli).orElse(Outline.NEVER);
+    }
+
+    /**
+     * Whether a round has decided on an ACCEPT of the mutation or found the mutation in a lineage. Then the mutation
+     * may be applied although no round of this operation succeeded (protocol.md R13).
+     */
+    @Override
+    public boolean isSent() {
+        return sent != null;
+    }
+
+    /** Makes the fence of the write exceed those of the cluster that this one was restored from (protocol.md R24). */
+    void useTimedChain() {
+        needsTimedChain = true;
+    }
+
+    /** The difference between the fences of two consecutive writes in the chain of the result. */
+    long fenceStep() {
+        return fenceStep;
+    }
+
+    /** A round has learned something about a receipt. */
+    void learn(UnaryOperator<KnownReceipts> what) {
+        receipts = what.apply(receipts);
+    }
+
+    /** Learns that a quorum has accepted this record at one ballot of its epoch. */
+    void learnChosen(Held record) {
+        if (record.outline() != null && isLeftBehindBy(record.outline())) {
+            sent = null;
+        }
+    }
+
+    /** The result of a write that a chosen record remembers; empty if it does not, or only a round tells its value. */
+    Optional<Result> resultIn(Held chosen) {
+        if (chosen.outline() == null) {
+            return Optional.empty();
+        }
+        boolean isUpdate = mutation.effect() instanceof Effect.Update;
+        return own(chosen.outline().lineage(), mutation.op())
+                .filter(own -> !isUpdate || small.containsKey(own.version()))
+                .map(own -> new Result.Done(applied(own, chosen)));
+    }
+
+    /**
+     * Whether no ACCEPT sent so far can apply the mutation any more: what was accepted at a later ballot is chosen, and
+     * the mutation is not in its chain (protocol.md R12).
+     */
+    private boolean isLeftBehindBy(Outline chosen) {
+        return sent != null && chosen.accepted().compareTo(sent.latest) > 0 && !isUntraceable(chosen.lineage())
+                && own(chosen.lineage(), mutation.op()).isEmpty();
+    }
+
+    /**
+     * Whether this is a write whose condition does not hold for a version that the key held while the write waited. One
+     * that a client may try again could have been applied before: only a round tells.
+     */
+    @Override
+    public boolean isRefusedBy(Optional<Version> seen) {
+        return !mutation.op().isKeyed() && !mutation.conditions().hold(seen);
+    }
+
+    /** The version of the value that the latest round proposed, or that the next one will. */
+    Version version() {
+        return version;
+    }
+
+    /** The value to which a small function was applied in the round of a version; null for no value. */
+    @Nullable Body base(Version of) {
+        return of.equals(version) ? base : Objects.requireNonNull(small.get(of)).base;
+    }
+
+    /** Decides what a round proposes at its ballot, over the newest record among the promises. */
+    @Override
+    public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
+        Held newest = promises.newest(ballot.epoch());
+        Held current = newest.at(now, ballot);
+        if (promises.areChosen(ballot.epoch())) {
+            learnChosen(newest);
+        }
+        Lineage lineage = current.lineage(ballot.epoch());
+        Optional<AppliedOp> own = own(lineage, mutation.op());
+        if (own.isPresent()) {
+            markSent(ballot, lineage.countBefore(own.get()));
+            return keep(current, promises, ballot, new Result.Done(applied(own.get(), current)));
+        }
+        AppliedOp found = receipts.found();
+        if (found != null) {
+            return new Decision.Answer(new Result.Done(new Applied(found.version(), found.created(), null,
+                    OptionalLong.empty(), null)));
+        }
+        if (mutation.op().isKeyed() && isForgetful(lineage, now) && !receipts.isSoughtIn(ballot)) {
+            return new Decision.FindReceipt(mutation.op());
+        }
+        if (isUntraceable(lineage)) {
+            return new Decision.Untraceable();
+        }
+        Optional<Version> there = current.version(now);
+        if (!mutation.conditions().hold(there)) {
+            return keep(current, promises, ballot, new Result.Failed(there));
+        }
+        if (promises.full() && !(mutation.effect() instanceof Effect.Delete) && !isSent()) {
+            return new Decision.Full();
+        }
+        AppliedOp leaving = lineage.leaving();
+        if (leaving != null && needsReceipt(leaving, now)) {
+            return secure(leaving, current, promises, ballot);
+        }
+        return mutation.effect() instanceof Effect.Update update
+                ? update(update, current, promises, ballot)
+                : propose(lineage, there.isEmpty(), ballot);
+    }
+
+    /**
+     * Applies the function to the newest value. What comes of it may differ from round to round, so each has a version
+     * of its own: a version never names two values (protocol.md R1, R20).
+     */
+    private Decision update(Effect.Update update, Held current, Promises promises, Ballot ballot) {
+        if (!current.hasBody()) {
+            return new Decision.NeedsBody();
+        }
+        boolean isThere = current.outline() != null && !current.outline().tombstone();
+        base = isThere ? current.body() : null;
+        version = new Version(ballot.hlc(), version.writer());
+        return switch (update.function().apply(base)) {
+            case Next.None(var reason) -> keep(current, promises, ballot, new Result.Refused(reason));
+            case Next.Value(var body, int updates) -> {
+                if (update.function().isSmall()) {
+                    small.put(version, new Made(base, body));
+                }
+                Lineage lineage = current.lineage(ballot.epoch());
+                long end = update.keepsExpiry() && isThere
+                        ? Objects.requireNonNull(current.outline()).expiresAtMillis()
+                        : expiresAtMillis;
+                AppliedOp applied = new AppliedOp(mutation.op(), version, !isThere, updates);
+                yield propose(applied, body, new Outline(ballot, version, false, end, lineage));
+            }
+        };
+    }
+
+    /** The entry of this write in a lineage, if the lineage has one. */
+    Optional<AppliedOp> own(Lineage lineage, OpId op) {
+        return lineage.find(op);
+    }
+
+    /** The entry that a put or delete adds to the lineage. */
+    AppliedOp entry(boolean created) {
+        return new AppliedOp(mutation.op(), version, created);
+    }
+
+    /** Whether the record has forgotten a write that may still be tried again (protocol.md R19). */
+    private static boolean isForgetful(Lineage lineage, TrustedTime now) {
+        AppliedOp oldest = lineage.leaving();
+        return oldest != null && lineage.forgotten() > 0 && Receipts.isYoung(oldest, now);
+    }
+
+    private boolean needsReceipt(AppliedOp leaving, TrustedTime now) {
+        return leaving.op().isKeyed() && !leaving.op().equals(receipts.written()) && Receipts.isYoung(leaving, now);
+    }
+
+    /**
+     * Sees to the receipt of a write before the record forgets it. Only a write that is chosen may have one: a receipt
+     * of any other would tell a client that a write was applied which never was.
+     */
+    private Decision secure(AppliedOp leaving, Held current, Promises promises, Ballot ballot) {
+        return promises.areChosen(ballot.epoch()) || leaving.op().equals(receipts.chosen())
+                ? new Decision.WriteReceipt(leaving)
+                : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
+    }
+
+    private Decision propose(Lineage lineage, boolean created, Ballot ballot) {
+        Body body = mutation.effect() instanceof Effect.Put(var put, _) ? put : null;
+        return propose(entry(created), body, new Outline(ballot, version, body == null, expiresAtMillis, lineage));
+    }
+
+    /** Puts the mutation in front of the lineage of an outline. */
+    private Decision propose(AppliedOp write, @Nullable Body body, Outline behind) {
+        Lineage chain = needsTimedChain
+                ? behind.lineage().timedFrom(HybridClock.time(behind.accepted().hlc()))
+                : behind.lineage();
+        markSent(behind.accepted(), chain.chainCount());
+        Lineage next = chain.push(write);
+        fenceStep = next.fenceStep();
+        Outline outline = behind.with(next);
+        Body made = mutation.effect() instanceof Effect.Update ? body : null;
+        Applied applied = new Applied(version, write.created(), new Held(outline, body).expiry(),
+                OptionalLong.of(next.fence(next.chainCount())), made);
+        return new Decision.Propose(new StoredRecord(outline, body == null ? Body.NONE : body),
+                new Result.Done(applied));
+    }
+
+    /**
+     * Notes that an ACCEPT of the mutation is sent over a chain of {@code base} writes: in this round, or in an earlier
+     * one. From here on the gateway may not answer "not applied" (protocol.md R13).
+     */
+    private void markSent(Ballot ballot, long base) {
+        sent = sent == null
+                ? new Sent(ballot.epoch(), base, ballot)
+                : new Sent(sent.epoch, Math.min(sent.base, base), ballot);
+    }
+
+    /**
+     * Has a quorum accept the record again unchanged. Only then may the gateway tell a client about it (protocol.md R8,
+     * R10). Over nothing there is nothing to accept, unless an ACCEPT of the mutation was sent: a member that has not
+     * promised may hold it, and would hand it to the next proposer. A tombstone outranks it.
+     */
+    private Decision keep(Held current, Promises promises, Ballot ballot, Result result) {
+        return isSent() || !promises.areAllAbsent(ballot.epoch())
+                ? Decision.reaccept(current, ballot, result)
+                : new Decision.Answer(result);
+    }
+
+    /** What a write has done that the record remembers. */
+    private Applied applied(AppliedOp own, Held current) {
+        Outline outline = Objects.requireNonNull(current.outline());
+        boolean stillThere = outline.version().equals(own.version());
+        long fence = outline.lineage().fence(outline.lineage().countBefore(own) + own.writes());
+        fenceStep = outline.lineage().fenceStep();
+        boolean isMade = mutation.effect() instanceof Effect.Update;
+        Body there = stillThere && isMade ? current.body() : null;
+        Made made = small.get(own.version());
+        return new Applied(own.version(), own.created(), stillThere ? current.expiry() : null, OptionalLong.of(fence),
+                made == null ? there : made.value);
+    }
+
+    /** Whether the record can have forgotten the mutation (protocol.md R12). */
+    private boolean isUntraceable(Lineage lineage) {
+        return sent != null && (lineage.forgotten() > sent.base
+                || Integer.compareUnsigned(lineage.createdEpoch(), sent.epoch) > 0);
+    }
+}
