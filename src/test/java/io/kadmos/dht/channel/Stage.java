@@ -3,11 +3,9 @@ package io.kadmos.dht.channel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -15,21 +13,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Endpoint;
-import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.runtime.Transport;
 
 /** A small event loop and network: time jumps from task to task, and one seed decides every fault. */
-public final class Stage implements EventLoop {
+public final class Stage extends FakeLoop {
 
     private static final Instant START = Instant.ofEpochSecond(1_700_000_000);
 
-    private final PriorityQueue<Task> tasks = new PriorityQueue<>(
-            Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::sequence));
     private final Map<Endpoint, Wire> wires = new HashMap<>();
     private final List<byte[]> sent = new ArrayList<>();
     private final RandomGenerator random;
-    private long nowNanos;
-    private long sequence;
     private double lossRate;
     private double duplicationRate;
     private double flipRate;
@@ -38,6 +32,7 @@ public final class Stage implements EventLoop {
     private Supplier<Link> links = Link::wide;
 
     public Stage(long seed) {
+        super(START);
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
 
@@ -86,41 +81,6 @@ public final class Stage implements EventLoop {
         return wires.computeIfAbsent(at, Wire::new);
     }
 
-    /** Runs all tasks that are due within a time. */
-    public void run(Duration time) {
-        long endNanos = nowNanos + time.toNanos();
-        while (!tasks.isEmpty() && tasks.peek().atNanos <= endNanos) {
-            Task task = tasks.remove();
-            nowNanos = Math.max(nowNanos, task.atNanos);
-            if (!task.cancelled) {
-                task.work.run();
-            }
-        }
-        nowNanos = endNanos;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        schedule(Duration.ZERO, task);
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable work) {
-        Task task = new Task(nowNanos + delay.toNanos(), sequence++, work);
-        tasks.add(task);
-        return () -> task.cancelled = true;
-    }
-
-    @Override
-    public Instant wallTime() {
-        return START.plus(uptime());
-    }
-
-    @Override
-    public Duration uptime() {
-        return Duration.ofNanos(nowNanos);
-    }
-
     private void carry(Endpoint from, Endpoint to, byte[] datagram) {
         sent.add(datagram.clone());
         int copies = random.nextDouble() < lossRate ? 0 : random.nextDouble() < duplicationRate ? 2 : 1;
@@ -131,7 +91,7 @@ public final class Stage implements EventLoop {
             }
             Duration delay = jitter.isZero() ? latency : latency.plusNanos(random.nextLong(jitter.toNanos()));
             Wire wire = wire(to);
-            long queuedNanos = wire.link.pass(arriving.length, nowNanos);
+            long queuedNanos = wire.link.pass(arriving.length, uptime().toNanos());
             if (queuedNanos != Link.FULL) {
                 schedule(delay.plusNanos(queuedNanos), () -> wire.arrive(from, arriving));
             }
@@ -172,28 +132,6 @@ public final class Stage implements EventLoop {
         @Override
         public void onReceive(Receiver taker) {
             receiver = taker;
-        }
-    }
-
-    private static final class Task {
-
-        private final long atNanos;
-        private final long sequence;
-        private final Runnable work;
-        private boolean cancelled;
-
-        Task(long atNanos, long sequence, Runnable work) {
-            this.atNanos = atNanos;
-            this.sequence = sequence;
-            this.work = work;
-        }
-
-        long atNanos() {
-            return atNanos;
-        }
-
-        long sequence() {
-            return sequence;
         }
     }
 }

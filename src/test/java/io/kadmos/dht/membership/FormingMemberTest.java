@@ -42,18 +42,18 @@ class FormingMemberTest {
                         false))));
         initiator.connect();
         member.start();
-        town.loop.runFor(SOON);
+        town.loop.run(SOON);
     }
 
     @Test
     void saysThatItIsBlankOnlyWhenTheInitiatorIsDurable() {
         List<Response> answers = call(propose(OLD_DISK, NAMES));
         member.crash();
-        town.loop.runFor(SOON);
+        town.loop.run(SOON);
         assertThat(answers).isEmpty();
 
         member.start();
-        town.loop.runFor(SOON);
+        town.loop.run(SOON);
         assertThat(ask(offer(OLD_DISK))).isInstanceOf(Response.Disagrees.class);
     }
 
@@ -62,7 +62,7 @@ class FormingMemberTest {
         assertThat(ask(propose(OLD_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk()));
         member.crash();
         member.start();
-        town.loop.runFor(SOON);
+        town.loop.run(SOON);
         assertThat(ask(offer(OLD_DISK))).isEqualTo(new Response.AlreadyFormed(formation(OLD_DISK)));
     }
 
@@ -115,7 +115,7 @@ class FormingMemberTest {
         ask(propose(OLD_DISK, NAMES));
         initiator.pull();
         call(propose(NEW_DISK, NAMES));
-        town.loop.runFor(MembershipSettings.DEFAULT.callTimeout());
+        town.loop.run(MembershipSettings.DEFAULT.callTimeout());
         initiator.connect();
         loseTheDisk();
         assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyFormed(formation(NEW_DISK)));
@@ -162,7 +162,7 @@ class FormingMemberTest {
 
     private Response ask(LossyNetwork.Plug asker, Request request) {
         List<Response> answers = call(asker, request);
-        town.loop.runFor(SOON);
+        town.loop.run(SOON);
         assertThat(answers).hasSize(1);
         return answers.getFirst();
     }
@@ -179,7 +179,7 @@ class FormingMemberTest {
                 answers.add(response);
             }
         });
-        town.loop.runFor(Duration.ofMillis(5));
+        town.loop.run(Duration.ofMillis(5));
         return answers;
     }
 

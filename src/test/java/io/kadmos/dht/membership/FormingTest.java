@@ -27,7 +27,7 @@ class FormingTest {
         Town town = new Town(1);
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
         ada.start();
-        town.loop.runFor(Duration.ofMillis(100));
+        town.loop.run(Duration.ofMillis(100));
         assertThat(ada.formed).hasSize(1);
         assertThat(ada.formed.getFirst().members()).containsExactly(ada.local().asMember());
         assertThat(ada.membership().formation()).contains(ada.formed.getFirst());
@@ -40,7 +40,7 @@ class FormingTest {
             town.network.lose(town.random.nextDouble(0.3));
             List<Resident> residents = residents(town);
             residents.forEach(resident -> town.loop.schedule(randomUpTo(town, 20), resident::start));
-            town.loop.runFor(LONG);
+            town.loop.run(LONG);
             assertOneFormation(seed, residents);
         }
     }
@@ -55,13 +55,13 @@ class FormingTest {
             residents.forEach(Resident::start);
             Resident initiator = initiator(residents);
             for (int i = 0; i < 3; i++) {
-                town.loop.runFor(randomUpTo(town, 6));
+                town.loop.run(randomUpTo(town, 6));
                 initiator.crash();
                 initiator.loseDisk();
                 initiator.start();
             }
             town.network.lose(0.05);
-            town.loop.runFor(LONG);
+            town.loop.run(LONG);
             assertOneFormation(seed, residents);
         }
     }
@@ -74,12 +74,12 @@ class FormingTest {
             List<Resident> residents = residents(town);
             residents.forEach(Resident::start);
             for (int i = 0; i < 10; i++) {
-                town.loop.runFor(randomUpTo(town, 2));
+                town.loop.run(randomUpTo(town, 2));
                 Resident unlucky = residents.get(town.random.nextInt(residents.size()));
                 unlucky.crash();
                 unlucky.start();
             }
-            town.loop.runFor(LONG);
+            town.loop.run(LONG);
             assertOneFormation(seed, residents);
         }
     }
@@ -89,13 +89,13 @@ class FormingTest {
         Town town = new Town(5);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
-        town.loop.runFor(LONG);
+        town.loop.run(LONG);
         assertOneFormation(5, residents);
         residents.forEach(Resident::crash);
         Resident initiator = initiator(residents);
         initiator.formed.clear();
         initiator.start();
-        town.loop.runFor(LONG);
+        town.loop.run(LONG);
         assertThat(initiator.formed).hasSize(1);
     }
 
@@ -106,14 +106,14 @@ class FormingTest {
         Resident late = residents.stream().filter(resident -> resident != initiator(residents)).findFirst()
                 .orElseThrow();
         residents.stream().filter(resident -> resident != late).forEach(Resident::start);
-        town.loop.runFor(LONG);
+        town.loop.run(LONG);
         assertThat(residents).allSatisfy(resident -> assertThat(resident.formed).isEmpty());
         assertThat(residents.stream().filter(resident -> resident != late))
                 .allSatisfy(
                         resident -> assertThat(resident.membership().status().missing()).containsExactly(late.name));
 
         late.start();
-        town.loop.runFor(Duration.ofSeconds(20));
+        town.loop.run(Duration.ofSeconds(20));
         assertOneFormation(7, residents);
     }
 
@@ -126,7 +126,7 @@ class FormingTest {
         Resident misled = town.settle(residents.get(odd).name, odd, NAMES.subList(0, 4), SEEDS);
         Stream.concat(residents.stream().filter(resident -> !resident.name.equals(misled.name)), Stream.of(misled))
                 .forEach(Resident::start);
-        town.loop.runFor(LONG);
+        town.loop.run(LONG);
         assertThat(initiator.formed).isEmpty();
         assertThat(initiator.membership().status().disagreement()).hasValueSatisfying(
                 reason -> assertThat(reason).contains(misled.name, "[ada, bob, cyd, dot]"));
@@ -138,10 +138,10 @@ class FormingTest {
         Town town = new Town(4);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
-        town.loop.runFor(Duration.ofSeconds(20));
+        town.loop.run(Duration.ofSeconds(20));
         Resident newcomer = town.settle("fay", 9, List.of(), SEEDS);
         newcomer.start();
-        town.loop.runFor(Duration.ofSeconds(20));
+        town.loop.run(Duration.ofSeconds(20));
         assertThat(newcomer.formed).isEqualTo(residents.getFirst().formed);
         assertThat(newcomer.formed.getFirst().members()).doesNotContain(newcomer.local().asMember());
         assertThat(newcomer.events).filteredOn(event -> event instanceof NodeEvent.FormationAdopted)
@@ -153,13 +153,13 @@ class FormingTest {
         Town town = new Town(5);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
-        town.loop.runFor(Duration.ofSeconds(20));
+        town.loop.run(Duration.ofSeconds(20));
         Formation formation = residents.getFirst().formed.getFirst();
         Resident initiator = initiator(residents);
         initiator.crash();
         initiator.loseDisk();
         initiator.start();
-        town.loop.runFor(LONG);
+        town.loop.run(LONG);
         assertThat(initiator.formed.getLast()).isEqualTo(formation);
         assertThat(formation.members()).doesNotContain(initiator.local().asMember());
         assertOneFormation(5, residents);
@@ -170,10 +170,10 @@ class FormingTest {
         Town town = new Town(6);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
-        town.loop.runFor(Duration.ofSeconds(20));
+        town.loop.run(Duration.ofSeconds(20));
         residents.forEach(Resident::crash);
         residents.forEach(Resident::start);
-        town.loop.runFor(Duration.ofSeconds(20));
+        town.loop.run(Duration.ofSeconds(20));
         assertThat(residents).allSatisfy(resident -> assertThat(resident.formed).hasSize(2));
         assertOneFormation(6, residents);
     }
@@ -185,7 +185,7 @@ class FormingTest {
         Resident bob = town.settle("bob", 1, List.of("bob"), List.of(Town.endpoint(0)));
         ada.start();
         bob.start();
-        town.loop.runFor(Duration.ofSeconds(10));
+        town.loop.run(Duration.ofSeconds(10));
         assertThat(ada.conflicts).isNotEmpty().first().asString().contains("bob", "another cluster");
         assertThat(bob.conflicts).isNotEmpty();
     }

@@ -16,13 +16,14 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.RequestHandler;
+import io.kadmos.dht.runtime.FakeLoop;
 
 /** Calls between the nodes of one test. A question and its answer each take some time, and each may get lost. */
 final class LossyNetwork {
 
     static final int LONGEST_MESSAGE_BYTES = 1_000;
 
-    private final VirtualLoop loop;
+    private final FakeLoop loop;
     private final RandomGenerator random;
     private final Map<Endpoint, Plug> plugs = new HashMap<>();
     private double loss;
@@ -31,7 +32,7 @@ final class LossyNetwork {
     private BiPredicate<Endpoint, Request> isLost = (_, _) -> false;
     private Duration maxDelay = Duration.ofMillis(5);
 
-    LossyNetwork(VirtualLoop loop, RandomGenerator random) {
+    LossyNetwork(FakeLoop loop, RandomGenerator random) {
         this.loop = loop;
         this.random = random;
     }

@@ -34,7 +34,7 @@ class MembershipTest {
     void allNodesComeToKnowEachOtherThroughOneSeed() {
         List<Resident> residents = residents(40);
         residents.forEach(Resident::start);
-        town.loop.runFor(Duration.ofMinutes(10));
+        town.loop.run(Duration.ofMinutes(10));
         assertThat(residents).allSatisfy(
                 resident -> assertThat(resident.membership().contacts()).as(resident.name).hasSize(39));
     }
@@ -43,11 +43,11 @@ class MembershipTest {
     void findsASeedThatStartsLate() {
         List<Resident> residents = residents(3);
         residents.subList(1, 3).forEach(Resident::start);
-        town.loop.runFor(Duration.ofMinutes(5));
+        town.loop.run(Duration.ofMinutes(5));
         assertThat(residents.get(1).membership().contacts()).isEmpty();
 
         residents.getFirst().start();
-        town.loop.runFor(Duration.ofSeconds(15));
+        town.loop.run(Duration.ofSeconds(15));
         assertThat(residents).allSatisfy(resident -> assertThat(resident.membership().contacts()).hasSize(2));
     }
 
@@ -57,12 +57,12 @@ class MembershipTest {
         Resident silent = residents.get(3);
         Membership observer = residents.get(1).membership();
         silent.crash();
-        town.loop.runFor(Duration.ofSeconds(10));
+        town.loop.run(Duration.ofSeconds(10));
         assertThat(observer.isSuspect(silent.local().id())).isTrue();
         assertThat(observer.routingTable().contains(silent.local().id())).isFalse();
 
         silent.start();
-        town.loop.runFor(Duration.ofSeconds(10));
+        town.loop.run(Duration.ofSeconds(10));
         assertThat(observer.isSuspect(silent.local().id())).isFalse();
         assertThat(observer.routingTable().contains(silent.local().id())).isTrue();
     }
@@ -72,14 +72,14 @@ class MembershipTest {
         List<Resident> residents = startedResidents(5);
         Resident behind = residents.get(3);
         town.network.narrow(behind.local().contact().endpoint(), true);
-        town.loop.runFor(Duration.ofSeconds(60));
+        town.loop.run(Duration.ofSeconds(60));
         assertThat(behind.membership().status().narrow().areMost()).isTrue();
         assertThat(behind.membership().status().narrow().names()).hasSize(4);
         assertThat(residents.getFirst().membership().status().narrow())
                 .isEqualTo(new NarrowPaths(List.of(behind.name), false));
 
         town.network.narrow(behind.local().contact().endpoint(), false);
-        town.loop.runFor(Duration.ofSeconds(30));
+        town.loop.run(Duration.ofSeconds(30));
         assertThat(residents).allSatisfy(
                 resident -> assertThat(resident.membership().status().narrow()).isEqualTo(NarrowPaths.NONE));
     }
@@ -89,7 +89,7 @@ class MembershipTest {
         List<Resident> residents = startedResidents(3);
         residents.get(1).crash();
         residents.get(2).crash();
-        town.loop.runFor(Duration.ofSeconds(60));
+        town.loop.run(Duration.ofSeconds(60));
         assertThat(residents.getFirst().membership().status().narrow()).isEqualTo(NarrowPaths.NONE);
     }
 
@@ -100,7 +100,7 @@ class MembershipTest {
         mover.crash();
         mover.moveTo(77);
         mover.start();
-        town.loop.runFor(Duration.ofSeconds(15));
+        town.loop.run(Duration.ofSeconds(15));
         assertThat(residents).filteredOn(resident -> resident != mover).allSatisfy(resident -> assertThat(
                 resident.membership().contact(mover.local().id())).contains(
                         new Contact(mover.local().id(), Town.endpoint(77))));
@@ -111,7 +111,7 @@ class MembershipTest {
         List<Resident> residents = startedResidents(5);
         Resident mover = residents.get(2);
         mover.advertiseWhileRunning(77);
-        town.loop.runFor(Duration.ofSeconds(5));
+        town.loop.run(Duration.ofSeconds(5));
         assertThat(residents).filteredOn(resident -> resident != mover).allSatisfy(resident -> assertThat(
                 resident.membership().contact(mover.local().id())).contains(
                         new Contact(mover.local().id(), Town.endpoint(77))));
@@ -121,11 +121,11 @@ class MembershipTest {
     @Test
     void findsItsPeersAgainWithoutSeeds() {
         List<Resident> residents = startedResidents(4);
-        town.loop.runFor(Duration.ofMinutes(3));
+        town.loop.run(Duration.ofMinutes(3));
         Resident seed = residents.getFirst();
         seed.crash();
         seed.start();
-        town.loop.runFor(Duration.ofSeconds(5));
+        town.loop.run(Duration.ofSeconds(5));
         assertThat(seed.membership().contacts()).hasSize(3);
     }
 
@@ -135,7 +135,7 @@ class MembershipTest {
         Resident first = residents.get(2);
         Resident second = town.settle(first.name, 88, List.of(), List.of(Town.endpoint(0)));
         second.start();
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(second.membership().status().nameTaken()).isPresent();
         assertThat(first.membership().status().nameTaken()).isEmpty();
         assertThat(residents.getFirst().membership().peer(first.local().id()).map(Peer::disk))
@@ -163,13 +163,13 @@ class MembershipTest {
         for (int i = 0; i < 10; i++) {
             residents.getFirst().membership().lookups().closest(original.local().id(), LookupTrace.NONE, _ -> {});
         }
-        town.loop.runFor(Duration.ofMillis(1_500));
+        town.loop.run(Duration.ofMillis(1_500));
         copy.start();
-        town.loop.runFor(Duration.ofMillis(900));
+        town.loop.run(Duration.ofMillis(900));
         assertThat(residents.getFirst().membership().isSuspect(original.local().id())).isTrue();
-        town.loop.runFor(Duration.ofMillis(300));
+        town.loop.run(Duration.ofMillis(300));
         town.network.cutOff(original.local().contact().endpoint(), false);
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(original.contests).isEmpty();
         assertThat(copy.contests).isNotEmpty();
     }
@@ -184,7 +184,7 @@ class MembershipTest {
         town.network.lose((to, request) -> to.equals(Town.endpoint(house))
                 && request instanceof Request.Hello hello && hello.rival() == null);
         original.start();
-        town.loop.runFor(Duration.ofSeconds(8));
+        town.loop.run(Duration.ofSeconds(8));
         assertThatACopyStaysOut(original);
     }
 
@@ -196,7 +196,7 @@ class MembershipTest {
         town.network.lose((to, request) -> request instanceof Request.Hello hello && hello.rival() == null
                 && (to.equals(home) || hello.introduction().advertised().equals(home)));
         original.start();
-        town.loop.runFor(Duration.ofMillis(200));
+        town.loop.run(Duration.ofMillis(200));
         assertThatACopyStaysOut(original);
     }
 
@@ -210,11 +210,11 @@ class MembershipTest {
         node.moveTo(77);
         town.network.lose((to, _) -> to.equals(Town.endpoint(77)));
         node.start();
-        town.loop.runFor(Duration.ofSeconds(secondsElsewhere));
+        town.loop.run(Duration.ofSeconds(secondsElsewhere));
         node.crash();
         node.moveTo(1);
         node.start();
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(residents.getFirst().membership().hasLost(node.local().contact())).isFalse();
         assertThat(node.contests).isEmpty();
     }
@@ -222,7 +222,7 @@ class MembershipTest {
     @Test
     void aCopyThatHasEndedMeanwhileDoesNotTakeThePlaceOfASilentNode() {
         Resident original = backAfterACopyHasEnded(Duration.ofSeconds(10));
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThatACopyStaysOut(original);
     }
 
@@ -238,9 +238,9 @@ class MembershipTest {
         copy.copyDisk(original);
         town.network.cutOff(original.local().contact().endpoint(), true);
         copy.start();
-        town.loop.runFor(Duration.ofMillis(500));
+        town.loop.run(Duration.ofMillis(500));
         copy.crash();
-        town.loop.runFor(away);
+        town.loop.run(away);
         town.network.cutOff(original.local().contact().endpoint(), false);
         return original;
     }
@@ -249,7 +249,7 @@ class MembershipTest {
         Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
         copy.copyDisk(original);
         copy.start();
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(copy.contests).isNotEmpty();
         assertThat(original.contests).isEmpty();
     }
@@ -263,12 +263,12 @@ class MembershipTest {
         copy.copyDisk(original);
         town.network.cutOff(original.local().contact().endpoint(), true);
         copy.start();
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(residents.getFirst().membership().contact(original.local().id())).contains(copy.local().contact());
 
         copy.crash();
         town.network.cutOff(original.local().contact().endpoint(), false);
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(original.contests).isNotEmpty();
         assertThat(residents.getFirst().membership().contact(original.local().id())).contains(copy.local().contact());
     }
@@ -281,7 +281,7 @@ class MembershipTest {
         unlucky.loseDisk();
         unlucky.moveTo(88);
         unlucky.start();
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         assertThat(unlucky.membership().status().nameTaken()).isEmpty();
         assertThat(residents).filteredOn(resident -> resident != unlucky).allSatisfy(resident -> assertThat(
                 resident.membership().peer(unlucky.local().id()).map(Peer::disk)).contains(unlucky.local().disk()));
@@ -292,7 +292,7 @@ class MembershipTest {
         List<Resident> residents = startedResidents(4);
         Resident active = residents.get(1);
         active.membership().enter(NodeState.ACTIVE);
-        town.loop.runFor(Duration.ofSeconds(1));
+        town.loop.run(Duration.ofSeconds(1));
         assertThat(residents.get(3).membership().peer(active.local().id()).map(Peer::state))
                 .contains(NodeState.ACTIVE);
     }
@@ -304,9 +304,9 @@ class MembershipTest {
         List<Resident> others = residents.stream().filter(resident -> resident != leaver).toList();
         others.forEach(resident -> resident.events.clear());
         leaver.membership().enter(NodeState.GONE);
-        town.loop.runFor(Duration.ofSeconds(1));
+        town.loop.run(Duration.ofSeconds(1));
         leaver.crash();
-        town.loop.runFor(Duration.ofMinutes(5));
+        town.loop.run(Duration.ofMinutes(5));
         NodeEvent left = new NodeEvent.PeerEntered(leaver.local().id(), leaver.name, NodeState.GONE);
         assertThat(others).allSatisfy(resident -> {
             assertThat(resident.membership().peer(leaver.local().id()).map(Peer::state)).contains(NodeState.GONE);
@@ -316,7 +316,7 @@ class MembershipTest {
         });
 
         leaver.start();
-        town.loop.runFor(Duration.ofSeconds(15));
+        town.loop.run(Duration.ofSeconds(15));
         assertThat(others).allSatisfy(resident -> assertThat(
                 resident.membership().peer(leaver.local().id()).map(Peer::state)).contains(NodeState.JOINING));
     }
@@ -330,7 +330,7 @@ class MembershipTest {
         Id target = residents.get(9).local().id();
         residents.getFirst().membership().lookups().closest(target, trace::add, results::add);
         assertThat(results).isEmpty();
-        town.loop.runFor(Duration.ofSeconds(2));
+        town.loop.run(Duration.ofSeconds(2));
 
         assertThat(results).hasSize(1);
         assertThat(results.getFirst().end()).isEqualTo(LookupEnd.CONVERGED);
@@ -349,7 +349,7 @@ class MembershipTest {
         residents.get(9).crash();
         List<LookupResult> results = new ArrayList<>();
         residents.getFirst().membership().lookups().closest(silent, LookupTrace.NONE, results::add);
-        town.loop.runFor(Duration.ofMillis(500));
+        town.loop.run(Duration.ofMillis(500));
 
         assertThat(results).hasSize(1);
         assertThat(results.getFirst().closest()).hasSize(20);
@@ -362,7 +362,7 @@ class MembershipTest {
         for (int i = 0; i < 100; i++) {
             residents.getFirst().membership().lookups().closest(Id.ZERO, LookupTrace.NONE, results::add);
         }
-        town.loop.runFor(Duration.ofSeconds(2));
+        town.loop.run(Duration.ofSeconds(2));
         assertThat(results).hasSize(100);
         assertThat(results).filteredOn(result -> result.end() == LookupEnd.OVERLOAD).hasSizeBetween(36, 40);
     }
@@ -370,7 +370,7 @@ class MembershipTest {
     private List<Resident> startedResidents(int count) {
         List<Resident> residents = residents(count);
         residents.forEach(Resident::start);
-        town.loop.runFor(SETTLED);
+        town.loop.run(SETTLED);
         return residents;
     }
 

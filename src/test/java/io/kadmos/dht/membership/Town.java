@@ -1,6 +1,7 @@
 package io.kadmos.dht.membership;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,6 +19,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.Patience;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.NodeFacts;
 
 /** Nodes with one cluster name on one loop. Everything that happens follows from the seed of the random numbers. */
@@ -26,7 +28,7 @@ final class Town {
     static final String CLUSTER = "town";
     private static final KademliaSettings KADEMLIA = KademliaSettings.DEFAULT;
 
-    final VirtualLoop loop = new VirtualLoop();
+    final FakeLoop loop = new FakeLoop(Instant.parse("2030-01-01T00:00:00Z"));
     final RandomGenerator random;
     final LossyNetwork network;
 

@@ -33,7 +33,7 @@ public final class Village {
     }
 
     public void pass(Duration time) {
-        town.loop.runFor(time);
+        town.loop.run(time);
     }
 
     public Member member(String name) {

@@ -15,7 +15,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.storage.ManualLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class FanoutTest {
 
@@ -24,7 +24,7 @@ class FanoutTest {
     private static final Member C = member("c");
     private static final Duration DELAY = Duration.ofMillis(50);
 
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final Map<Member, Consumer<CallResult>> asked = new LinkedHashMap<>();
     private final List<Member> answered = new ArrayList<>();
     private int overdue;
@@ -41,7 +41,7 @@ class FanoutTest {
     void asksTheRestWhenAnAnswerIsOverdue() {
         fanout.start(2, loop, DELAY);
         end(C);
-        loop.pass();
+        loop.fireTimers();
         assertThat(overdue).isEqualTo(1);
         assertThat(asked.keySet()).containsExactly(C, A, B);
         end(B);
@@ -55,7 +55,7 @@ class FanoutTest {
         assertThat(asked.keySet()).containsExactly(C, A);
         end(C);
         assertThat(asked.keySet()).containsExactly(C, A, B);
-        loop.pass();
+        loop.fireTimers();
         assertThat(overdue).isZero();
     }
 
@@ -65,7 +65,7 @@ class FanoutTest {
         fanout.cancel();
         end(A);
         end(C);
-        loop.pass();
+        loop.fireTimers();
         assertThat(asked.keySet()).containsExactly(C, A);
         assertThat(answered).isEmpty();
         assertThat(overdue).isZero();

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.storage.ManualLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class ListingCallsTest {
 
@@ -30,7 +30,7 @@ class ListingCallsTest {
     private static final CallResult ROWS = new CallResult.Answered(new Response.Rows(List.of(), false), Duration.ZERO);
     private static final List<ListRows> QUESTIONS = questions(3);
 
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final List<Request> asked = new ArrayList<>();
     private final List<CallResult> results = new ArrayList<>();
 
@@ -83,7 +83,7 @@ class ListingCallsTest {
 
     private void ask(MemberCalls calls, List<ListRows> questions) {
         questions.forEach(question -> calls.list(MEMBER, question, Duration.ofSeconds(1), results::add));
-        loop.pass();
+        loop.fireTimers();
     }
 
     private MemberCalls calls(Function<Request, CallResult> answers) {

@@ -21,7 +21,7 @@ import io.kadmos.dht.quorum.RollCall.Heard;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.storage.ManualLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class RollCallTest {
 
@@ -31,7 +31,7 @@ class RollCallTest {
     private static final Request QUESTION = new Request.GiveUpDisks(List.of());
     private static final CallResult YES = new CallResult.Answered(new Response.DisksGivenUp(), Duration.ZERO);
 
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final Map<Id, Consumer<CallResult>> asked = new LinkedHashMap<>();
     private final List<Heard> heard = new ArrayList<>();
     private final MemberCalls calls = new MemberCalls((to, request, timeout, done) -> asked.put(to.id(), done), loop,

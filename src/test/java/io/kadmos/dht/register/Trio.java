@@ -3,14 +3,14 @@ package io.kadmos.dht.register;
 import static java.time.Duration.ofMillis;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 
-import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
@@ -29,14 +29,14 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
 /**
  * The three members of all slots, in this order, on one loop in virtual time. They answer like nodes, and do nothing
  * of their own accord. What a task writes is durable at its end.
  */
-public final class Trio implements EventLoop {
+public final class Trio extends FakeLoop {
 
     public static final Slot SLOT = new Slot(0);
     public static final SlotEpoch FIRST_EPOCH = new SlotEpoch(SLOT, 1);
@@ -49,7 +49,7 @@ public final class Trio implements EventLoop {
     public final TrioMember second;
     public final TrioMember third;
     public final List<TrioMember> members;
-    private final Stage stage = new Stage(1);
+    private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
 
     /** A cluster of two slots. */
     public Trio() {
@@ -89,7 +89,7 @@ public final class Trio implements EventLoop {
     /** Each is that of another gateway. */
     private StoredRecord record(int epoch, boolean isTombstone, long expiresAtMillis) {
         long now = third.context.clock().tick(wallTime());
-        long gateway = stage.random().nextLong();
+        long gateway = random.nextLong();
         return new StoredRecord(new Outline(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
                 expiresAtMillis, Lineage.beginningIn(1)), Body.NONE);
     }
@@ -111,30 +111,15 @@ public final class Trio implements EventLoop {
 
     public void pass(Duration time) {
         sync();
-        stage.run(time);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        schedule(Duration.ZERO, task);
+        run(time);
     }
 
     @Override
     public Timer schedule(Duration delay, Runnable task) {
-        return stage.schedule(delay, () -> {
+        return super.schedule(delay, () -> {
             task.run();
             sync();
         });
-    }
-
-    @Override
-    public Instant wallTime() {
-        return stage.wallTime();
-    }
-
-    @Override
-    public Duration uptime() {
-        return stage.uptime();
     }
 
     private void sync() {

@@ -28,8 +28,8 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.ManualLoop;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
@@ -293,7 +293,7 @@ class SlotTableTest {
 
     private static SlotTable tableOn(ManualDisk disk) {
         NodeFacts facts = new NodeFacts(disk);
-        PromiseCeiling ceiling = new PromiseCeiling(facts, new ManualLoop());
+        PromiseCeiling ceiling = new PromiseCeiling(facts, new FakeLoop());
         return new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
                 trust());
     }

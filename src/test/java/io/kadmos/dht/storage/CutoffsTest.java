@@ -15,10 +15,11 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class CutoffsTest {
 
-    private static final long NOW = HybridClock.at(ManualLoop.NOW);
+    private static final long NOW = HybridClock.at(FakeLoop.NOW);
     private static final long LATENESS = HybridClock.span(ChangePoint.LATENESS);
     private static final long FAR_AHEAD = NOW + HybridClock.span(Duration.ofDays(17));
     private static final Duration FORGET_AFTER = Duration.ofMinutes(10);

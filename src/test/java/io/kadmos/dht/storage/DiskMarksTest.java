@@ -10,13 +10,14 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class DiskMarksTest {
 
     private static final Member ONE = member(1);
 
     private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
 
     @Test
     void knowsTheGreatestNumberThatItSaw() {
@@ -35,7 +36,7 @@ class DiskMarksTest {
         marks.seen(member(2), 5);
         marks.seen(ONE, 10);
         assertThat(disk.count('m')).isZero();
-        loop.pass();
+        loop.fireTimers();
         assertThat(disk.count('m')).isEqualTo(2);
         assertThat(marks.writtenEdits()).isEqualTo(2);
         assertThat(load().of(ONE)).isEqualTo(10);
@@ -45,12 +46,12 @@ class DiskMarksTest {
     void writesNothingThatIsNoNews() {
         DiskMarks marks = load();
         marks.seen(ONE, 9);
-        loop.pass();
+        loop.fireTimers();
         marks.seen(ONE, 9);
-        loop.pass();
+        loop.fireTimers();
         assertThat(marks.writtenEdits()).isEqualTo(1);
         marks.seen(ONE, 10);
-        loop.pass();
+        loop.fireTimers();
         assertThat(marks.writtenEdits()).isEqualTo(2);
         assertThat(load().of(ONE)).isEqualTo(10);
     }
@@ -61,12 +62,12 @@ class DiskMarksTest {
         for (int i = 0; i < DiskMarks.MAX_MARKS; i++) {
             marks.seen(member(i), 1);
         }
-        loop.pass();
+        loop.fireTimers();
         marks.seen(member(0), 2);
         marks.seen(member(DiskMarks.MAX_MARKS), 1);
         assertThat(marks.of(ONE)).isZero();
         assertThat(marks.of(member(0))).isEqualTo(2);
-        loop.pass();
+        loop.fireTimers();
         assertThat(disk.count('m')).isEqualTo(DiskMarks.MAX_MARKS);
         assertThat(load().of(ONE)).isZero();
     }
@@ -74,7 +75,7 @@ class DiskMarksTest {
     @Test
     void aDamagedMarkStopsTheStart() {
         load().seen(ONE, 9);
-        loop.pass();
+        loop.fireTimers();
         disk.damage('m');
         List<StorageException> problems = new ArrayList<>();
         new DiskMarks(disk, loop).load(problem -> problem.ifPresent(problems::add));

@@ -22,13 +22,14 @@ import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.KeyChangeLog.Told;
 
 class KeyChangeLogTest {
 
     private static final KeyPrefixes ALL = new KeyPrefixes(List.of(Bytes.EMPTY));
 
-    private final HybridClock clock = new HybridClock(HybridClock.at(ManualLoop.NOW));
+    private final HybridClock clock = new HybridClock(HybridClock.at(FakeLoop.NOW));
     private final KeyChangeLog log = new KeyChangeLog();
     private final List<String> heard = new ArrayList<>();
 
@@ -51,7 +52,7 @@ class KeyChangeLogTest {
         open();
         long before = clock.latest();
         Runnable durable = log.storing(Key.of("a"), record(clock.latest()), () -> {});
-        clock.tick(ManualLoop.NOW.plusSeconds(1));
+        clock.tick(FakeLoop.NOW.plusSeconds(1));
         assertThat(keys(log.behind(log.end(), ALL).orElseThrow())).isEmpty();
         assertThat(log.complete()).as("a write is under way since then").isEqualTo(before);
         durable.run();
@@ -86,7 +87,7 @@ class KeyChangeLogTest {
         open();
         long before = clock.latest();
         Runnable durable = log.storing(Key.of("a"), record(before), () -> {});
-        clock.tick(ManualLoop.NOW.plusSeconds(1));
+        clock.tick(FakeLoop.NOW.plusSeconds(1));
         log.close();
         open();
         Runnable next = log.storing(Key.of("b"), record(clock.latest()), () -> {});
@@ -114,7 +115,7 @@ class KeyChangeLogTest {
         Runnable begunMeanwhile = log.storing(Key.of("meanwhile"), record(clock.latest()), () -> {});
         log.open(clock, 8, key -> heard.add(key.text()));
         ChangePoint begin = log.end();
-        clock.tick(ManualLoop.NOW.plusSeconds(1));
+        clock.tick(FakeLoop.NOW.plusSeconds(1));
         begunBefore.run();
         begunMeanwhile.run();
         assertThat(log.complete()).as("nothing is under way").isEqualTo(clock.latest());
@@ -147,7 +148,7 @@ class KeyChangeLogTest {
     @Test
     void isToldOfAllThatIsAcceptedHoweverOldItsBallotIs() {
         ManualDisk disk = new ManualDisk();
-        ManualLoop loop = new ManualLoop();
+        FakeLoop loop = new FakeLoop();
         Rows rows = new Rows(disk, new PromiseCeiling(new NodeFacts(disk), loop), 1 << 20, event -> {});
         rows.changes().open(clock, 7, key -> heard.add(key.text()));
         StoredRecord old = record(before(KeyChangeLog.YOUNG) - 1);

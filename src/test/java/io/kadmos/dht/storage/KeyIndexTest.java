@@ -34,16 +34,17 @@ import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
+import io.kadmos.dht.runtime.FakeLoop;
 
 /** Whatever happens to rows, the index has an entry for each of them but receipts, and no other entry. */
 class KeyIndexTest {
 
-    private static final long CLOCK = HybridClock.at(ManualLoop.NOW);
+    private static final long CLOCK = HybridClock.at(FakeLoop.NOW);
     private static final int KEYS = 12;
     private static final int STEPS = 600;
 
     private final ManualDisk disk = new ManualDisk();
-    private ManualLoop loop = new ManualLoop();
+    private FakeLoop loop = new FakeLoop();
     private int counter;
 
     @ParameterizedTest
@@ -59,7 +60,7 @@ class KeyIndexTest {
                 case 6, 7, 8 -> store(rows, key, record(0, true));
                 case 9 -> rows.load(slot(key), key, rows::erase);
                 case 10 -> eraseByActivation(rows, key);
-                case 11 -> loop.pass();
+                case 11 -> loop.fireTimers();
                 case 12 -> disk.sync();
                 default -> {
                     disk.sync();
@@ -71,7 +72,7 @@ class KeyIndexTest {
             }
         }
         for (int i = 0; i < 20; i++) {
-            loop.pass();
+            loop.fireTimers();
             disk.sync();
         }
         assertThat(rows.keyOrder().built()).isEqualTo(1);
@@ -118,7 +119,7 @@ class KeyIndexTest {
     }
 
     private Rows start() {
-        loop = new ManualLoop();
+        loop = new FakeLoop();
         NodeFacts facts = new NodeFacts(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();

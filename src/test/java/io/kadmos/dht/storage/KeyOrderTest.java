@@ -26,13 +26,14 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class KeyOrderTest {
 
     private static final KeyRange ALL = KeyRange.of("", "");
 
     private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private Rows rows = restart(1 << 20);
 
     @Test
@@ -217,7 +218,7 @@ class KeyOrderTest {
         delete("key-0", 2);
         List<Double> built = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            loop.pass();
+            loop.fireTimers();
             disk.sync();
             built.add(rows.keyOrder().built());
         }
@@ -235,7 +236,7 @@ class KeyOrderTest {
         disk.sync();
         assertThat(rows.keyOrder().built()).isLessThan(1);
         disk.unreadable(false);
-        loop.pass();
+        loop.fireTimers();
         disk.sync();
         assertThat(texts(list(ALL, 10))).containsExactly("key");
     }
@@ -304,7 +305,7 @@ class KeyOrderTest {
         Rows started = start(cacheBytes);
         for (int i = 0; i < 5; i++) {
             disk.sync();
-            loop.pass();
+            loop.fireTimers();
         }
         return started;
     }

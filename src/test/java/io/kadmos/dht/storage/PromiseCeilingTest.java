@@ -8,13 +8,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.runtime.FakeLoop;
 
 class PromiseCeilingTest {
 
-    private static final long NOW = HybridClock.at(ManualLoop.NOW);
+    private static final long NOW = HybridClock.at(FakeLoop.NOW);
 
     private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final List<String> done = new ArrayList<>();
     private PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), loop);
 

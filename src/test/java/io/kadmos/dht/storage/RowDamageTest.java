@@ -221,7 +221,7 @@ class RowDamageTest extends RowsFixture {
         disk.unreadable(true);
         store(record(2, "mended"));
         disk.unreadable(false);
-        loop.pass();
+        loop.fireTimers();
         rows.list(SLOT, null, 100, _ -> {});
         assertThat(restart(1).values()).isEqualTo(6);
     }

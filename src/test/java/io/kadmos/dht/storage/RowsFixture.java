@@ -16,6 +16,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.runtime.FakeLoop;
 
 /** Rows on a disk that outlives them. */
 abstract class RowsFixture {
@@ -26,7 +27,7 @@ abstract class RowsFixture {
     static final SlotState STATE = SlotState.first(new Configuration(1, List.of(SELF)), SELF);
 
     final ManualDisk disk = new ManualDisk();
-    final ManualLoop loop = new ManualLoop();
+    final FakeLoop loop = new FakeLoop();
     final List<NodeEvent> events = new ArrayList<>();
     Rows rows = restart(1 << 20);
 

@@ -22,11 +22,12 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.SlotStates.Loaded;
 
 class RowsTest extends RowsFixture {
 
-    private static final long CLOCK = HybridClock.at(ManualLoop.NOW);
+    private static final long CLOCK = HybridClock.at(FakeLoop.NOW);
 
     @Test
     void anAbsentRowHoldsNothingAndPromisesNothing() {

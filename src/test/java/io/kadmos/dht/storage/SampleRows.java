@@ -12,15 +12,16 @@ import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.runtime.FakeLoop;
 
 /** Rows as they come from a disk, for tests of the classes that decide on them. */
 public final class SampleRows {
 
-    private static final long CLOCK = HybridClock.at(ManualLoop.NOW);
+    private static final long CLOCK = HybridClock.at(FakeLoop.NOW);
 
     private SampleRows() {}
 
-    /** Ballots in the order of a counter, from the time of {@link ManualLoop} on. */
+    /** Ballots in the order of a counter, from the time of {@link FakeLoop} on. */
     static Ballot ballot(int counter) {
         return new Ballot(1, CLOCK + counter, 42);
     }

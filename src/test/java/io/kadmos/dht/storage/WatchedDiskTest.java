@@ -12,12 +12,13 @@ import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.WatchedDisk.Health;
 
 class WatchedDiskTest {
 
     private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final WatchedDisk watched = new WatchedDisk(disk, loop, Duration.ofMinutes(10));
     private final List<Health> told = new ArrayList<>();
 
@@ -129,7 +130,7 @@ class WatchedDiskTest {
 
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            loop.pass();
+            loop.fireTimers();
         }
     }
 }

@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
-import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 
 final class PermitsTest {
 
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final Deadline deadline = Deadline.of(Call.within(Duration.ofSeconds(2)), loop);
     private final Permits permits = new Permits(2);
     private final List<String> ran = new ArrayList<>();
@@ -58,7 +57,7 @@ final class PermitsTest {
         enter("f");
         enter("g");
         assertThat(ran).containsExactly("a", "b", "c", "d", "e", "f");
-        loop.ring();
+        loop.fireTimers();
         assertThat(ran).as("whose turn came is not refused later").endsWith("f", "g refused");
     }
 
@@ -67,7 +66,7 @@ final class PermitsTest {
         enter("a");
         enter("b");
         enter("c");
-        loop.ring();
+        loop.fireTimers();
         assertThat(ran).containsExactly("a", "b", "c refused");
         permits.release();
         enter("d");
@@ -99,36 +98,5 @@ final class PermitsTest {
 
     private void enter(String name) {
         permits.acquire(deadline, () -> ran.add(name), () -> ran.add(name + " refused"));
-    }
-
-    /** Runs what was scheduled when it is told to. */
-    private static final class ManualLoop implements EventLoop {
-
-        private final List<Runnable> scheduled = new ArrayList<>();
-
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public Timer schedule(Duration delay, Runnable task) {
-            scheduled.add(task);
-            return () -> scheduled.remove(task);
-        }
-
-        @Override
-        public Instant wallTime() {
-            return Instant.EPOCH;
-        }
-
-        @Override
-        public Duration uptime() {
-            return Duration.ZERO;
-        }
-
-        void ring() {
-            List.copyOf(scheduled).forEach(Runnable::run);
-        }
     }
 }

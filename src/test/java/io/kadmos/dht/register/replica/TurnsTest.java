@@ -5,7 +5,6 @@ import static io.kadmos.dht.register.gateway.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.runtime.EventLoop;
-import io.kadmos.dht.storage.ManualLoop;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.SampleRows;
 
@@ -27,9 +25,8 @@ class TurnsTest {
     private static final int C = 3;
 
     private final Row row = SampleRows.empty(new Slot(0), Key.of("key"));
-    private final ManualLoop tasks = new ManualLoop();
-    private Duration now = Duration.ofHours(1);
-    private final Turns turns = new Turns(new Clock(), _ -> USUAL);
+    private final FakeLoop tasks = new FakeLoop();
+    private final Turns turns = new Turns(tasks, _ -> USUAL);
     private final List<Ballot> promised = new ArrayList<>();
 
     @Test
@@ -59,13 +56,13 @@ class TurnsTest {
     @Test
     void nobodyWaitsForAGatewayThatIsGone() {
         prepare(ballot(1, A));
-        now = now.plus(USUAL).minusNanos(1);
+        tasks.pause(USUAL.minusNanos(1));
         prepare(ballot(2, B));
         assertThat(promised).containsExactly(ballot(1, A));
-        now = now.plusNanos(1);
-        tasks.pass();
+        tasks.pause(Duration.ofNanos(1));
+        tasks.fireTimers();
         assertThat(promised).containsExactly(ballot(1, A), ballot(2, B));
-        now = now.plus(USUAL);
+        tasks.pause(USUAL);
         prepare(ballot(3, C));
         assertThat(promised).endsWith(ballot(3, C));
     }
@@ -87,29 +84,5 @@ class TurnsTest {
     private void accept(Ballot ballot) {
         SampleRows.replace(row, record(1, "value").at(ballot));
         turns.end(row.key());
-    }
-
-    /** Time passes when the test says so. */
-    private final class Clock implements EventLoop {
-
-        @Override
-        public void execute(Runnable task) {
-            tasks.execute(task);
-        }
-
-        @Override
-        public Timer schedule(Duration delay, Runnable task) {
-            return tasks.schedule(delay, task);
-        }
-
-        @Override
-        public Instant wallTime() {
-            return tasks.wallTime();
-        }
-
-        @Override
-        public Duration uptime() {
-            return now;
-        }
     }
 }

@@ -30,10 +30,10 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.ManualLoop;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
@@ -48,7 +48,7 @@ class OldTombstonesTest {
     private static final Response.Rows NOTHING_LEFT = new Response.Rows(List.of(), false);
 
     private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
     private final Rows rows = new Rows(disk, new PromiseCeiling(new NodeFacts(disk), loop), 1 << 20, event -> {});
     private final SlotTable table = new SlotTable(SELF, new SlotStates(disk), rows, new DiskTrust(SELF, 0));
     private final OldTombstones tombstones = new OldTombstones(table, rows);
@@ -126,7 +126,7 @@ class OldTombstonesTest {
     private void store(Key key, StoredRecord record) {
         rows.cover(record, () -> rows.load(SLOT, key, row -> rows.store(row, record, () -> {})));
         disk.sync();
-        loop.pass();
+        loop.fireTimers();
         disk.sync();
     }
 
@@ -137,7 +137,7 @@ class OldTombstonesTest {
     }
 
     private static StoredRecord tombstone(int epoch) {
-        Ballot ballot = new Ballot(epoch, HybridClock.at(ManualLoop.NOW), 7);
+        Ballot ballot = new Ballot(epoch, HybridClock.at(FakeLoop.NOW), 7);
         return new StoredRecord(new Outline(ballot, new Version(ballot.hlc(), 7), true, Outline.NEVER,
                 Lineage.beginningIn(1)), Body.NONE);
     }

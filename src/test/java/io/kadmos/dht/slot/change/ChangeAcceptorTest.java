@@ -21,10 +21,10 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.ManualLoop;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
@@ -148,7 +148,7 @@ class ChangeAcceptorTest {
     }
 
     private SlotTable table() {
-        PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), new ManualLoop());
+        PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), new FakeLoop());
         SlotTable adopted = new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
                 trust());
         adopted.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));

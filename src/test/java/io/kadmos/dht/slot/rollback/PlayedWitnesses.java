@@ -24,6 +24,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.RequestHandler;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
@@ -31,7 +32,6 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.ManualLoop;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
@@ -46,7 +46,7 @@ final class PlayedWitnesses {
     private static final Endpoint ANYWHERE = Endpoint.of(new byte[]{10, 0, 0, 1}, 1);
 
     final ManualDisk disk = new ManualDisk();
-    final ManualLoop loop = new ManualLoop();
+    final FakeLoop loop = new FakeLoop();
     final DiskTrust trust = new DiskTrust(SELF, STARTED_WITH);
     final SlotTable table;
     final DiskWitnesses witnesses;
@@ -105,7 +105,7 @@ final class PlayedWitnesses {
     /** What the node asks the others, or tells them, in the next interval. */
     Map<DiskId, Long> nextQuestions() {
         questions();
-        loop.pass();
+        loop.fireTimers();
         disk.sync();
         return questions();
     }

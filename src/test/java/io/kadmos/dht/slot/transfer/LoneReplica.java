@@ -22,13 +22,13 @@ import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.RequestHandler;
+import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.ManualLoop;
 import io.kadmos.dht.storage.NodeFacts;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
@@ -48,7 +48,7 @@ public final class LoneReplica {
     /** The rooms of replicas work with this. */
     public final ReplicaContext replica;
     private final ManualDisk disk = new ManualDisk();
-    private final ManualLoop loop = new ManualLoop();
+    private final FakeLoop loop = new FakeLoop();
 
     /** A node that has not heard of its cluster yet, and to which any other one answers so. */
     public LoneReplica(Function<Request, Response> others) {
@@ -83,7 +83,7 @@ public final class LoneReplica {
     /** Everything that waits for the disk or for time goes on, and what follows from it. */
     public void pass() {
         for (int i = 0; i < 10; i++) {
-            loop.pass();
+            loop.fireTimers();
             disk.sync();
         }
     }
