@@ -1,6 +1,5 @@
 package io.kadmos.dht.channel;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.kadmos.dht.id.Endpoint;
@@ -21,8 +20,8 @@ final class AddressProofs {
     static final int MAX_ADDRESSES = Seal.MAX_SESSIONS;
 
     /** Apart from the strangers, so that any number of these displaces no peer. */
-    private final Map<Endpoint, Boolean> proven = lastHeard();
-    private final Map<Endpoint, Account> strangers = lastHeard();
+    private final Map<Endpoint, Boolean> proven = new LruMap<>(MAX_ADDRESSES);
+    private final Map<Endpoint, Account> strangers = new LruMap<>(MAX_ADDRESSES);
 
     /** How many more bytes this node may reply with. */
     private static final class Account {
@@ -65,14 +64,5 @@ final class AddressProofs {
     void prove(Endpoint address) {
         strangers.remove(address);
         proven.put(address, true);
-    }
-
-    private static <V> Map<Endpoint, V> lastHeard() {
-        return new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Endpoint, V> eldest) {
-                return size() > MAX_ADDRESSES;
-            }
-        };
     }
 }

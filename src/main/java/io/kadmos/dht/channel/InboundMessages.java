@@ -25,12 +25,7 @@ final class InboundMessages {
     private final long idleNanos;
     /** The message that has waited longest for a part comes first. */
     private final Map<Key, InboundMessage> open = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<Key, Boolean> finished = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Boolean> eldest) {
-            return size() > MAX_FINISHED;
-        }
-    };
+    private final Map<Key, Boolean> finished = new LruMap<>(MAX_FINISHED);
     private int bytes;
 
     InboundMessages(ChannelSettings settings) {

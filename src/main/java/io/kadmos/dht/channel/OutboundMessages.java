@@ -29,12 +29,7 @@ final class OutboundMessages {
     private final Outboxes outboxes;
     private final Map<Id, OutboundQueue> queues = new LinkedHashMap<>();
     /** The path that was used last comes last. */
-    private final Map<Id, Path> paths = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Id, Path> eldest) {
-            return size() > MAX_PATHS;
-        }
-    };
+    private final Map<Id, Path> paths = new LruMap<>(MAX_PATHS);
     private long nextId;
 
     OutboundMessages(ChannelSettings settings, Outboxes outboxes, RandomGenerator random) {

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -71,8 +70,8 @@ final class Seal {
     private final Cipher sealing = newCipher();
     /** Opens the first datagram of an instance that has no session yet. */
     private final Cipher first = newCipher();
-    private final Map<Instance, Session> sessions = lastHeard(MAX_SESSIONS);
-    private final Map<Instance, Session> guests = lastHeard(MAX_GUESTS);
+    private final Map<Instance, Session> sessions = new LruMap<>(MAX_SESSIONS);
+    private final Map<Instance, Session> guests = new LruMap<>(MAX_GUESTS);
     /** The AAD of a datagram: header, cluster hash, destination. */
     private final ByteBuffer associated = ByteBuffer.allocate(DESTINATION_OFFSET + Id.BYTES);
     private byte[] plaintext = new byte[2_048];
@@ -247,15 +246,6 @@ final class Seal {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform must offer AES-GCM", e);
         }
-    }
-
-    private static <V> Map<Instance, V> lastHeard(int most) {
-        return new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Instance, V> eldest) {
-                return size() > most;
-            }
-        };
     }
 
     /** One run of a peer's process, under one of the cluster's keys. */

@@ -1,6 +1,5 @@
 package io.kadmos.dht.channel;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.kadmos.dht.id.Id;
@@ -17,12 +16,7 @@ final class SpokenVersions {
     static final int MAX_PEERS = Seal.MAX_SESSIONS;
 
     private final WireVersions versions;
-    private final Map<Id, Integer> newer = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Id, Integer> eldest) {
-            return size() > MAX_PEERS;
-        }
-    };
+    private final Map<Id, Integer> newer = new LruMap<>(MAX_PEERS);
 
     SpokenVersions(WireVersions versions) {
         this.versions = versions;

@@ -1,10 +1,10 @@
 package io.kadmos.dht.node;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.channel.LruMap;
 import io.kadmos.dht.channel.WrongKey;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.EventLoop;
@@ -28,9 +28,9 @@ final class WrongSecretWatch {
     static final Duration LATELY = Duration.ofSeconds(150);
 
     private final EventLoop loop;
-    private final Map<Source, Trace> unproven = lastHeard();
+    private final Map<Source, Trace> unproven = new LruMap<>(MAX_SOURCES);
     /** Apart from the others, so that any number of forged sources displaces no real one. */
-    private final Map<Source, Trace> nodes = lastHeard();
+    private final Map<Source, Trace> nodes = new LruMap<>(MAX_SOURCES);
     private @Nullable Duration latest;
 
     private record Source(Endpoint from, int keyId, long instance) {}
@@ -61,14 +61,5 @@ final class WrongSecretWatch {
 
     boolean hasSeenOneLately() {
         return latest != null && loop.uptime().minus(latest).compareTo(LATELY) < 0;
-    }
-
-    private static <K, V> Map<K, V> lastHeard() {
-        return new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-                return size() > MAX_SOURCES;
-            }
-        };
     }
 }
