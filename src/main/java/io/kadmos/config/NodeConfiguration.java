@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Configuration;
 
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.dht.membership.FormingPlan;
-import io.kadmos.dht.membership.MembershipSettings;
+import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;

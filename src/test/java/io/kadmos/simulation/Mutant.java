@@ -99,17 +99,18 @@ enum Mutant {
     /** Two halves of the members decide on different next ones. */
     ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.change.AnyHalfDecidesMutant", "slot.change.ChangeProposal#noVotes"),
     /** A member takes an offer of an initiator that has another disk by now. */
-    INITIATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.InitiatorForgottenMutant",
-            "membership.FormingMember#follows"),
+    INITIATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.bootstrap.InitiatorForgottenMutant",
+            "membership.bootstrap.FormingMember#follows"),
     /** The numbers of ballots and versions begin anew with a restart and a step of the clock. */
     NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.gateway.NumbersResetMutant", "register.gateway.GatewayContext#tick",
             "register.gateway.GatewayContext#proposer"),
     /** A clock adopts whatever reading it hears of. */
     ANY_READING_ADOPTED(Shape.READING_FROM_THE_FUTURE, "record.AnyReadingAdoptedMutant", "record.HybridClock#reaches"),
     /** A node does not learn from the others that the cluster's readings are ahead of all clocks. */
-    SHOWN_IGNORED(Shape.CLUSTER_SET_BACK, "membership.ShownIgnoredMutant", "membership.ClusterTime#shown"),
+    SHOWN_IGNORED(Shape.CLUSTER_SET_BACK, "membership.clock.ShownIgnoredMutant", "membership.clock.ClusterTime#shown"),
     /** A node believes its own time of day, whatever the others say. */
-    OWN_TIME_BELIEVED(Shape.NODE_YEARS_AHEAD, "membership.OwnTimeBelievedMutant", "membership.ClusterTime#time"),
+    OWN_TIME_BELIEVED(Shape.NODE_YEARS_AHEAD, "membership.clock.OwnTimeBelievedMutant",
+            "membership.clock.ClusterTime#time"),
     /** A node decides by its own time of day what has expired. */
     OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.gateway.OwnClockEndsMutant",
             "register.gateway.GatewayContext#trustedTime"),
@@ -117,7 +118,7 @@ enum Mutant {
     OWN_CLOCK_LEASES(Shape.LEASED_BY_A_WRONG_CLOCK, "register.gateway.OwnClockLeasesMutant",
             "register.gateway.RegisterClient#endOf"),
     /** A node follows its own time of day wherever that steps. */
-    STEP_BELIEVED(Shape.ALL_CLOCKS_STEP, "membership.StepBelievedMutant", "membership.AgreedTime#at"),
+    STEP_BELIEVED(Shape.ALL_CLOCKS_STEP, "membership.clock.StepBelievedMutant", "membership.clock.AgreedTime#at"),
     /** A disk is believed that others saw in a later state. */
     ROLLBACK_UNNOTICED(Shape.ROLLED_BACK, "slot.RollbackUnnoticedMutant", "slot.DiskTrust#seen"),
     /** A copy of a running node's disk takes the node's place. */

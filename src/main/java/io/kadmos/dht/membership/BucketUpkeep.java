@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.lookup.LookupDriver;
 import io.kadmos.dht.lookup.LookupTrace;
+import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.routing.BucketView;
 import io.kadmos.dht.routing.Insertion;
 import io.kadmos.dht.routing.KademliaSettings;

@@ -12,6 +12,10 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
 import io.kadmos.dht.lookup.LookupTrace;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.MembershipContext;
+import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.storage.NodeFacts;
 

@@ -2,6 +2,7 @@ package io.kadmos.dht.membership;
 
 import java.util.function.Consumer;
 
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Formation;
 
 /**

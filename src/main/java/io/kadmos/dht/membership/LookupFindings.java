@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.lookup.LookupObserver;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.routing.RoutingTable;
 
 /**

@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Response.Disagrees;
 
 /** What a greeting of this node, or of another node, led to. */

@@ -3,6 +3,8 @@ package io.kadmos.dht.membership;
 import java.util.List;
 import java.util.Optional;
 
+import io.kadmos.dht.membership.clock.Skew;
+
 /**
  * The state of membership at one moment, for readiness and operators. An immutable value, safe on any thread.
  *

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.membership.peer.Moment;
 
 /**
  * What was met that speaks against this node, for its readiness: who refuses its name, which other process claims to be

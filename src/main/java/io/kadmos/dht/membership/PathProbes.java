@@ -11,6 +11,10 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.MembershipContext;
+import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request.ProbePath;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.MembershipContext;
+import io.kadmos.dht.membership.peer.Peer;
 
 /**
  * Records that the cluster imports a backup of another cluster, and repeats the handshake with every live node until

@@ -1,8 +1,8 @@
 package io.kadmos.dht.node;
 
 import io.kadmos.dht.channel.ChannelSettings;
-import io.kadmos.dht.membership.FormingPlan;
-import io.kadmos.dht.membership.MembershipSettings;
+import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.slot.SlotSettings;

@@ -7,9 +7,9 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.LocalNode;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.LocalNode;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;

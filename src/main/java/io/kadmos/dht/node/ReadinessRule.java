@@ -3,7 +3,7 @@ package io.kadmos.dht.node;
 import java.util.Optional;
 
 import io.kadmos.dht.membership.MembershipStatus;
-import io.kadmos.dht.membership.Skew;
+import io.kadmos.dht.membership.clock.Skew;
 import io.kadmos.dht.node.Readiness.Reason;
 import io.kadmos.dht.storage.WatchedDisk;
 

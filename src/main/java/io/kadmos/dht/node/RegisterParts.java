@@ -3,7 +3,7 @@ package io.kadmos.dht.node;
 import java.time.Duration;
 
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.following.Followers;
 import io.kadmos.dht.register.gateway.PreferredMembers;

@@ -3,7 +3,7 @@ package io.kadmos.dht.node;
 import java.util.function.BiConsumer;
 
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;

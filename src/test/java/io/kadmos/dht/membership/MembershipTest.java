@@ -20,6 +20,7 @@ import io.kadmos.dht.lookup.LookupTrace;
 import io.kadmos.dht.lookup.LookupTrace.Asked;
 import io.kadmos.dht.lookup.LookupTrace.Outcome;
 import io.kadmos.dht.membership.Town.Resident;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.record.NodeState;
 

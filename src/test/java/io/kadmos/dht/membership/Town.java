@@ -12,6 +12,10 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
+import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.peer.LocalNode;
+import io.kadmos.dht.membership.peer.MembershipContext;
+import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
@@ -23,7 +27,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.NodeFacts;
 
 /** Nodes with one cluster name on one loop. Everything that happens follows from the seed of the random numbers. */
-final class Town {
+public final class Town {
 
     static final String CLUSTER = "town";
     private static final KademliaSettings KADEMLIA = KademliaSettings.DEFAULT;
@@ -37,7 +41,7 @@ final class Town {
         network = new LossyNetwork(loop, random);
     }
 
-    static Endpoint endpoint(int house) {
+    public static Endpoint endpoint(int house) {
         return Endpoint.of(new byte[]{10, 0, (byte) (house >> 8), (byte) house}, 7400);
     }
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.membership.MembershipStatus;
 import io.kadmos.dht.membership.NarrowPaths;
-import io.kadmos.dht.membership.Skew;
-import io.kadmos.dht.membership.Skew.Level;
+import io.kadmos.dht.membership.clock.Skew;
+import io.kadmos.dht.membership.clock.Skew.Level;
 import io.kadmos.dht.node.Readiness.Reason;
 
 class ReadinessRuleTest {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.slot.SlotContext;

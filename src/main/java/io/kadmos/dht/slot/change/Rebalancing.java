@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.ChangeReason;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Formation;

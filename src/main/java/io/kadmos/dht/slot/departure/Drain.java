@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.DrainStatus.State;

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Peer;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.GiveUpDisks;
 import io.kadmos.dht.message.Request.SurveySlots;

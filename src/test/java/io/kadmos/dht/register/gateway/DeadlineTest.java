@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.runtime.FakeLoop;
 
-
 /** The uptime of the loop stays zero. */
 class DeadlineTest {
 

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.clock;
 
 /** A mutant: what most other nodes show of the cluster's readings counts for nothing. */
 final class ShownIgnoredMutant {

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.Moment;
 
 class SkewTest {
 

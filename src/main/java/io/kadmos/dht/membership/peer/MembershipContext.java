@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.peer;
 
 import java.util.random.RandomGenerator;
 
@@ -18,15 +18,15 @@ import io.kadmos.dht.storage.NodeFacts;
 public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeFacts facts, RandomGenerator random,
         int datagramMessageBytes) {
 
-    Caller caller() {
+    public Caller caller() {
         return network.caller();
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return network.loop();
     }
 
-    Moment now() {
+    public Moment now() {
         return new Moment(loop().uptime(), loop().wallTime());
     }
 }

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.peer;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +44,12 @@ public record LocalNode(String clusterName, String nodeName, Member asMember, lo
     }
 
     /** The same node at another advertised address. */
-    LocalNode at(Endpoint endpoint) {
+    public LocalNode at(Endpoint endpoint) {
         return new LocalNode(clusterName, nodeName, asMember, incarnation, endpoint, release, start);
     }
 
     /** How this node introduces itself at this moment. */
-    Introduction introduction(@Nullable Id clusterId, NodeState state, Instant wallTime) {
+    public Introduction introduction(@Nullable Id clusterId, NodeState state, Instant wallTime) {
         return new Introduction(nodeName, disk(), incarnation, advertised, clusterId, state, wallTime.toEpochMilli(),
                 release, start, false);
     }

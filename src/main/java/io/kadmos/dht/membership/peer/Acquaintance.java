@@ -1,7 +1,7 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.peer;
 
 /** What the address book does with a node that answered a greeting at its address. */
-sealed interface Acquaintance {
+public sealed interface Acquaintance {
 
     /** The node was unknown, and is in the book now. */
     record New(Peer peer) implements Acquaintance {}

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.clock;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.Moment;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.TrustedTime;
@@ -47,7 +50,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     /** How far the time of day is from the median of all, by the last measurement. */
     private Skew skew = Skew.NONE;
 
-    ClusterTime(AddressBook book, Supplier<Moment> clock) {
+    public ClusterTime(AddressBook book, Supplier<Moment> clock) {
         this.book = book;
         this.clock = clock;
         this.agreed = new AgreedTime(clock.get());
@@ -70,7 +73,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     }
 
     /** Whether this node has to hear from the others: it cannot tell the time, or its time of day shows another one. */
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
         Moment now = look();
         return !agreed.isConfirmed() || Skew.isTooFar(agreed.lead(now));
     }
@@ -79,21 +82,21 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
      * How far this node's time of day is from those of the nodes it knows or, where they do not tell, from the time
      * that it counts on.
      */
-    Skew skew() {
+    public Skew skew() {
         Moment now = look();
         Duration step = agreed.lead(now);
         return skew.isTrusted() && Skew.isTooFar(step) ? new Skew(step, Skew.Level.ALARM) : skew;
     }
 
     /** Another node told its time of day. */
-    void told(Id node, long wallMillis, Duration roundTrip) {
+    public void told(Id node, long wallMillis, Duration roundTrip) {
         Moment now = look();
         walls.measured(node, wallMillis, roundTrip, now.uptime());
         skew = walls.skew(now);
     }
 
     /** Another node answered a ping. */
-    void told(Id node, Response.Pong pong, Duration roundTrip) {
+    public void told(Id node, Response.Pong pong, Duration roundTrip) {
         told(node, pong.wallMillis(), roundTrip);
         Moment now = look();
         agreed.told(node, pong.agreedMillis(), roundTrip, now);
@@ -101,13 +104,13 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     }
 
     /** What this node answers to a ping. */
-    Response.Pong pong() {
+    public Response.Pong pong() {
         Moment now = look();
         return new Response.Pong(now.wall().toEpochMilli(), agreed.own(now).wall().toEpochMilli());
     }
 
     /** Another node does not answer any more. */
-    void silent(Id node) {
+    public void silent(Id node) {
         walls.forget(node);
         agreed.forget(node);
     }
@@ -148,7 +151,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     }
 
     /** Whether this node's readings are too far ahead for most of the others, so that they vote for none of them. */
-    boolean isOutOfReach() {
+    public boolean isOutOfReach() {
         if (outrun.isEmpty()) {
             return false;
         }

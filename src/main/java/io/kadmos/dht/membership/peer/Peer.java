@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.peer;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.bootstrap;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.LocalNode;
+import io.kadmos.dht.membership.peer.MembershipContext;
+import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
@@ -36,7 +41,7 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
  * <p>A blank node asks any node that told a cluster id for the formation, and makes the formation durable before
  * it tells other nodes. Event loop only.
  */
-final class Forming {
+public final class Forming {
 
     private final LocalNode self;
     private final FormingPlan plan;
@@ -65,7 +70,7 @@ final class Forming {
     private boolean isAsking;
     private @Nullable Timer timer;
 
-    Forming(LocalNode self, FormingPlan plan, AddressBook book, MembershipSettings settings, Context context) {
+    public Forming(LocalNode self, FormingPlan plan, AddressBook book, MembershipSettings settings, Context context) {
         this.self = self;
         this.plan = plan;
         this.book = book;
@@ -84,10 +89,11 @@ final class Forming {
      * @param introduction supplies how this node introduces itself at this moment
      * @param decisions told every decision, on the loop
      */
-    record Context(MembershipContext membership, Supplier<Introduction> introduction, Consumer<Decision> decisions) {}
+    public record Context(MembershipContext membership, Supplier<Introduction> introduction,
+            Consumer<Decision> decisions) {}
 
     /** What forming decides or finds out. */
-    sealed interface Decision {
+    public sealed interface Decision {
 
         /** This node adopted the formation, which is durable here. It is told once in a run of the node. */
         record Adopted(Formation formation) implements Decision {}
@@ -96,18 +102,19 @@ final class Forming {
         record Conflict(Id node, Formation theirs) implements Decision {}
     }
 
-    void start() {
+    public void start() {
         context.facts().formation().ifPresentOrElse(this::isDurable, this::tryToForm);
         tick();
     }
 
-    void close() {
+    /** Cancels the timer of the bootstrap. */
+    public void close() {
         if (timer != null) {
             timer.cancel();
         }
     }
 
-    Optional<Formation> formation() {
+    public Optional<Formation> formation() {
         return Optional.ofNullable(formation);
     }
 
@@ -115,7 +122,7 @@ final class Forming {
      * The names of the initial members that forming waits for: on the initiator, those that did not say that they are
      * blank; on another node, those that are unknown or suspect. None once this node knows the formation.
      */
-    List<String> missing() {
+    public List<String> missing() {
         if (formation != null) {
             return List.of();
         }
@@ -126,7 +133,7 @@ final class Forming {
      * Why a node does not take part in this forming: the reason of the one with the smallest id. Empty once this node
      * knows the formation.
      */
-    Optional<String> disagreement() {
+    public Optional<String> disagreement() {
         return formation == null ? disagreements.values().stream().findFirst() : Optional.empty();
     }
 
@@ -141,13 +148,15 @@ final class Forming {
         });
     }
 
-    void answer(Request.AskFormation request, Contact caller, Consumer<Response> answer) {
+    /** Returns the bootstrap record, if this node has one. */
+    public void answer(Request.AskFormation request, Contact caller, Consumer<Response> answer) {
         answer.accept(formation != null
                 ? new Response.AlreadyFormed(formation)
                 : new Response.Disagrees("belongs to no cluster yet"));
     }
 
-    void answer(Request.ProposeForming proposal, Contact caller, Consumer<Response> answer) {
+    /** Responds to the bootstrap coordinator's proposal (protocol.md F2). */
+    public void answer(Request.ProposeForming proposal, Contact caller, Consumer<Response> answer) {
         if (answersWithoutProposal(answer)) {
             return;
         }
@@ -177,7 +186,8 @@ final class Forming {
         });
     }
 
-    void answer(Request.OfferFormation offer, Contact caller, Consumer<Response> answer) {
+    /** Adopts a bootstrap record from the coordinator that this node follows (protocol.md F5). */
+    public void answer(Request.OfferFormation offer, Contact caller, Consumer<Response> answer) {
         if (answersWithoutProposal(answer)) {
             return;
         }

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.peer;
 
 import java.time.Duration;
 import java.time.Instant;

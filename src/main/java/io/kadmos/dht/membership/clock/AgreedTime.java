@@ -1,10 +1,11 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.clock;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.Moment;
 
 /**
  * The time of day by which a node decides what has expired (protocol.md G6). The clocks of more than half of all nodes

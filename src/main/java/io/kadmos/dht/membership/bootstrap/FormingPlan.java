@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.bootstrap;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public record FormingPlan(List<String> initialMembers, int replicationFactor, Sl
      * How this plan differs from the formation of the cluster that the node belongs to, one sentence a setting. The
      * formation is in force, so an operator who changed a setting has to be told that it does nothing.
      */
-    List<String> differences(Formation formed, String clusterName) {
+    public List<String> differences(Formation formed, String clusterName) {
         List<String> differences = new ArrayList<>();
         if (replicationFactor != formed.replicationFactor()) {
             differences.add("replication.factor=" + replicationFactor + " is ignored: this cluster was formed with "

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.peer;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,17 +19,17 @@ import io.kadmos.dht.record.NodeState;
  * replaces the suspect node that has been silent longest; without a suspect, the new node stays out. The book compares
  * incarnations within one disk only. Pure.
  */
-final class AddressBook {
+public final class AddressBook {
 
     /** A node takes some 300 bytes, so a full book takes about 5 MiB. */
-    static final int MAX_PEERS = 16_384;
+    public static final int MAX_PEERS = 16_384;
 
     private final int capacity;
     private final Map<Id, Peer> peers = new LinkedHashMap<>();
     /** Where new starts of known nodes say that they are, until they have answered there. Never iterated. */
     private final Map<Id, Contact> moving = new HashMap<>();
 
-    AddressBook() {
+    public AddressBook() {
         this(MAX_PEERS);
     }
 
@@ -37,37 +37,37 @@ final class AddressBook {
         this.capacity = capacity;
     }
 
-    Optional<Peer> peer(Id id) {
+    public Optional<Peer> peer(Id id) {
         return Optional.ofNullable(peers.get(id));
     }
 
     /** All known nodes, in the order in which they became known. */
-    List<Peer> peers() {
+    public List<Peer> peers() {
         return List.copyOf(peers.values());
     }
 
     /** Of the nodes with a greater id that are neither suspect nor gone, the one with the smallest id. */
-    Optional<Peer> livingAfter(Id id) {
+    public Optional<Peer> livingAfter(Id id) {
         return peers.values().stream().filter(peer -> !peer.isSuspect() && peer.state() != NodeState.GONE)
                 .filter(peer -> peer.id().compareTo(id) > 0).min(Comparator.comparing(Peer::id));
     }
 
-    int size() {
+    public int size() {
         return peers.size();
     }
 
     /** How many known nodes are not suspect. */
-    int heardCount() {
+    public int heardCount() {
         return (int) peers.values().stream().filter(peer -> !peer.isSuspect()).count();
     }
 
-    boolean isKnownAt(Endpoint endpoint) {
+    public boolean isKnownAt(Endpoint endpoint) {
         return peers.values().stream()
                 .anyMatch(peer -> !peer.isSuspect() && peer.contact().endpoint().equals(endpoint));
     }
 
     /** Enters or renews a node that answered a greeting at this contact. */
-    Acquaintance answered(Contact contact, Introduction introduction, Moment now) {
+    public Acquaintance answered(Contact contact, Introduction introduction, Moment now) {
         Peer known = peers.get(contact.id());
         if (known == null) {
             return add(new Peer(contact, introduction, now, now, false));
@@ -91,7 +91,7 @@ final class AddressBook {
      * not older than the known one. The node's address stays the one at which it answered. Returns whether the node's
      * state changed.
      */
-    boolean introduced(Id id, Introduction introduction, Moment now) {
+    public boolean introduced(Id id, Introduction introduction, Moment now) {
         Peer known = peers.get(id);
         if (known == null || !isNewer(introduction, known)) {
             return false;
@@ -102,7 +102,7 @@ final class AddressBook {
     }
 
     /** Notes that a node is alive at its known address. Returns the node if it was suspect before. */
-    Optional<Peer> heard(Id id, Moment now) {
+    public Optional<Peer> heard(Id id, Moment now) {
         Peer known = peers.get(id);
         if (known == null) {
             return Optional.empty();
@@ -112,7 +112,7 @@ final class AddressBook {
     }
 
     /** Makes a known node suspect. Returns the node if it was not suspect before. */
-    Optional<Peer> suspect(Id id) {
+    public Optional<Peer> suspect(Id id) {
         Peer known = peers.get(id);
         if (known == null || known.isSuspect()) {
             return Optional.empty();
@@ -126,7 +126,7 @@ final class AddressBook {
      * The process of a known node is gone, and this start of its disk has its place from now on (protocol.md B8). Its
      * address counts when it has answered there.
      */
-    void succeed(Contact successor, long start) {
+    public void succeed(Contact successor, long start) {
         Peer known = peers.computeIfPresent(successor.id(), (_, peer) -> peer.ofStart(start));
         if (known == null || known.contact().equals(successor)) {
             moving.remove(successor.id());
@@ -136,11 +136,11 @@ final class AddressBook {
     }
 
     /** Where the process is that has the place of a known node, even if it has not answered there yet. */
-    Contact holderOf(Peer known) {
+    public Contact holderOf(Peer known) {
         return moving.getOrDefault(known.id(), known.contact());
     }
 
-    void forget(Id id) {
+    public void forget(Id id) {
         peers.remove(id);
         moving.remove(id);
     }

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.Moment;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.TrustedTime;
 

@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.clock;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.Moment;
 
 /**
  * What the clocks of other nodes show, by the times in their answers. It keeps the newest measurement of

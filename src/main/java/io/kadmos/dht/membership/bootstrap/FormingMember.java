@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.bootstrap;
 
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.message.Request.ProposeForming;
 import io.kadmos.dht.record.DiskId;
 

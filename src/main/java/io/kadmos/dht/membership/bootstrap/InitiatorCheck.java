@@ -1,4 +1,4 @@
-package io.kadmos.dht.membership;
+package io.kadmos.dht.membership.bootstrap;
 
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
