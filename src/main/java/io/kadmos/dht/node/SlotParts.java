@@ -23,7 +23,7 @@ import io.kadmos.dht.slot.departure.Retirement;
 import io.kadmos.dht.slot.recovery.Recovery;
 import io.kadmos.dht.slot.recovery.RecoveryServer;
 import io.kadmos.dht.slot.rollback.DiskWitnesses;
-import io.kadmos.dht.slot.rollback.Solitude;
+import io.kadmos.dht.slot.rollback.SoleReplicaCheck;
 import io.kadmos.dht.slot.transfer.Takeovers;
 import io.kadmos.dht.slot.transfer.TransferProgress;
 import io.kadmos.dht.slot.transfer.TransferServer;
@@ -50,7 +50,7 @@ final class SlotParts {
     private final Releases releases;
     private final Drain drain;
     private final DiskWitnesses witnesses;
-    private final Solitude solitude;
+    private final SoleReplicaCheck solitude;
     private final RecoveryServer recoveryServer;
     private final Recovery recovery;
     private final TransferProgress incoming = new TransferProgress();
@@ -82,7 +82,7 @@ final class SlotParts {
         recoveryServer = new RecoveryServer(context.table(), storage.marks());
         recovery = new Recovery(context, membership);
         witnesses = new DiskWitnesses(context, storage, membership::isSuspect, contradicted);
-        solitude = new Solitude(context, storage.facts(), gossip);
+        solitude = new SoleReplicaCheck(context, storage.facts(), gossip);
         context.table().onChange(slot -> {
             takeovers.changed(slot);
             witnesses.changed(slot);

@@ -22,7 +22,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.NodeFacts;
 
-class SolitudeTest {
+class SoleReplicaCheckTest {
 
     private static final Contact PEER = LoneReplica.OTHER_CONTACT;
 
@@ -30,7 +30,7 @@ class SolitudeTest {
     private final SlotContext context = trio.first.context;
     private final NodeFacts facts = new NodeFacts(trio.first.disk);
     private final List<Consumer<CallResult>> questions = new ArrayList<>();
-    private final Solitude solitude = new Solitude(context, facts,
+    private final SoleReplicaCheck solitude = new SoleReplicaCheck(context, facts,
             new ConfigurationGossip(context, List::of, (_, _, _, done) -> questions.add(done)));
 
     @Test

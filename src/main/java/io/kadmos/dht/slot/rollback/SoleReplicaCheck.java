@@ -15,7 +15,7 @@ import io.kadmos.dht.storage.NodeFacts;
  * after one of them has answered, or after one second without an answer, or at once if the disk knows of no other node.
  * The wait ends, because a node that is really alone must start without the nodes that went. Event loop only.
  */
-public final class Solitude {
+public final class SoleReplicaCheck {
 
     /** Longer than it takes to meet a living node, shorter than clients wait. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -27,7 +27,7 @@ public final class Solitude {
     private final ConfigurationGossip gossip;
     private int asked;
 
-    public Solitude(SlotContext context, NodeFacts facts, ConfigurationGossip gossip) {
+    public SoleReplicaCheck(SlotContext context, NodeFacts facts, ConfigurationGossip gossip) {
         this.context = context;
         this.facts = facts;
         this.gossip = gossip;
