@@ -36,7 +36,7 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
     private final KeyAccess.Client client;
     private final List<String> readable;
 
-    private final Telling telling;
+    private final SubscriberBuffer telling;
     private boolean isReset;
     private volatile @Nullable EventStreamWriter writer;
 
@@ -56,7 +56,7 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
         this.hasValues = hasValues;
         this.client = client;
         this.readable = readable;
-        this.telling = new Telling(parts.room(), parts.listener()::folded);
+        this.telling = new SubscriberBuffer(parts.room(), parts.listener()::folded);
     }
 
     /** Begins to hear of changes, and waits until none is missed. @throws Problem if that cannot be, or not in time */

@@ -58,7 +58,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     }
 
     /** A request that waits. */
-    private record Waiting(ClientNetwork network, Telling changes) implements FollowerPlaces.Client {
+    private record Waiting(ClientNetwork network, SubscriberBuffer changes) implements FollowerPlaces.Client {
 
         @Override
         public void letGo() {
@@ -75,7 +75,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         }
         KeyAccess.Client client = access.of(request);
         Waiting waiting = new Waiting(client.network(),
-                new Telling(admission, () -> {}));
+                new SubscriberBuffer(admission, () -> {}));
         followers.enter(waiting);
         try {
             news = waitForNews(waiting.changes(), () -> {
@@ -103,7 +103,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     }
 
     /** Null if there were none in time. */
-    private @Nullable ReadOutcome waitForNews(Telling changes, Supplier<@Nullable ReadOutcome> look,
+    private @Nullable ReadOutcome waitForNews(SubscriberBuffer changes, Supplier<@Nullable ReadOutcome> look,
             Patience patience) {
         changes.begin(follows, new Followed.One(patience.key()), Following.NOW);
         changes.awaitLive(deadline);

@@ -20,7 +20,7 @@ import io.kadmos.http.problem.Problem.Kind;
  * What the node tells one client from a position on. The event loop adds changes while there is room for them, one
  * other thread takes them. Callable from any thread.
  */
-final class Telling implements Follower {
+final class SubscriberBuffer implements Follower {
 
     private final Room room;
     private final Runnable folded;
@@ -36,7 +36,7 @@ final class Telling implements Follower {
      *
      * @param folded runs when a state of a key is left out for a newer one
      */
-    Telling(Room room, Runnable folded) {
+    SubscriberBuffer(Room room, Runnable folded) {
         this.room = room;
         this.folded = folded;
     }
