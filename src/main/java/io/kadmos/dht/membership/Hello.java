@@ -27,7 +27,7 @@ import io.kadmos.dht.rpc.CallResult;
 /**
  * Sends and answers greetings (protocol.md W12). The answer to a greeting proves an address, because the question was
  * sent there. A greeting of another node proves nothing, so this node greets it back. Another process with a known name
- * takes the place of the known one only when that one does not answer any more; see {@link Contests}. At most
+ * takes the place of the known one only when that one does not answer any more; see {@link IdentityConflictResolver}. At most
  * {@link #MAX_GREETINGS} greetings are under way. More are dropped; this node greets again at the next occasion.
  */
 final class Hello {
@@ -46,7 +46,7 @@ final class Hello {
     private final Consumer<Meeting> met;
     /** The set is never iterated, so its order does not matter. */
     private final Set<Contact> underWay = new HashSet<>();
-    private final Contests contests;
+    private final IdentityConflictResolver contests;
     private boolean hasGivenWay;
 
     Hello(LocalNode self, Supplier<Introduction> introduction, AddressBook book, MembershipContext context,
@@ -57,7 +57,7 @@ final class Hello {
         this.context = context;
         this.settings = settings;
         this.met = met;
-        this.contests = new Contests(book, context, introduction, settings, met, this::greet);
+        this.contests = new IdentityConflictResolver(book, context, introduction, settings, met, this::greet);
     }
 
     /** Another process is this node: from now on this one greets no node, and says that it is gone if it is asked. */
@@ -127,11 +127,11 @@ final class Hello {
             return welcome();
         }
         if (!own.disk().equals(theirs.disk())) {
-            return Contests.nameTaken(own);
+            return IdentityConflictResolver.nameTaken(own);
         }
         met.accept(new Meeting.Rivalled(theirs.advertised()));
         boolean wasHereFirst = own.state() != NodeState.JOINING && theirs.state() == NodeState.JOINING;
-        return wasHereFirst ? Contests.diskTaken(new Contact(self.id(), own.advertised())) : new Response.Busy();
+        return wasHereFirst ? IdentityConflictResolver.diskTaken(new Contact(self.id(), own.advertised())) : new Response.Busy();
     }
 
     private void greetedBy(Contact advertised, Introduction theirs, Consumer<Response> answer) {
@@ -172,7 +172,7 @@ final class Hello {
         } else if (contact.id().equals(self.id())) {
             met.accept(theirs.disk().equals(self.disk())
                     ? new Meeting.Ourselves(to.endpoint())
-                    : new Meeting.Refused(contact, Contests.nameTaken(theirs)));
+                    : new Meeting.Refused(contact, IdentityConflictResolver.nameTaken(theirs)));
         } else if (!reportsOtherCluster(theirs)) {
             enter(contact, theirs, roundTrip);
         }
@@ -217,7 +217,7 @@ final class Hello {
     }
 
     private void contest(Peer known, Contact challenger, Introduction theirs, Consumer<Response> answer) {
-        contests.decide(known, new Contests.Challenger(challenger, theirs, answer));
+        contests.decide(known, new IdentityConflictResolver.Challenger(challenger, theirs, answer));
     }
 
     private boolean reportsOtherCluster(Introduction theirs) {

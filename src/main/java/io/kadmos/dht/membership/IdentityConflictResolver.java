@@ -35,7 +35,7 @@ import io.kadmos.dht.rpc.CallResult;
  * is not enough, for many questions can get lost in one moment. The start that lost is remembered, up to
  * {@link #MAX_LOSERS} of them: this node answers it nothing any more but that it lost, even when the winner is silent.
  */
-final class Contests {
+final class IdentityConflictResolver {
 
     static final int MAX_LOSERS = 256;
 
@@ -54,7 +54,7 @@ final class Contests {
     /** The start number of each process that lost, by its contact; the earliest loser first. */
     private final SequencedMap<Contact, Long> losers = new LinkedHashMap<>();
 
-    Contests(AddressBook book, MembershipContext context, Supplier<Introduction> introduction,
+    IdentityConflictResolver(AddressBook book, MembershipContext context, Supplier<Introduction> introduction,
             MembershipSettings settings, Consumer<Meeting> met, Consumer<Contact> greet) {
         this.book = book;
         this.context = context;
