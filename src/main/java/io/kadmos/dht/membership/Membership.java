@@ -63,7 +63,7 @@ public final class Membership {
     private final Join join;
     private final Forming forming;
     private final PathProbes paths;
-    private final Objections objections;
+    private final IdentityConflicts objections;
 
     private Listeners listeners = Listeners.NONE;
     private NodeState state = NodeState.JOINING;
@@ -78,7 +78,7 @@ public final class Membership {
         this.context = context;
         this.events = events;
         time = new ClusterTime(book, context::now);
-        objections = new Objections(context::now);
+        objections = new IdentityConflicts(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
         hello = new Hello(self, this::introduction, book, context, settings, this::met);
         liveness = new Liveness(book, settings, context, time::isInDoubt, this::sign);

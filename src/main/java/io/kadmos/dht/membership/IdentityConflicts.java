@@ -14,7 +14,7 @@ import io.kadmos.dht.membership.peer.Moment;
  * What was met that speaks against this node, for its readiness: who refuses its name, which other process claims to be
  * it, and which other cluster has its cluster's name. Event loop only.
  */
-final class Objections {
+final class IdentityConflicts {
 
     private static final int MAX_REFUSALS = 16;
     /** How long an encounter is reported after the last one; nodes greet more often than this. */
@@ -26,7 +26,7 @@ final class Objections {
     private @Nullable Encounter otherCluster;
     private @Nullable Encounter rival;
 
-    Objections(Supplier<Moment> now) {
+    IdentityConflicts(Supplier<Moment> now) {
         this.now = now;
     }
 
