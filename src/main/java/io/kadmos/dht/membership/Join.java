@@ -35,7 +35,7 @@ final class Join {
 
     private final Id self;
     private final AddressBook book;
-    private final Hello hello;
+    private final Handshake hello;
     private final LookupDriver lookups;
     private final BucketUpkeep upkeep;
     private final MembershipContext context;
@@ -48,7 +48,7 @@ final class Join {
     private boolean hasJoined;
     private @Nullable Timer timer;
 
-    Join(Id self, AddressBook book, Hello hello, LookupDriver lookups, BucketUpkeep upkeep, Context context) {
+    Join(Id self, AddressBook book, Handshake hello, LookupDriver lookups, BucketUpkeep upkeep, Context context) {
         this.self = self;
         this.book = book;
         this.hello = hello;

@@ -14,7 +14,7 @@ import io.kadmos.dht.routing.RoutingTable;
  *
  * @param heard receives each contact that responded
  */
-record LookupFindings(AddressBook book, RoutingTable table, Hello hello, Liveness liveness, Consumer<Contact> heard)
+record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liveness liveness, Consumer<Contact> heard)
         implements
             LookupObserver {
 

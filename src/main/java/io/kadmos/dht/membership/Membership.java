@@ -57,7 +57,7 @@ public final class Membership {
     private final ClusterTime time;
     private final RoutingTable table;
     private final LookupDriver lookups;
-    private final Hello hello;
+    private final Handshake hello;
     private final Liveness liveness;
     private final BucketUpkeep upkeep;
     private final Join join;
@@ -80,7 +80,7 @@ public final class Membership {
         time = new ClusterTime(book, context::now);
         objections = new IdentityConflicts(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
-        hello = new Hello(self, this::introduction, book, context, settings, this::met);
+        hello = new Handshake(self, this::introduction, book, context, settings, this::met);
         liveness = new Liveness(book, settings, context, time::isInDoubt, this::sign);
         lookups = new LookupDriver(self.id(), table, kademlia, context.network(),
                 new LookupFindings(book, table, hello, liveness, this::heard), events);

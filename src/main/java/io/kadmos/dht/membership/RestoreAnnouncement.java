@@ -18,13 +18,13 @@ final class RestoreAnnouncement {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final AddressBook book;
-    private final Hello hello;
+    private final Handshake hello;
     private final MembershipContext context;
     private final Duration deadline;
     private final Consumer<Boolean> done;
 
     /** @param done receives whether all live nodes confirmed within the timeout; nodes before 0.3.0 never do */
-    RestoreAnnouncement(AddressBook book, Hello hello, MembershipContext context, Duration timeout,
+    RestoreAnnouncement(AddressBook book, Handshake hello, MembershipContext context, Duration timeout,
             Consumer<Boolean> done) {
         this.book = book;
         this.hello = hello;

@@ -30,13 +30,13 @@ import io.kadmos.dht.rpc.CallResult;
  * takes the place of the known one only when that one does not answer any more; see {@link IdentityConflictResolver}. At most
  * {@link #MAX_GREETINGS} greetings are under way. More are dropped; this node greets again at the next occasion.
  */
-final class Hello {
+final class Handshake {
 
     static final int MAX_GREETINGS = 128;
     /** Of these, how many may be to addresses that messages came from: a replay leaves room for the others. */
     static final int MAX_HEARD = MAX_GREETINGS / 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Hello.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
     private final LocalNode self;
     private final Supplier<Introduction> introduction;
@@ -49,7 +49,7 @@ final class Hello {
     private final IdentityConflictResolver contests;
     private boolean hasGivenWay;
 
-    Hello(LocalNode self, Supplier<Introduction> introduction, AddressBook book, MembershipContext context,
+    Handshake(LocalNode self, Supplier<Introduction> introduction, AddressBook book, MembershipContext context,
             MembershipSettings settings, Consumer<Meeting> met) {
         this.self = self;
         this.introduction = introduction;
