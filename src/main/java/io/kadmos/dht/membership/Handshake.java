@@ -43,14 +43,14 @@ final class Handshake {
     private final AddressBook book;
     private final MembershipContext context;
     private final MembershipSettings settings;
-    private final Consumer<Meeting> met;
+    private final Consumer<HandshakeResult> met;
     /** The set is never iterated, so its order does not matter. */
     private final Set<Contact> underWay = new HashSet<>();
     private final IdentityConflictResolver contests;
     private boolean hasGivenWay;
 
     Handshake(LocalNode self, Supplier<Introduction> introduction, AddressBook book, MembershipContext context,
-            MembershipSettings settings, Consumer<Meeting> met) {
+            MembershipSettings settings, Consumer<HandshakeResult> met) {
         this.self = self;
         this.introduction = introduction;
         this.book = book;
@@ -100,7 +100,7 @@ final class Handshake {
     void answer(Request.Hello request, Contact caller, Consumer<Response> answer) {
         Introduction theirs = request.introduction();
         if (request.rival() != null && !request.rival().equals(introduction.get().advertised())) {
-            met.accept(new Meeting.Rivalled(request.rival()));
+            met.accept(new HandshakeResult.Rivalled(request.rival()));
         }
         if (hasGivenWay) {
             answer.accept(request.rival() == null
@@ -129,7 +129,7 @@ final class Handshake {
         if (!own.disk().equals(theirs.disk())) {
             return IdentityConflictResolver.nameTaken(own);
         }
-        met.accept(new Meeting.Rivalled(theirs.advertised()));
+        met.accept(new HandshakeResult.Rivalled(theirs.advertised()));
         boolean wasHereFirst = own.state() != NodeState.JOINING && theirs.state() == NodeState.JOINING;
         return wasHereFirst ? IdentityConflictResolver.diskTaken(new Contact(self.id(), own.advertised())) : new Response.Busy();
     }
@@ -148,7 +148,7 @@ final class Handshake {
             greetHeard(advertised);
         }
         if (isNews) {
-            book.peer(advertised.id()).ifPresent(peer -> met.accept(new Meeting.GreetedBy(peer)));
+            book.peer(advertised.id()).ifPresent(peer -> met.accept(new HandshakeResult.GreetedBy(peer)));
         }
     }
 
@@ -158,7 +158,7 @@ final class Handshake {
         }
         switch (response) {
             case Response.Welcome(Introduction theirs) -> welcomed(to, theirs, roundTrip);
-            case Response.Disagrees refusal -> met.accept(new Meeting.Refused(to, refusal));
+            case Response.Disagrees refusal -> met.accept(new HandshakeResult.Refused(to, refusal));
             // Busy, Unsupported, or an answer that does not fit a greeting: it counts like silence.
             case Response other -> LOG.debug("greeting unanswered peer={} response={}", to, other.typeName());
         }
@@ -171,8 +171,8 @@ final class Handshake {
             LOG.debug("another node answered peer={} name={}", to, theirs.nodeName());
         } else if (contact.id().equals(self.id())) {
             met.accept(theirs.disk().equals(self.disk())
-                    ? new Meeting.Ourselves(to.endpoint())
-                    : new Meeting.Refused(contact, IdentityConflictResolver.nameTaken(theirs)));
+                    ? new HandshakeResult.Ourselves(to.endpoint())
+                    : new HandshakeResult.Refused(contact, IdentityConflictResolver.nameTaken(theirs)));
         } else if (!reportsOtherCluster(theirs)) {
             enter(contact, theirs, roundTrip);
         }
@@ -210,7 +210,7 @@ final class Handshake {
     }
 
     private void meet(Peer peer, boolean isNews, Introduction theirs, Duration roundTrip) {
-        met.accept(new Meeting.Met(peer, isNews, theirs.wallMillis(), roundTrip));
+        met.accept(new HandshakeResult.Met(peer, isNews, theirs.wallMillis(), roundTrip));
         if (isNews && !peer.contact().endpoint().equals(theirs.advertised())) {
             greet(new Contact(peer.id(), theirs.advertised()));
         }
@@ -226,7 +226,7 @@ final class Handshake {
         if (clusterId == null || ours.isEmpty() || ours.get().equals(clusterId)) {
             return false;
         }
-        met.accept(new Meeting.OtherCluster(theirs.nodeName(), clusterId));
+        met.accept(new HandshakeResult.OtherCluster(theirs.nodeName(), clusterId));
         return true;
     }
 

@@ -45,7 +45,7 @@ final class IdentityConflictResolver {
     private final Duration patience;
     /** So many questions in a row does a process with the same disk leave unanswered before it is taken for gone. */
     private final int unansweredOfTheGone;
-    private final Consumer<Meeting> met;
+    private final Consumer<HandshakeResult> met;
     private final Consumer<Contact> greet;
     /** The nodes about which a question is open. The set is never iterated. */
     private final Set<Id> open = new HashSet<>();
@@ -55,7 +55,7 @@ final class IdentityConflictResolver {
     private final SequencedMap<Contact, Long> losers = new LinkedHashMap<>();
 
     IdentityConflictResolver(AddressBook book, MembershipContext context, Supplier<Introduction> introduction,
-            MembershipSettings settings, Consumer<Meeting> met, Consumer<Contact> greet) {
+            MembershipSettings settings, Consumer<HandshakeResult> met, Consumer<Contact> greet) {
         this.book = book;
         this.context = context;
         this.introduction = introduction;
@@ -164,7 +164,7 @@ final class IdentityConflictResolver {
     }
 
     private void refuse(Peer known, Challenger challenger) {
-        met.accept(new Meeting.DuplicateName(known));
+        met.accept(new HandshakeResult.DuplicateName(known));
         if (!known.disk().equals(challenger.introduction.disk())) {
             challenger.answer.accept(nameTaken(known.introduction()));
             return;

@@ -283,19 +283,19 @@ public final class Membership {
         contacts().forEach(hello::greet);
     }
 
-    private void met(Meeting meeting) {
+    private void met(HandshakeResult meeting) {
         switch (meeting) {
-            case Meeting.Met met -> met(met);
-            case Meeting.GreetedBy(Peer peer) -> tellState(peer);
-            case Meeting.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
-            case Meeting.DuplicateName(Peer known) -> LOG.debug("name claimed twice peer={}", known.contact());
-            case Meeting.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
-            case Meeting.Rivalled(Endpoint by) -> objections.rival(by).ifPresent(LOG::warn);
-            case Meeting.Ourselves(Endpoint endpoint) -> join.foundOurselves(endpoint);
+            case HandshakeResult.Met met -> met(met);
+            case HandshakeResult.GreetedBy(Peer peer) -> tellState(peer);
+            case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
+            case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("name claimed twice peer={}", known.contact());
+            case HandshakeResult.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
+            case HandshakeResult.Rivalled(Endpoint by) -> objections.rival(by).ifPresent(LOG::warn);
+            case HandshakeResult.Ourselves(Endpoint endpoint) -> join.foundOurselves(endpoint);
         }
     }
 
-    private void met(Meeting.Met met) {
+    private void met(HandshakeResult.Met met) {
         Peer peer = met.peer();
         objections.welcomed(peer.contact().endpoint());
         time.told(peer.id(), met.wallMillis(), met.roundTrip());

@@ -9,7 +9,7 @@ import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Response.Disagrees;
 
 /** What a greeting of this node, or of another node, led to. */
-sealed interface Meeting {
+sealed interface HandshakeResult {
 
     /**
      * Another node answered at its endpoint and is in the address book.
@@ -17,23 +17,23 @@ sealed interface Meeting {
      * @param isNews whether the node was unknown, or known with another address, state or incarnation
      * @param wallMillis the node's time of day when it answered, in milliseconds since 1970
      */
-    record Met(Peer peer, boolean isNews, long wallMillis, Duration roundTrip) implements Meeting {}
+    record Met(Peer peer, boolean isNews, long wallMillis, Duration roundTrip) implements HandshakeResult {}
 
     /** A known node greeted this one in another state than before. That does not prove its address. */
-    record GreetedBy(Peer peer) implements Meeting {}
+    record GreetedBy(Peer peer) implements HandshakeResult {}
 
     /** Another node refused a greeting of this one, or bears this node's name with another disk. */
-    record Refused(Contact by, Disagrees refusal) implements Meeting {}
+    record Refused(Contact by, Disagrees refusal) implements HandshakeResult {}
 
     /** Another node claims the name of a known node, which still answers. */
-    record DuplicateName(Peer known) implements Meeting {}
+    record DuplicateName(Peer known) implements HandshakeResult {}
 
     /** Another process claims to be this node. */
-    record Rivalled(Endpoint by) implements Meeting {}
+    record Rivalled(Endpoint by) implements HandshakeResult {}
 
     /** A node with the same cluster name belongs to another cluster. */
-    record OtherCluster(String name, Id theirs) implements Meeting {}
+    record OtherCluster(String name, Id theirs) implements HandshakeResult {}
 
     /** This node itself answered at this endpoint. */
-    record Ourselves(Endpoint endpoint) implements Meeting {}
+    record Ourselves(Endpoint endpoint) implements HandshakeResult {}
 }
