@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.peer.Acquaintance;
 import io.kadmos.dht.membership.peer.AddressBook;
+import io.kadmos.dht.membership.peer.AddressUpdate;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.MembershipSettings;
@@ -185,12 +185,12 @@ final class Handshake {
             return;
         }
         switch (book.answered(contact, theirs, context.now())) {
-            case Acquaintance.New(Peer peer) -> meet(peer, true, theirs, roundTrip);
-            case Acquaintance.Changed(Peer _, Peer peer) -> meet(peer, true, theirs, roundTrip);
-            case Acquaintance.Same(Peer peer) -> meet(peer, false, theirs, roundTrip);
-            case Acquaintance.Rival(Peer known) -> contest(known, contact, theirs, _ -> {});
-            case Acquaintance.Outdated(Peer known) -> LOG.debug("late answer peer={}", known.contact());
-            case Acquaintance.NoRoom() -> LOG.debug("address book full peer={}", contact);
+            case AddressUpdate.New(Peer peer) -> meet(peer, true, theirs, roundTrip);
+            case AddressUpdate.Changed(Peer _, Peer peer) -> meet(peer, true, theirs, roundTrip);
+            case AddressUpdate.Same(Peer peer) -> meet(peer, false, theirs, roundTrip);
+            case AddressUpdate.Rival(Peer known) -> contest(known, contact, theirs, _ -> {});
+            case AddressUpdate.Outdated(Peer known) -> LOG.debug("late answer peer={}", known.contact());
+            case AddressUpdate.NoRoom() -> LOG.debug("address book full peer={}", contact);
         }
     }
 

@@ -67,7 +67,7 @@ public final class AddressBook {
     }
 
     /** Enters or renews a node that answered a greeting at this contact. */
-    public Acquaintance answered(Contact contact, Introduction introduction, Moment now) {
+    public AddressUpdate answered(Contact contact, Introduction introduction, Moment now) {
         Peer known = peers.get(contact.id());
         if (known == null) {
             return add(new Peer(contact, introduction, now, now, false));
@@ -75,15 +75,15 @@ public final class AddressBook {
         boolean hasOtherDisk = !known.disk().equals(introduction.disk());
         boolean isElsewhere = !holderOf(known).equals(contact);
         if (hasOtherDisk || (isElsewhere && known.introduction().isOfAnotherProcess(introduction))) {
-            return new Acquaintance.Rival(known);
+            return new AddressUpdate.Rival(known);
         }
         if (isOutdated(introduction, known)) {
-            return new Acquaintance.Outdated(known);
+            return new AddressUpdate.Outdated(known);
         }
         Peer renewed = known.answeredAt(better(known, contact.endpoint(), introduction), introduction, now);
         peers.put(renewed.id(), renewed);
         moving.remove(renewed.id());
-        return isSame(known, renewed) ? new Acquaintance.Same(renewed) : new Acquaintance.Changed(known, renewed);
+        return isSame(known, renewed) ? new AddressUpdate.Same(renewed) : new AddressUpdate.Changed(known, renewed);
     }
 
     /**
@@ -145,17 +145,17 @@ public final class AddressBook {
         moving.remove(id);
     }
 
-    private Acquaintance add(Peer peer) {
+    private AddressUpdate add(Peer peer) {
         if (peers.size() >= capacity) {
             Optional<Peer> longestSilent = peers.values().stream().filter(Peer::isSuspect)
                     .min(Comparator.comparing(suspect -> suspect.lastHeard().uptime()));
             if (longestSilent.isEmpty()) {
-                return new Acquaintance.NoRoom();
+                return new AddressUpdate.NoRoom();
             }
             forget(longestSilent.get().id());
         }
         peers.put(peer.id(), peer);
-        return new Acquaintance.New(peer);
+        return new AddressUpdate.New(peer);
     }
 
     /** The known endpoint if it is the advertised one and the node is not suspect; else the one that answered. */

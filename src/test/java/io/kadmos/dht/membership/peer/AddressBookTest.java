@@ -26,22 +26,22 @@ class AddressBookTest {
 
     @Test
     void takesWhoAnswered() {
-        assertThat(answered(HOME, introduction(DISK, 1, HOME), 0)).isInstanceOf(Acquaintance.New.class);
-        assertThat(answered(HOME, introduction(DISK, 1, HOME), 1)).isInstanceOf(Acquaintance.Same.class);
+        assertThat(answered(HOME, introduction(DISK, 1, HOME), 0)).isInstanceOf(AddressUpdate.New.class);
+        assertThat(answered(HOME, introduction(DISK, 1, HOME), 1)).isInstanceOf(AddressUpdate.Same.class);
         assertThat(book.peer(ADA)).map(Peer::lastHeard).contains(at(1));
     }
 
     @Test
     void followsARestartToItsNewAddress() {
         answered(HOME, introduction(DISK, 1, HOME), 0);
-        assertThat(answered(ELSEWHERE, introduction(DISK, 2, ELSEWHERE), 1)).isInstanceOf(Acquaintance.Changed.class);
+        assertThat(answered(ELSEWHERE, introduction(DISK, 2, ELSEWHERE), 1)).isInstanceOf(AddressUpdate.Changed.class);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, ELSEWHERE));
     }
 
     @Test
     void ignoresALateAnswerOfAnEarlierStart() {
         answered(HOME, introduction(DISK, 2, HOME), 0);
-        assertThat(answered(ELSEWHERE, introduction(DISK, 1, ELSEWHERE), 1)).isInstanceOf(Acquaintance.Outdated.class);
+        assertThat(answered(ELSEWHERE, introduction(DISK, 1, ELSEWHERE), 1)).isInstanceOf(AddressUpdate.Outdated.class);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, HOME));
     }
 
@@ -50,9 +50,9 @@ class AddressBookTest {
     void believesAStartThatHasWonItsPlaceThoughItCountsFewerStarts() {
         answered(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
         Introduction putBack = introduction(DISK, 2, HOME).ofStart(2);
-        assertThat(answered(HOME, putBack, 1)).isInstanceOf(Acquaintance.Outdated.class);
+        assertThat(answered(HOME, putBack, 1)).isInstanceOf(AddressUpdate.Outdated.class);
         book.succeed(new Contact(ADA, HOME), putBack.start());
-        assertThat(answered(HOME, putBack, 2)).isInstanceOf(Acquaintance.Changed.class);
+        assertThat(answered(HOME, putBack, 2)).isInstanceOf(AddressUpdate.Changed.class);
         assertThat(book.peer(ADA)).map(Peer::state).contains(NodeState.ACTIVE);
     }
 
@@ -67,7 +67,7 @@ class AddressBookTest {
     void doesNotCompareTheIncarnationsOfTwoDisks() {
         answered(HOME, introduction(DISK, 9, HOME), 0);
         assertThat(answered(ELSEWHERE, introduction(OTHER_DISK, 1, ELSEWHERE), 1))
-                .isInstanceOf(Acquaintance.Rival.class);
+                .isInstanceOf(AddressUpdate.Rival.class);
         assertThat(book.peer(ADA)).map(Peer::disk).contains(DISK);
     }
 
@@ -96,15 +96,15 @@ class AddressBookTest {
             book.answered(new Contact(new Id(i, 0, 0), HOME), introduction(DISK, 1, HOME), at(i));
         }
         Contact third = new Contact(new Id(3, 0, 0), HOME);
-        assertThat(book.answered(third, introduction(DISK, 1, HOME), at(3))).isEqualTo(new Acquaintance.NoRoom());
+        assertThat(book.answered(third, introduction(DISK, 1, HOME), at(3))).isEqualTo(new AddressUpdate.NoRoom());
 
         book.suspect(new Id(2, 0, 0));
         book.suspect(new Id(1, 0, 0));
-        assertThat(book.answered(third, introduction(DISK, 1, HOME), at(3))).isInstanceOf(Acquaintance.New.class);
+        assertThat(book.answered(third, introduction(DISK, 1, HOME), at(3))).isInstanceOf(AddressUpdate.New.class);
         assertThat(book.peers()).extracting(Peer::id).containsExactly(new Id(2, 0, 0), third.id());
     }
 
-    private Acquaintance answered(Endpoint where, Introduction introduction, int second) {
+    private AddressUpdate answered(Endpoint where, Introduction introduction, int second) {
         return book.answered(new Contact(ADA, where), introduction, at(second));
     }
 
