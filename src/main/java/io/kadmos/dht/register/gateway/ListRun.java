@@ -59,7 +59,7 @@ final class ListRun {
         private final List<Member> members;
         private final QuorumListing listing;
         private final Fanout fanout;
-        private final Whereabouts whereabouts;
+        private final ConfigurationPoller whereabouts;
         private @Nullable Timer patience;
 
         Round(Configuration configuration) {
@@ -67,7 +67,7 @@ final class ListRun {
             this.members = gateway.members().quickestFirst(configuration);
             this.listing = new QuorumListing(configuration);
             ListRows question = new ListRows(new SlotEpoch(slot, configuration.epoch()), after);
-            this.whereabouts = new Whereabouts(gateway, question.where(), () -> end(new Step.Impossible()));
+            this.whereabouts = new ConfigurationPoller(gateway, question.where(), () -> end(new Step.Impossible()));
             this.fanout = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, question, deadline.call(), ended),
                     this::ended, whereabouts::look);

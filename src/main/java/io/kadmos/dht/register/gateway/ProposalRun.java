@@ -165,7 +165,7 @@ final class ProposalRun {
         private final Proposal proposal;
         private final List<Member> members;
         private final Fanout prepare;
-        private final Whereabouts whereabouts;
+        private final ConfigurationPoller whereabouts;
         private @Nullable Timer patience;
         private @Nullable Seen seen;
         /** Whether the answers or questions of the present phase may carry a large value. */
@@ -180,7 +180,7 @@ final class ProposalRun {
             this.proposal = new Proposal(operation, configuration, ballot);
             Prepare question = new Prepare(where, key, ballot, bodies);
             this.members = gateway.members().quickestFirst(configuration);
-            this.whereabouts = new Whereabouts(gateway, where, this::moved);
+            this.whereabouts = new ConfigurationPoller(gateway, where, this::moved);
             this.prepare = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, question, deadline.call(), ended),
                     this::promiseEnded, whereabouts::look);

@@ -132,7 +132,7 @@ final class ReadRun {
         private final QuorumRead read;
         private final Fanout fanout;
         private final RoundTrace.Watch watch;
-        private final Whereabouts whereabouts;
+        private final ConfigurationPoller whereabouts;
         private @Nullable Timer patience;
 
         Round(Slot slot, Configuration configuration) {
@@ -140,7 +140,7 @@ final class ReadRun {
             this.quorum = configuration.quorum();
             this.members = gateway.members().quickestFirst(configuration);
             this.read = new QuorumRead(configuration);
-            this.whereabouts = new Whereabouts(gateway, where, () -> end(new Step.Disagreement()));
+            this.whereabouts = new ConfigurationPoller(gateway, where, () -> end(new Step.Disagreement()));
             this.fanout = new Fanout(members, this::ask, this::ended, this::overdue);
             this.watch = gateway.rounds().begin(Phase.QUERY);
         }

@@ -11,7 +11,7 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
  * These members may be gone for good. Each look-up costs other nodes a question, so the gateway looks every 250 ms
  * only. Event loop only.
  */
-final class Whereabouts {
+final class ConfigurationPoller {
 
     /** About as long as a node waits for an answer of a node whose round trip it does not know. */
     private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -22,7 +22,7 @@ final class Whereabouts {
     private @Nullable Timer timer;
 
     /** Does nothing before {@link #look}. Runs {@code moved} at most once. */
-    Whereabouts(GatewayContext gateway, SlotEpoch where, Runnable moved) {
+    ConfigurationPoller(GatewayContext gateway, SlotEpoch where, Runnable moved) {
         this.gateway = gateway;
         this.where = where;
         this.moved = moved;
