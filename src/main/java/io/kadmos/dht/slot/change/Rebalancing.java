@@ -58,7 +58,7 @@ public final class Rebalancing {
     private final Predicate<Slot> wantsNewEpoch;
     private final NodeConditions conditions;
     private final long proposer;
-    private final Map<Slot, Wish> wishes = new HashMap<>();
+    private final Map<Slot, PendingReconfiguration> wishes = new HashMap<>();
     /** Asked for membership only, never iterated. */
     private final Set<Slot> busy = new HashSet<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
@@ -237,7 +237,7 @@ public final class Rebalancing {
 
     /** Whether this node has wanted the same members for so long that it is this node's turn. */
     private boolean isDue(Slot slot, Configuration current, List<Member> next, Map<Member, Condition> conditions) {
-        Wish wish = wishes.computeIfAbsent(slot, _ -> new Wish(context.settings().tick()));
+        PendingReconfiguration wish = wishes.computeIfAbsent(slot, _ -> new PendingReconfiguration(context.settings().tick()));
         Duration now = context.loop().uptime();
         boolean isUrgent = isAnyLeaving(current.members(), conditions);
         if (wish.change(next, now) && isUrgent) {
@@ -321,7 +321,7 @@ public final class Rebalancing {
         context.events().accept(new NodeEvent.Reconfigured(reason, change.slots().size(), decided.size(), elapsed));
         List<Slot> moved = decided.stream().map(SlotSuccession::slot).toList();
         for (Slot slot : change.slots()) {
-            Wish wish = wishes.get(slot);
+            PendingReconfiguration wish = wishes.get(slot);
             if (wish != null && !moved.contains(slot)) {
                 wish.failed(context.loop().uptime());
             } else {

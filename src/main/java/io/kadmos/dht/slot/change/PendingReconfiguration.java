@@ -11,7 +11,7 @@ import io.kadmos.dht.record.Member;
  * (protocol.md C10). All present members wish for the same; the nearest one proposes first, each other one as many
  * ticks later as living members stand before it. After a failure the wish pauses, longer each time. Times are uptime.
  */
-final class Wish {
+final class PendingReconfiguration {
 
     private static final int MAX_FAILURES = 4;
 
@@ -22,7 +22,7 @@ final class Wish {
     private Duration pausesUntil = Duration.ZERO;
 
     /** A wish for no members yet. */
-    Wish(Duration tick) {
+    PendingReconfiguration(Duration tick) {
         this.tick = tick;
     }
 

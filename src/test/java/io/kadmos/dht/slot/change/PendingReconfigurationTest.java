@@ -12,14 +12,14 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 
-class WishTest {
+class PendingReconfigurationTest {
 
     private static final Duration TICK = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration BEGIN = Duration.ofSeconds(100);
     private static final List<Member> PRESENT = members("a", "b", "c");
 
-    private final Wish wish = new Wish(TICK);
+    private final PendingReconfiguration wish = new PendingReconfiguration(TICK);
 
     @Test
     void theMembersHaveTheirTurnsOneTickApart() {
