@@ -19,7 +19,7 @@ import io.kadmos.http.RequestTracing;
 import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.backup.BackupFormat;
 import io.kadmos.http.backup.Backups;
-import io.kadmos.http.backup.Insistence;
+import io.kadmos.http.backup.RetryPolicy;
 import io.kadmos.http.batch.BatchLimits;
 import io.kadmos.http.following.FollowerPlaces;
 import io.kadmos.http.following.Follows;
@@ -54,7 +54,7 @@ class GatewayConfiguration {
 
     @Bean
     Backups backups(GatewaySettings settings, HeapShares shares, Operations operations, JsonMapper json) {
-        return new Backups(operations, new BackupFormat(json, settings), new Insistence(Backups.PATIENCE),
+        return new Backups(operations, new BackupFormat(json, settings), new RetryPolicy(Backups.PATIENCE),
                 shares.backupValues());
     }
 

@@ -40,13 +40,13 @@ public final class Backups {
 
     private final Operations operations;
     private final BackupFormat format;
-    private final Insistence insistence;
+    private final RetryPolicy insistence;
     private final int values;
     private final Semaphore exports = new Semaphore(1);
     private final Semaphore imports = new Semaphore(1);
 
     /** Backs up through these operations; {@code values} is the most values in memory at once. */
-    public Backups(Operations operations, BackupFormat format, Insistence insistence, int values) {
+    public Backups(Operations operations, BackupFormat format, RetryPolicy insistence, int values) {
         this.operations = operations;
         this.format = format;
         this.insistence = insistence;

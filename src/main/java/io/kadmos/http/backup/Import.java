@@ -40,13 +40,13 @@ final class Import {
 
     private final Rules rules;
     private final Target target;
-    private final Insistence insistence;
+    private final RetryPolicy insistence;
     /** The most values in memory at once, besides the one that is being read. */
     private final int values;
     private final InstantSource clock;
     private final Tally tally = new Tally();
 
-    Import(Rules rules, Target target, Insistence insistence, int values, InstantSource clock) {
+    Import(Rules rules, Target target, RetryPolicy insistence, int values, InstantSource clock) {
         this.rules = rules;
         this.target = target;
         this.insistence = insistence;

@@ -168,7 +168,7 @@ final class ImportTest {
     }
 
     private static Import running(Import.Target target, Duration patience) {
-        return new Import(new Import.Rules("name", Conditions.NONE), target, new Insistence(patience), 4,
+        return new Import(new Import.Rules("name", Conditions.NONE), target, new RetryPolicy(patience), 4,
                 InstantSource.fixed(NOW));
     }
 

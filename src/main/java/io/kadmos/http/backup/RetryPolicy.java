@@ -12,7 +12,7 @@ import io.kadmos.http.problem.Problem.Kind;
  *
  * @param patience how long one operation is repeated
  */
-public record Insistence(Duration patience) {
+public record RetryPolicy(Duration patience) {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
