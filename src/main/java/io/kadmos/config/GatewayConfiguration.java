@@ -29,7 +29,7 @@ import io.kadmos.http.kv.KeyValueServlet;
 import io.kadmos.http.kv.Spools;
 import io.kadmos.http.listing.Listings;
 import io.kadmos.http.problem.ProblemWriter;
-import io.kadmos.http.tomcat.Farewell;
+import io.kadmos.http.tomcat.ShutdownDelay;
 import io.kadmos.observability.NodeMeters;
 
 /** Wires the parts of the gateway that need the node and its settings. */
@@ -48,8 +48,8 @@ class GatewayConfiguration {
     }
 
     @Bean
-    Farewell farewell(KadmosSettings settings) {
-        return new Farewell(settings.node().stopDelay());
+    ShutdownDelay farewell(KadmosSettings settings) {
+        return new ShutdownDelay(settings.node().stopDelay());
     }
 
     @Bean

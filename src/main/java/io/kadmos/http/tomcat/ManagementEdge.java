@@ -30,12 +30,12 @@ final class ManagementEdge implements WebServerFactoryCustomizer<TomcatServletWe
     private final ProblemWriter problems;
     private final GatewaySettings settings;
     private final BrowserRules browsers;
-    private final Farewell farewell;
+    private final ShutdownDelay farewell;
     private final PathMappedEndpoints endpoints;
     private final ObjectProvider<HealthEndpointGroups> groups;
 
     ManagementEdge(ProblemWriter problems, GatewaySettings settings, BrowserRules browsers,
-            Farewell farewell, PathMappedEndpoints endpoints, ObjectProvider<HealthEndpointGroups> groups) {
+            ShutdownDelay farewell, PathMappedEndpoints endpoints, ObjectProvider<HealthEndpointGroups> groups) {
         this.problems = problems;
         this.settings = settings;
         this.browsers = browsers;

@@ -25,13 +25,13 @@ import org.springframework.context.SmartLifecycle;
  * has been down for the delay: by then load balancers have noticed. Readiness goes down first, with the event that this
  * class listens to. Blocks the thread that stops the process, for at most the delay.
  */
-public final class Farewell
+public final class ShutdownDelay
         implements
             WebServerFactoryCustomizer<TomcatServletWebServerFactory>,
             SmartLifecycle,
             ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Farewell.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownDelay.class);
     private static final String CONNECTION = "Connection";
     private static final String CLOSE = "close";
 
@@ -43,7 +43,7 @@ public final class Farewell
     private volatile long endingSinceNanos;
 
     /** A farewell that takes this long. */
-    public Farewell(Duration delay) {
+    public ShutdownDelay(Duration delay) {
         this.delay = delay;
     }
 
@@ -60,7 +60,7 @@ public final class Farewell
         } else if (hasServed && !isEnding) {
             endingSinceNanos = System.nanoTime();
             isEnding = true;
-            connectors.forEach(Farewell::closeBehindEveryAnswer);
+            connectors.forEach(ShutdownDelay::closeBehindEveryAnswer);
         }
     }
 
