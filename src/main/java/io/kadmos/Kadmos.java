@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.config.CommandLine;
 import io.kadmos.config.LocalCluster;
-import io.kadmos.machine.LastResort;
+import io.kadmos.machine.FatalErrorHandler;
 import io.kadmos.machine.NativeHeap;
 import io.kadmos.machine.PrivateFiles;
 
@@ -44,7 +44,7 @@ public class Kadmos {
     }
 
     private static void prepare() {
-        LastResort.install();
+        FatalErrorHandler.install();
         forgetAddressesSoon();
         NativeHeap.keepSmall();
         PrivateFiles.byDefault();

@@ -7,7 +7,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.machine.LastResort;
+import io.kadmos.machine.FatalErrorHandler;
 
 /**
  * Sees every exception that is logged, and ends the process if a {@link VirtualMachineError} is behind it. Libraries
@@ -37,7 +37,7 @@ final class LoggedErrors extends UnsynchronizedAppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
         if (event.getThrowableProxy() instanceof ThrowableProxy logged) {
-            LastResort.check(logged.getThrowable());
+            FatalErrorHandler.check(logged.getThrowable());
         }
     }
 }

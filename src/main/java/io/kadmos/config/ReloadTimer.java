@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.machine.LastResort;
+import io.kadmos.machine.FatalErrorHandler;
 
 /**
  * Reads files again every three seconds, on a thread of its own. It polls, because events of the file system get lost
@@ -30,7 +30,7 @@ final class ReloadTimer implements AutoCloseable {
             try {
                 files.look(changed);
             } catch (RuntimeException | Error e) { // the edge of the thread: else the timer ends unheard
-                LastResort.check(e);
+                FatalErrorHandler.check(e);
                 LOG.error("files that settings name could not be read again", e);
             }
         }, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);

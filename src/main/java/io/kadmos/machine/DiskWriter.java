@@ -84,7 +84,7 @@ final class DiskWriter {
         } catch (RocksDBException e) {
             listener.failed(new StorageException("a write failed: " + RocksStore.describe(e)));
         } catch (Exception | Error e) { // the edge of the thread: without it, nothing would ever be durable again
-            LastResort.check(e); // an exhausted heap says nothing about the disk
+            FatalErrorHandler.check(e); // an exhausted heap says nothing about the disk
             LOG.error("the writing thread of the disk threw", e);
             listener.failed(new StorageException("the writing thread ended: " + e));
         }

@@ -61,14 +61,14 @@ public final class UdpTransport implements Transport, AutoCloseable {
     public void send(Endpoint to, byte[] datagram) {
         socket.send(BufferInternal.buffer(Unpooled.wrappedBuffer(datagram)), to.port(), to.host())
                 .onFailure(reason -> {
-                    LastResort.check(reason);
+                    FatalErrorHandler.check(reason);
                     LOG.trace("a datagram to {} was not sent: {}", to, reason.toString());
                 });
     }
 
     @Override
     public void onReceive(Receiver receiver) {
-        socket.exceptionHandler(LastResort::check);
+        socket.exceptionHandler(FatalErrorHandler::check);
         socket.handler(packet -> loop.run(() -> receiver.receive(senderOf(packet), packet.data().getBytes())));
     }
 

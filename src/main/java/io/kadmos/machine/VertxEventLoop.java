@@ -42,7 +42,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
     /**
      * Starts the thread.
      *
-     * @param bugs receives, on the loop, whatever a task throws; the loop goes on, but for {@link LastResort}
+     * @param bugs receives, on the loop, whatever a task throws; the loop goes on, but for {@link FatalErrorHandler}
      */
     public static VertxEventLoop start(Consumer<Throwable> bugs) {
         // Else Vert.x opens a UDP socket on all addresses, to ask DNS servers. Here it sends to addresses, not to
@@ -94,7 +94,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            LastResort.check(e);
+            FatalErrorHandler.check(e);
             LOG.error("a task of the event loop threw: its operation ended, the node goes on", e);
             bugs.accept(e);
         }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.machine.DiskListener;
-import io.kadmos.machine.LastResort;
+import io.kadmos.machine.FatalErrorHandler;
 import io.kadmos.machine.RocksDisk;
 import io.kadmos.machine.VertxEventLoop;
 
@@ -29,7 +29,7 @@ final class ExhaustedProcess {
 
     /** Starts the process; the arguments are the kind of thread, and a directory that it may use. */
     public static void main(String[] arguments) throws InterruptedException {
-        LastResort.install();
+        FatalErrorHandler.install();
         LoggedErrors.watch();
         switch (arguments[0]) {
             case "platform thread" -> Thread.ofPlatform().start(ExhaustedProcess::useUpHeap);

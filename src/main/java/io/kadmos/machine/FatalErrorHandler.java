@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
  * <p>Everything that the end needs is made at the start: the thread that ends the process, and its lines. The thread
  * that meets the error only wakes it up, which takes no memory, and does nothing more. Callable from any thread.
  */
-public final class LastResort implements Thread.UncaughtExceptionHandler {
+public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler {
 
     /** The status with which Java itself exits under {@code -XX:+ExitOnOutOfMemoryError}. */
     public static final int EXIT_STATUS = 3;
 
-    private static final Logger LOG = LoggerFactory.getLogger(LastResort.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FatalErrorHandler.class);
     /** Bounds the search through causes, which may form a circle. */
     private static final int MAX_CAUSES = 32;
     /** Instead of a line: nothing is written, and nothing ends. */
@@ -37,11 +37,11 @@ public final class LastResort implements Thread.UncaughtExceptionHandler {
     private final Thread end = Thread.ofPlatform().name("last-resort").daemon().unstarted(this::end);
     private volatile byte @Nullable [] last;
 
-    private LastResort() {}
+    private FatalErrorHandler() {}
 
     /** Makes a last resort that every thread without a handler of its own uses. Called once, as early as possible. */
     public static void install() {
-        LastResort lastResort = new LastResort();
+        FatalErrorHandler lastResort = new FatalErrorHandler();
         lastResort.end.start();
         lastResort.rehearse();
         Thread.setDefaultUncaughtExceptionHandler(lastResort);
@@ -53,7 +53,7 @@ public final class LastResort implements Thread.UncaughtExceptionHandler {
      * {@link #install}.
      */
     public static void check(@Nullable Throwable thrown) {
-        if (Thread.getDefaultUncaughtExceptionHandler() instanceof LastResort lastResort) {
+        if (Thread.getDefaultUncaughtExceptionHandler() instanceof FatalErrorHandler lastResort) {
             byte[] line = lastResort.lineOf(thrown);
             if (line != null) {
                 lastResort.endWith(line);

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.machine.LastResort;
+import io.kadmos.machine.FatalErrorHandler;
 
-final class LastResortTest {
+final class FatalErrorHandlerTest {
 
     /** For the start of Java on a busy machine; the end itself takes no time. */
     private static final long PATIENCE_SECONDS = 120;
@@ -41,14 +41,14 @@ final class LastResortTest {
     void endsTheProcessWithOneLineWhenTheHeapIsExhausted(String kind) throws Exception {
         Process process = start(kind);
         assertThat(errors(process)).hasSize(1).first().asString().startsWith("Java has no memory left");
-        assertThat(process.exitValue()).isEqualTo(LastResort.EXIT_STATUS);
+        assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
     }
 
     @Test
     void endsTheProcessWhenAStackIsExhausted() throws Exception {
         Process process = start("stack");
         assertThat(errors(process)).hasSize(1).first().asString().startsWith("Java has no stack left");
-        assertThat(process.exitValue()).isEqualTo(LastResort.EXIT_STATUS);
+        assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
     }
 
     @Test
