@@ -13,7 +13,7 @@ import org.springframework.context.SmartLifecycle;
 import io.kadmos.config.DrainPatience.Verdict;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.DrainStatus;
-import io.kadmos.kubernetes.Fate;
+import io.kadmos.kubernetes.PodTerminationKind;
 
 /**
  * Drains a node whose pod goes for good before the process ends. A node whose pod comes back stops at once and moves
@@ -31,7 +31,7 @@ final class PodDrain implements SmartLifecycle {
     private static final int LOOKS_A_LINE = 20;
 
     private final Node node;
-    private final Supplier<Fate> fate;
+    private final Supplier<PodTerminationKind> fate;
     private final Duration timeout;
     private volatile boolean isRunning;
 
@@ -41,7 +41,7 @@ final class PodDrain implements SmartLifecycle {
      * @param fate finds out what becomes of the pod; it may block for a bounded time
      * @param timeout for how long the drain may make no progress
      */
-    PodDrain(Node node, Supplier<Fate> fate, Duration timeout) {
+    PodDrain(Node node, Supplier<PodTerminationKind> fate, Duration timeout) {
         this.node = node;
         this.fate = fate;
         this.timeout = timeout;
@@ -68,11 +68,11 @@ final class PodDrain implements SmartLifecycle {
     public void stop() {
         isRunning = false;
         switch (fate.get()) {
-            case Fate.Kept(var reason) -> LOG.info("this pod stops and its slots stay: {}", reason);
-            case Fate.Unknown(var reason) ->
+            case PodTerminationKind.Kept(var reason) -> LOG.info("this pod stops and its slots stay: {}", reason);
+            case PodTerminationKind.Unknown(var reason) ->
                 LOG.warn("this pod stops and its slots stay, because it is not known whether it goes for good: {}",
                         reason);
-            case Fate.Gone(var reason) -> {
+            case PodTerminationKind.Gone(var reason) -> {
                 LOG.info("this pod goes for good, so its slots are handed over first: {}", reason);
                 leave();
             }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the API server of Kubernetes what becomes of a pod. It makes at most {@value #ATTEMPTS} attempts of bounded
- * time; every failure is a {@link Fate.Unknown}. Blocks; callable from any thread but the event loop.
+ * time; every failure is a {@link PodTerminationKind.Unknown}. Blocks; callable from any thread but the event loop.
  */
 public final class ApiServer {
 
@@ -43,9 +43,9 @@ public final class ApiServer {
     }
 
     /** What becomes of a pod that Kubernetes stops now. */
-    public Fate fateOf(Pod pod) {
-        Fate fate = attempt(pod);
-        for (int i = 1; i < ATTEMPTS && fate instanceof Fate.Unknown; i++) {
+    public PodTerminationKind fateOf(Pod pod) {
+        PodTerminationKind fate = attempt(pod);
+        for (int i = 1; i < ATTEMPTS && fate instanceof PodTerminationKind.Unknown; i++) {
             LOG.debug("asking the API server once more: {}", fate.reason());
             fate = attempt(pod);
         }
@@ -53,7 +53,7 @@ public final class ApiServer {
     }
 
     /** The client's own timeout ends with the head of an answer; this one with its body. */
-    private Fate attempt(Pod pod) {
+    private PodTerminationKind attempt(Pod pod) {
         HttpClient client = null;
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
@@ -64,10 +64,10 @@ public final class ApiServer {
         } catch (ExecutionException e) {
             return unknown(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            return new Fate.Unknown("the API server at " + address + " does not answer");
+            return new PodTerminationKind.Unknown("the API server at " + address + " does not answer");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Fate.Unknown("the question was interrupted");
+            return new PodTerminationKind.Unknown("the question was interrupted");
         } finally {
             if (client != null) {
                 client.shutdownNow();
@@ -75,8 +75,8 @@ public final class ApiServer {
         }
     }
 
-    private Fate unknown(Throwable failure) {
-        return new Fate.Unknown("the API server at " + address + " cannot be asked: " + failure);
+    private PodTerminationKind unknown(Throwable failure) {
+        return new PodTerminationKind.Unknown("the API server at " + address + " cannot be asked: " + failure);
     }
 
     private HttpRequest request(Pod pod) throws IOException {
@@ -86,24 +86,24 @@ public final class ApiServer {
                 .header("Accept", "application/json").build();
     }
 
-    private static Fate fate(Pod pod, HttpResponse<String> answer) {
+    private static PodTerminationKind fate(Pod pod, HttpResponse<String> answer) {
         return switch (answer.statusCode()) {
             case 200 -> parsed(pod, answer.body());
-            case 404 -> new Fate.Kept("the StatefulSet is deleted");
+            case 404 -> new PodTerminationKind.Kept("the StatefulSet is deleted");
             case 401 ->
-                new Fate.Unknown("the API server answers 401: it does not take the token of the service account,"
+                new PodTerminationKind.Unknown("the API server answers 401: it does not take the token of the service account,"
                         + " because the account is deleted (as by helm uninstall) or the token is too old");
-            case 403 -> new Fate.Unknown("the API server answers 403: the service account needs the verb get on the"
+            case 403 -> new PodTerminationKind.Unknown("the API server answers 403: the service account needs the verb get on the"
                     + " StatefulSet " + pod.statefulSet());
-            default -> new Fate.Unknown("the API server answers " + answer.statusCode());
+            default -> new PodTerminationKind.Unknown("the API server answers " + answer.statusCode());
         };
     }
 
-    private static Fate parsed(Pod pod, String body) {
+    private static PodTerminationKind parsed(Pod pod, String body) {
         try {
             return StatefulSet.parse(body).fateOf(pod);
         } catch (IllegalArgumentException e) {
-            return new Fate.Unknown("the API server's answer is not understood: " + e.getMessage());
+            return new PodTerminationKind.Unknown("the API server's answer is not understood: " + e.getMessage());
         }
     }
 }

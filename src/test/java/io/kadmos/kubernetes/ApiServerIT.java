@@ -52,11 +52,11 @@ final class ApiServerIT {
     @Test
     void asksForItsOwnStatefulSetAndNothingElse() {
         server.replicas(3);
-        assertThat(fate()).isEqualTo(new Fate.Gone("the StatefulSet wants the ordinals 0 to 2"));
+        assertThat(fate()).isEqualTo(new PodTerminationKind.Gone("the StatefulSet wants the ordinals 0 to 2"));
         assertThat(server.requests())
                 .containsExactly("GET /apis/apps/v1/namespaces/stores/statefulsets/kadmos Bearer first-token");
         server.replicas(4);
-        assertThat(fate()).isEqualTo(new Fate.Kept("the StatefulSet wants the ordinals 0 to 3"));
+        assertThat(fate()).isEqualTo(new PodTerminationKind.Kept("the StatefulSet wants the ordinals 0 to 3"));
     }
 
     @Test
@@ -71,7 +71,7 @@ final class ApiServerIT {
     @Test
     void keepsWhatTheDeletedSetLeaves() {
         server.answer(404, "{\"kind\": \"Status\", \"code\": 404}");
-        assertThat(fate()).isInstanceOf(Fate.Kept.class);
+        assertThat(fate()).isInstanceOf(PodTerminationKind.Kept.class);
     }
 
     @ParameterizedTest
@@ -80,7 +80,7 @@ final class ApiServerIT {
             "200 | <html> | not understood: not JSON", "302 | {} | answers 302"})
     void doesNotKnowWhatIsNotSaid(int status, String body, String reason) {
         server.answer(status, body);
-        assertThat(fate()).isInstanceOf(Fate.Unknown.class);
+        assertThat(fate()).isInstanceOf(PodTerminationKind.Unknown.class);
         assertThat(fate().reason()).contains(reason);
     }
 
@@ -90,7 +90,7 @@ final class ApiServerIT {
             server.replicas(3);
             exchange.close();
         });
-        assertThat(fate()).isInstanceOf(Fate.Gone.class);
+        assertThat(fate()).isInstanceOf(PodTerminationKind.Gone.class);
     }
 
     @Test
@@ -145,22 +145,22 @@ final class ApiServerIT {
             exchange.sendResponseHeaders(404, -1);
             exchange.close();
         });
-        assertThat(fate()).isInstanceOf(Fate.Kept.class);
+        assertThat(fate()).isInstanceOf(PodTerminationKind.Kept.class);
     }
 
     private void assertUnknownSoon(String reason) {
         long startNanos = System.nanoTime();
-        Fate fate = fateWithin(TIMEOUT);
-        assertThat(fate).isInstanceOf(Fate.Unknown.class);
+        PodTerminationKind fate = fateWithin(TIMEOUT);
+        assertThat(fate).isInstanceOf(PodTerminationKind.Unknown.class);
         assertThat(fate.reason()).contains(reason).doesNotContain("first-token");
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(BOUND);
     }
 
-    private Fate fate() {
+    private PodTerminationKind fate() {
         return fateWithin(Duration.ofMinutes(2));
     }
 
-    private Fate fateWithin(Duration timeout) {
+    private PodTerminationKind fateWithin(Duration timeout) {
         return new ApiServer(server.address(), new ServiceAccount(server.account()), timeout).fateOf(POD);
     }
 }
