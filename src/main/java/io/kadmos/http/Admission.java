@@ -13,7 +13,7 @@ import io.kadmos.http.problem.Problem.Kind;
  * less than waiting. A request whose body still comes, or whose answer is being written, counts with its bytes alone.
  * Callable from any thread.
  */
-public final class Admission implements Room {
+public final class Admission implements MemoryBudget {
 
     /**
      * The last eighth of the memory is for small pieces alone, so that small requests go on where large ones have taken
@@ -58,8 +58,8 @@ public final class Admission implements Room {
     }
 
     /** Half of the memory, for what may wait there but can also be had again: the other half is left for the rest. */
-    Room spare() {
-        return new Room() {
+    MemoryBudget spare() {
+        return new MemoryBudget() {
 
             @Override
             public boolean tryTake(int more) {

@@ -16,12 +16,12 @@ public final class ArrivingBytes {
     private static final int GROWTH = 4;
 
     private final int most;
-    private final Room room;
+    private final MemoryBudget room;
     private byte[] bytes = {};
     private int length;
 
     /** Nothing yet, and at most so many bytes. */
-    public ArrivingBytes(int most, Room room) {
+    public ArrivingBytes(int most, MemoryBudget room) {
         this.most = most;
         this.room = room;
     }

@@ -37,7 +37,7 @@ public final class LineReader {
 
     private InputStream in;
     private final int maxLineBytes;
-    private final Room room;
+    private final MemoryBudget room;
     private final LongSupplier nanoTime;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private int position;
@@ -54,7 +54,7 @@ public final class LineReader {
      *
      * @param nanoTime as {@link System#nanoTime()}
      */
-    public LineReader(InputStream in, int maxLineBytes, Room room, LongSupplier nanoTime) {
+    public LineReader(InputStream in, int maxLineBytes, MemoryBudget room, LongSupplier nanoTime) {
         this.in = in;
         this.maxLineBytes = maxLineBytes;
         this.room = room;

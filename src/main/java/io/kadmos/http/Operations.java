@@ -113,12 +113,12 @@ public final class Operations implements AutoCloseable {
         return underway(attempts, answer, admission);
     }
 
-    private CompletableFuture<ReadOutcome> read(Key key, Consistency consistency, Room room) {
+    private CompletableFuture<ReadOutcome> read(Key key, Consistency consistency, MemoryBudget room) {
         return node.get(key, consistency, call)
                 .thenApply(outcome -> room.tryTake(valueBytes(outcome)) ? outcome : NO_MEMORY);
     }
 
-    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer, Room room) {
+    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer, MemoryBudget room) {
         return new Underway<>(answer, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
                 outcome -> room.give(valueBytes(outcome)), Operations::overloaded);
     }

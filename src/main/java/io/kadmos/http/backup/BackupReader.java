@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.LineReader;
-import io.kadmos.http.Room;
+import io.kadmos.http.MemoryBudget;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -13,7 +13,7 @@ import io.kadmos.http.problem.Problem.Kind;
 final class BackupReader {
 
     /** An import has a share of the heap of its own, for as many values as it holds at once. */
-    private static final Room OWN_SHARE = new Room() {
+    private static final MemoryBudget OWN_SHARE = new MemoryBudget() {
 
         @Override
         public boolean tryTake(int more) {

@@ -6,7 +6,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 
-import io.kadmos.http.Room;
+import io.kadmos.http.MemoryBudget;
 
 /**
  * Holds a response back until the request body has been read: nginx stops sending a body once the response begins.
@@ -20,10 +20,10 @@ final class HeldOutput extends OutputStream {
 
     private final OutputStream out;
     private final CountDownLatch bodyRead;
-    private final Room room;
+    private final MemoryBudget room;
     private ByteArrayOutputStream held = new ByteArrayOutputStream();
 
-    HeldOutput(OutputStream out, CountDownLatch bodyRead, Room room) {
+    HeldOutput(OutputStream out, CountDownLatch bodyRead, MemoryBudget room) {
         this.out = out;
         this.bodyRead = bodyRead;
         this.room = room;

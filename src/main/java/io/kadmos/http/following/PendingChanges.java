@@ -8,7 +8,7 @@ import java.util.SequencedMap;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.KeyChange;
-import io.kadmos.http.Room;
+import io.kadmos.http.MemoryBudget;
 
 /**
  * The changes that a client has not been sent yet, in the order in which they were told; of each key only the last one.
@@ -23,11 +23,11 @@ final class PendingChanges {
     static final int BYTES_OF_CHANGE = 1_024;
 
     private final SequencedMap<Key, KeyChange> changes = new LinkedHashMap<>();
-    private final Room room;
+    private final MemoryBudget room;
     /** The changes for which there was room. */
     private int admitted;
 
-    PendingChanges(Room room) {
+    PendingChanges(MemoryBudget room) {
         this.room = room;
     }
 

@@ -11,8 +11,8 @@ import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.NotApplied;
+import io.kadmos.http.MemoryBudget;
 import io.kadmos.http.Outcomes;
-import io.kadmos.http.Room;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -22,7 +22,7 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 final class SubscriberBuffer implements Follower {
 
-    private final Room room;
+    private final MemoryBudget room;
     private final Runnable folded;
 
     private @Nullable Following following;
@@ -36,7 +36,7 @@ final class SubscriberBuffer implements Follower {
      *
      * @param folded runs when a state of a key is left out for a newer one
      */
-    SubscriberBuffer(Room room, Runnable folded) {
+    SubscriberBuffer(MemoryBudget room, Runnable folded) {
         this.room = room;
         this.folded = folded;
     }

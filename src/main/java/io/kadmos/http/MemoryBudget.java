@@ -3,7 +3,7 @@ package io.kadmos.http;
 import io.kadmos.dht.register.NotApplied.Reason;
 
 /** Memory for bytes of clients: what holds some takes room for it first. Callable from any thread. */
-public interface Room {
+public interface MemoryBudget {
 
     /** Takes room for so many bytes if there is some. Returns whether there was. */
     boolean tryTake(int more);
