@@ -45,7 +45,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final DiskWriter writer;
     private final ExecutorService readers;
     private final ExecutorService upkeep;
-    private final VolumeRoom room;
+    private final FreeSpaceMonitor room;
     private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
     /** Values that were read and that the loop has not taken yet. */
     private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
@@ -59,7 +59,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
         this.queueBytes = settings.queueBytes();
         this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
         this.upkeep = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("disk-upkeep").factory());
-        this.room = new VolumeRoom(database, settings.highWatermark(), store, upkeep);
+        this.room = new FreeSpaceMonitor(database, settings.highWatermark(), store, upkeep);
     }
 
     /**

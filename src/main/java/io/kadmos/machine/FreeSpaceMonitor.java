@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link #isShort} and {@link #written} are cheap and run on the loop; a look may block, and runs on an executor.
  */
-final class VolumeRoom {
+final class FreeSpaceMonitor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(VolumeRoom.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceMonitor.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     /** What is written goes to the log, and later to a table. */
     private static final int COPIES = 2;
@@ -46,7 +46,7 @@ final class VolumeRoom {
     private record Look(long writtenBytes, long freeBytes) {}
 
     /** The room for a database on the volume of its directory, up to a share of the volume. */
-    VolumeRoom(Path path, double share, RocksStore store, Executor executor) {
+    FreeSpaceMonitor(Path path, double share, RocksStore store, Executor executor) {
         this.path = path;
         this.share = share;
         this.store = store;
