@@ -17,7 +17,7 @@ final class ConnectionConfiguration {
     static class Gateway {
 
         @Bean
-        ConnectionCustomizer clientConnections(KadmosSettings settings, ClientPlaces places) {
+        ConnectionCustomizer clientConnections(KadmosSettings settings, ClientLimits places) {
             return new ConnectionCustomizer(places.connections(), places.withStreams(), settings.http()::ofOneAddress);
         }
     }
@@ -30,7 +30,7 @@ final class ConnectionConfiguration {
     static class Management {
 
         @Bean
-        ConnectionCustomizer managementConnections(KadmosSettings settings, ClientPlaces places) {
+        ConnectionCustomizer managementConnections(KadmosSettings settings, ClientLimits places) {
             return new ConnectionCustomizer(places.connections(), places.connections(), settings.http()::ofOneAddress);
         }
     }

@@ -69,12 +69,12 @@ class GatewayConfiguration {
     }
 
     @Bean
-    FollowerPlaces streamingFollowers(KadmosSettings settings, ClientPlaces places, NodeMeters meters) {
+    FollowerPlaces streamingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
         return followers("stream", places.streams(), settings, meters);
     }
 
     @Bean
-    FollowerPlaces waitingFollowers(KadmosSettings settings, ClientPlaces places, NodeMeters meters) {
+    FollowerPlaces waitingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
         return followers("wait", places.waits(), settings, meters);
     }
 

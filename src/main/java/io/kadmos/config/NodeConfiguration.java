@@ -58,8 +58,8 @@ class NodeConfiguration {
     }
 
     @Bean
-    ClientPlaces clientPlaces(KadmosSettings settings, HeapShares shares, ServerProperties server) {
-        return ClientPlaces.of(settings.http().maxFollowers(), shares, Ssl.isEnabled(server.getSsl()),
+    ClientLimits clientPlaces(KadmosSettings settings, HeapShares shares, ServerProperties server) {
+        return ClientLimits.of(settings.http().maxFollowers(), shares, Ssl.isEnabled(server.getSsl()),
                 OpenFiles.ofThisProcess());
     }
 

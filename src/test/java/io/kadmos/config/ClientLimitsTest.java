@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-final class ClientPlacesTest {
+final class ClientLimitsTest {
 
     private static final long MIB = 1 << 20;
 
@@ -19,20 +19,20 @@ final class ClientPlacesTest {
 
     @Test
     void whateverIsScarceBoundsThem() {
-        assertThat(places(10_000, 1_024, MANY_FILES)).isEqualTo(new ClientPlaces(4_232, 5_290, 2_204, 2_116));
-        assertThat(places(10_000, 1_024, new OpenFiles(1_024))).isEqualTo(new ClientPlaces(96, 5_290, 320, 48));
-        assertThat(places(1, 1_024, MANY_FILES)).isEqualTo(new ClientPlaces(4_232, 5_290, 1, 1));
+        assertThat(places(10_000, 1_024, MANY_FILES)).isEqualTo(new ClientLimits(4_232, 5_290, 2_204, 2_116));
+        assertThat(places(10_000, 1_024, new OpenFiles(1_024))).isEqualTo(new ClientLimits(96, 5_290, 320, 48));
+        assertThat(places(1, 1_024, MANY_FILES)).isEqualTo(new ClientLimits(4_232, 5_290, 1, 1));
     }
 
     @Test
     void followersLeaveConnectionsForOtherRequests() {
         for (int heapMib : new int[]{60, 128, 1_024, 65_536}) {
-            ClientPlaces places = places(1_000_000, heapMib, MANY_FILES);
+            ClientLimits places = places(1_000_000, heapMib, MANY_FILES);
             assertThat(places.streams() + places.waits()).isLessThan(places.withStreams() * 19 / 20);
         }
     }
 
-    private static ClientPlaces places(int maxFollowers, long heapMib, OpenFiles files) {
-        return ClientPlaces.of(maxFollowers, HeapShares.of(heapMib * MIB), false, files);
+    private static ClientLimits places(int maxFollowers, long heapMib, OpenFiles files) {
+        return ClientLimits.of(maxFollowers, HeapShares.of(heapMib * MIB), false, files);
     }
 }

@@ -8,17 +8,17 @@ package io.kadmos.config;
  * @param streams of changes
  * @param waits requests that wait for a change: each takes what a connection takes, so half of these is left to others
  */
-record ClientPlaces(int connections, int withStreams, int streams, int waits) {
+record ClientLimits(int connections, int withStreams, int streams, int waits) {
 
     /**
      * As many as a setting allows, as the process may open files for, and as the heap has room for.
      *
      * @param hasTls whether the client port uses TLS
      */
-    static ClientPlaces of(int maxFollowers, HeapShares heap, boolean hasTls, OpenFiles files) {
+    static ClientLimits of(int maxFollowers, HeapShares heap, boolean hasTls, OpenFiles files) {
         int streams = Math.min(Math.min(maxFollowers, heap.followers(hasTls)), files.followers());
         int connections = Math.min(heap.connections(), files.connectionsOfOnePort(streams));
-        return new ClientPlaces(connections, heap.connectionsWithStreams(), streams,
+        return new ClientLimits(connections, heap.connectionsWithStreams(), streams,
                 Math.clamp(connections / 2, 1, maxFollowers));
     }
 }
