@@ -21,8 +21,8 @@ import io.kadmos.http.backup.BackupFormat;
 import io.kadmos.http.backup.Backups;
 import io.kadmos.http.backup.RetryPolicy;
 import io.kadmos.http.batch.BatchLimits;
-import io.kadmos.http.following.FollowerPlaces;
 import io.kadmos.http.following.Follows;
+import io.kadmos.http.following.SubscriberQuota;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
@@ -69,17 +69,17 @@ class GatewayConfiguration {
     }
 
     @Bean
-    FollowerPlaces streamingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
+    SubscriberQuota streamingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
         return followers("stream", places.streams(), settings, meters);
     }
 
     @Bean
-    FollowerPlaces waitingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
+    SubscriberQuota waitingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
         return followers("wait", places.waits(), settings, meters);
     }
 
-    private static FollowerPlaces followers(String kind, int most, KadmosSettings settings, NodeMeters meters) {
-        FollowerPlaces followers = new FollowerPlaces(most, settings.http().ofOneAddress(most));
+    private static SubscriberQuota followers(String kind, int most, KadmosSettings settings, NodeMeters meters) {
+        SubscriberQuota followers = new SubscriberQuota(most, settings.http().ofOneAddress(most));
         meters.followers(kind, followers::count);
         return followers;
     }

@@ -20,7 +20,7 @@ import io.kadmos.http.problem.Problem;
 /**
  * Sends changes to one client as they happen. One virtual thread writes; any thread may end the stream.
  */
-final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source {
+final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyStream.class);
     /** So many changes are sent at a time. */
@@ -42,7 +42,7 @@ final class KeyStream implements FollowerPlaces.Client, EventStreamWriter.Source
 
     /** What all streams share. */
     @Component
-    record Parts(Follows follows, @Qualifier("streamingFollowers") FollowerPlaces followers, Messages messages,
+    record Parts(Follows follows, @Qualifier("streamingFollowers") SubscriberQuota followers, Messages messages,
             Admission room, FollowListener listener) {}
 
     /**

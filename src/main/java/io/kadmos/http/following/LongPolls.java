@@ -42,12 +42,12 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     private static final Duration LOOK = Duration.ofSeconds(2);
 
     private final Follows follows;
-    private final FollowerPlaces followers;
+    private final SubscriberQuota followers;
     private final Admission admission;
     private final Duration deadline;
     private final KeyAccess access;
 
-    LongPolls(Follows follows, @Qualifier("waitingFollowers") FollowerPlaces followers, Admission admission,
+    LongPolls(Follows follows, @Qualifier("waitingFollowers") SubscriberQuota followers, Admission admission,
             KeyAccess access,
             GatewaySettings settings) {
         this.access = access;
@@ -58,7 +58,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     }
 
     /** A request that waits. */
-    private record Waiting(ClientNetwork network, SubscriberBuffer changes) implements FollowerPlaces.Client {
+    private record Waiting(ClientNetwork network, SubscriberBuffer changes) implements SubscriberQuota.Client {
 
         @Override
         public void letGo() {

@@ -171,7 +171,7 @@ final class SubscriberBuffer implements Follower {
         return switch (end) {
             case TOO_OLD -> new Problem(Kind.TOO_OLD, "the event ID is expired or unknown; reconnect without it, then"
                     + " list the keys");
-            case TOO_MANY -> FollowerPlaces.tooMany();
+            case TOO_MANY -> SubscriberQuota.tooMany();
             case CLOSED -> Outcomes.notApplied(NotApplied.Reason.CLOSED);
         };
     }

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.http.access.ClientNetwork;
 import io.kadmos.http.problem.Problem;
 
-final class FollowerPlacesTest {
+final class SubscriberQuotaTest {
 
-    private final FollowerPlaces followers = new FollowerPlaces(3, 2);
+    private final SubscriberQuota followers = new SubscriberQuota(3, 2);
     private final AtomicInteger letGo = new AtomicInteger();
 
     /** A client that counts when it is let go. */
-    private record Counting(ClientNetwork network, Object name, AtomicInteger ended) implements FollowerPlaces.Client {
+    private record Counting(ClientNetwork network, Object name, AtomicInteger ended) implements SubscriberQuota.Client {
 
         @Override
         public void letGo() {
@@ -23,14 +23,14 @@ final class FollowerPlacesTest {
         }
     }
 
-    private FollowerPlaces.Client client(String address) {
+    private SubscriberQuota.Client client(String address) {
         return new Counting(ClientNetwork.of(address), new Object(), letGo);
     }
 
     @Test
     void appliesTheShareOfAnAddressOnlyAtTheLimit() {
-        FollowerPlaces.Client first = client("192.0.2.1");
-        FollowerPlaces.Client newest = client("192.0.2.1");
+        SubscriberQuota.Client first = client("192.0.2.1");
+        SubscriberQuota.Client newest = client("192.0.2.1");
         followers.enter(first);
         followers.enter(client("192.0.2.1"));
         followers.enter(newest);

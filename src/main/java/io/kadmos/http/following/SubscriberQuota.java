@@ -16,7 +16,7 @@ import io.kadmos.http.problem.Problem.Kind;
  * let go when the node ends, not before load balancers have noticed that it does: so they find another one when they
  * come again. Callable from any thread.
  */
-public final class FollowerPlaces implements SmartLifecycle {
+public final class SubscriberQuota implements SmartLifecycle {
 
     /** Behind the farewell, and before the web server, which would wait for them. */
     private static final int PHASE = Integer.MAX_VALUE - 2;
@@ -25,7 +25,7 @@ public final class FollowerPlaces implements SmartLifecycle {
     private boolean isClosed;
 
     /** No clients yet. */
-    public FollowerPlaces(int most, int ofOneAddress) {
+    public SubscriberQuota(int most, int ofOneAddress) {
         this.clients = new ClientQuota<>(most, ofOneAddress);
     }
 
