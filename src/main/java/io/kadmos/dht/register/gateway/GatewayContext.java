@@ -24,7 +24,7 @@ import io.kadmos.dht.slot.SlotTable;
  * @param time the time by which this node decides what has expired
  */
 public record GatewayContext(SlotTable table, Consumer<Slot> locator, PreferredMembers members, HybridClock clock,
-        EventLoop loop, RandomGenerator random, RoundTrace rounds, long proposer, Permits permits,
+        EventLoop loop, RandomGenerator random, RoundTrace rounds, long proposer, AsyncSemaphore permits,
         Supplier<TrustedTime> time, Consumer<NodeEvent> events) {
 
     /** The same gateway for an operation whose rounds another trace follows. */

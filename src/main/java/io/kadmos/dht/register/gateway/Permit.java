@@ -2,13 +2,13 @@ package io.kadmos.dht.register.gateway;
 
 import java.util.function.Consumer;
 
-/** One of {@link Permits}, for one operation, which holds it at most once. Event loop only. */
+/** One of {@link AsyncSemaphore}, for one operation, which holds it at most once. Event loop only. */
 final class Permit {
 
-    private final Permits permits;
+    private final AsyncSemaphore permits;
     private boolean isHeld;
 
-    Permit(Permits permits) {
+    Permit(AsyncSemaphore permits) {
         this.permits = permits;
     }
 
@@ -18,7 +18,7 @@ final class Permit {
         return isHeld;
     }
 
-    /** Runs a task as soon as it is held, or else {@code refused}; see {@link Permits#acquire}. */
+    /** Runs a task as soon as it is held, or else {@code refused}; see {@link AsyncSemaphore#acquire}. */
     void hold(Deadline deadline, Runnable task, Runnable refused) {
         if (isHeld) {
             task.run();

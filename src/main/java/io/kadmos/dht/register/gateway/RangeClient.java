@@ -22,13 +22,13 @@ public final class RangeClient {
     private static final int VALUES_OF_A_LISTING = 4;
 
     private final RangeContext context;
-    private final Permits permits;
+    private final AsyncSemaphore permits;
 
     /** Lists through the gateway of these registers; {@code comparison} asks a node for newer configurations. */
     public RangeClient(RegisterClient registers, RegisterSettings settings, Consumer<Member> comparison) {
         this.context = new RangeContext(registers.gateway(),
                 (key, deadline, done) -> registers.read(key, deadline.call(), done), comparison);
-        this.permits = new Permits(settings.largestValuesUnderWay() / VALUES_OF_A_LISTING);
+        this.permits = new AsyncSemaphore(settings.largestValuesUnderWay() / VALUES_OF_A_LISTING);
     }
 
     /**

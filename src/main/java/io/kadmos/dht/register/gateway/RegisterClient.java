@@ -61,8 +61,8 @@ public final class RegisterClient {
     private static final int MAX_READS = 128;
 
     private final GatewayContext gateway;
-    private final Permits reads = new Permits(MAX_READS);
-    private final Permits asking = new Permits(MAX_ASKING);
+    private final AsyncSemaphore reads = new AsyncSemaphore(MAX_READS);
+    private final AsyncSemaphore asking = new AsyncSemaphore(MAX_ASKING);
     private final KeyQueues queues;
     private final BooleanSupplier isRestored;
     /** The latest joint change of each key, until it ends. */
@@ -79,7 +79,7 @@ public final class RegisterClient {
         this.gateway = new GatewayContext(slots.table(), locator::locate, members, slots.clock(), slots.loop(),
                 slots.random(),
                 new RoundCount(slots.events()), slots.random().nextLong(),
-                new Permits(settings.largestValuesUnderWay()),
+                new AsyncSemaphore(settings.largestValuesUnderWay()),
                 time, slots.events());
         this.queues = new KeyQueues();
     }

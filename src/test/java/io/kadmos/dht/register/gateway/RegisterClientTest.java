@@ -58,7 +58,7 @@ class RegisterClientTest {
 
     @Test
     void readsBeyondAFullLineAreRefusedAtOnce() {
-        for (int i = 0; i < 2 * Permits.MAX_WAITING; i++) {
+        for (int i = 0; i < 2 * AsyncSemaphore.MAX_WAITING; i++) {
             gateway.registers.read(KEY, CALL, told::add);
         }
         assertThat(told).containsOnly(new NotApplied(Reason.OVERLOADED));

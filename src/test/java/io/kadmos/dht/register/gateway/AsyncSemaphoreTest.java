@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.runtime.FakeLoop;
 
-final class PermitsTest {
+final class AsyncSemaphoreTest {
 
     private final FakeLoop loop = new FakeLoop();
     private final Deadline deadline = Deadline.of(Call.within(Duration.ofSeconds(2)), loop);
-    private final Permits permits = new Permits(2);
+    private final AsyncSemaphore permits = new AsyncSemaphore(2);
     private final List<String> ran = new ArrayList<>();
 
     /** As reads do whose deadlines have passed while the loop stood still. */
     @Test
     void operationsThatEndAtOnceRunOneAfterTheOtherAndNotWithinEachOther() {
-        Permits one = new Permits(1);
+        AsyncSemaphore one = new AsyncSemaphore(1);
         one.acquire(deadline, () -> {}, () -> {});
         for (String name : List.of("first", "second")) {
             one.acquire(deadline, () -> {
@@ -75,7 +75,7 @@ final class PermitsTest {
 
     @Test
     void refusesAtOnceWhenTheLineIsFull() {
-        for (int i = 0; i < 2 + Permits.MAX_WAITING; i++) {
+        for (int i = 0; i < 2 + AsyncSemaphore.MAX_WAITING; i++) {
             enter("x");
         }
         enter("last");

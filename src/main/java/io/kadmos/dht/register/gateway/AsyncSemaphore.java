@@ -10,7 +10,7 @@ import io.kadmos.dht.runtime.EventLoop;
  * deadlines. Above all this bounds the memory for values that are on their way to a gateway: a permit then stands for
  * the largest value, and there are as many as the memory holds. Event loop only.
  */
-final class Permits {
+final class AsyncSemaphore {
 
     /** The bound of the line; a waiting operation holds no value. */
     static final int MAX_WAITING = 4_096;
@@ -21,7 +21,7 @@ final class Permits {
     private boolean isAdmitting;
 
     /** So many permits, at least one. */
-    Permits(int most) {
+    AsyncSemaphore(int most) {
         this.most = Math.max(1, most);
     }
 
