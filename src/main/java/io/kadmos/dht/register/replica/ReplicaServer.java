@@ -38,7 +38,7 @@ public final class ReplicaServer {
     private final Rows rows;
     private final PromiseCeiling ceiling;
     private final Cutoffs cutoffs;
-    private final Turns turns;
+    private final PrepareQueue turns;
 
     /**
      * A server that answers nothing before {@link #register}.
@@ -50,7 +50,7 @@ public final class ReplicaServer {
         this.rows = replica.rows();
         this.ceiling = replica.ceiling();
         this.cutoffs = replica.cutoffs();
-        this.turns = new Turns(loop, patience);
+        this.turns = new PrepareQueue(loop, patience);
     }
 
     /** Registers the three handlers. */

@@ -17,7 +17,7 @@ import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.SampleRows;
 
 /** Three gateways want one key of one replica (protocol.md R23). */
-class TurnsTest {
+class PrepareQueueTest {
 
     private static final Duration USUAL = Duration.ofMillis(10);
     private static final int A = 1;
@@ -26,7 +26,7 @@ class TurnsTest {
 
     private final Row row = SampleRows.empty(new Slot(0), Key.of("key"));
     private final FakeLoop tasks = new FakeLoop();
-    private final Turns turns = new Turns(tasks, _ -> USUAL);
+    private final PrepareQueue turns = new PrepareQueue(tasks, _ -> USUAL);
     private final List<Ballot> promised = new ArrayList<>();
 
     @Test

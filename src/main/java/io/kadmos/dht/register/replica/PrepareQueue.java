@@ -21,7 +21,7 @@ import io.kadmos.dht.storage.Row;
  * longer than an ACCEPT takes to come, since the gateway may have crashed. Safety needs none of this: a promise may
  * come at any time. Event loop only.
  */
-final class Turns {
+final class PrepareQueue {
 
     /** However slow the network is: a gateway has two seconds for an operation. */
     private static final Duration LONGEST = Duration.ofMillis(100);
@@ -35,7 +35,7 @@ final class Turns {
      *
      * @param patience the time in which nearly every answer of the members of a slot comes
      */
-    Turns(EventLoop loop, Function<Slot, Duration> patience) {
+    PrepareQueue(EventLoop loop, Function<Slot, Duration> patience) {
         this.loop = loop;
         this.patience = patience;
     }
