@@ -10,8 +10,8 @@ import io.kadmos.dht.register.gateway.Operation.Result;
 sealed interface Decision {
 
     /** Has a quorum accept a record again unchanged, or a tombstone if the key is absent. */
-    static Decision reaccept(Held current, Ballot ballot, Result result) {
-        Held kept = current.outline() == null ? current.tombstone(ballot) : current;
+    static Decision reaccept(ReplicaValue current, Ballot ballot, Result result) {
+        ReplicaValue kept = current.outline() == null ? current.tombstone(ballot) : current;
         return kept.hasBody() ? new Propose(kept.record(ballot), result) : new NeedsBody();
     }
 

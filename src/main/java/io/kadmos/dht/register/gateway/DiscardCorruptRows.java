@@ -16,7 +16,7 @@ record DiscardCorruptRows(Predicate<Member> isLost) implements Operation {
 
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
-        Held current = promises.newest(ballot.epoch()).at(now, ballot);
+        ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
         return Decision.reaccept(current, ballot, new Result.Kept(current));
     }
 }

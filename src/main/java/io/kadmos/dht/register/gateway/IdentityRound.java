@@ -11,7 +11,7 @@ record IdentityRound() implements Operation {
 
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
-        Held current = promises.newest(ballot.epoch()).at(now, ballot);
+        ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
         Result kept = new Result.Kept(current);
         return promises.areAllAbsent(ballot.epoch())
                 ? new Decision.Answer(kept)

@@ -28,7 +28,7 @@ record KnownReceipts(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Null
     }
 
     /** The register of the receipt was read after a quorum had promised this ballot. */
-    KnownReceipts read(OpId op, Held held, Ballot ballot) {
+    KnownReceipts read(OpId op, ReplicaValue held, Ballot ballot) {
         AppliedOp applied = held.outline() == null ? null : held.outline().lineage().find(op).orElse(null);
         return new KnownReceipts(applied, ballot, chosen, written);
     }

@@ -32,7 +32,7 @@ sealed interface Operation permits IdentityRound, DiscardCorruptRows, Write {
     sealed interface Result {
 
         /** The register holds this, and a quorum has accepted it at the ballot of the round. */
-        record Kept(Held held) implements Result {}
+        record Kept(ReplicaValue held) implements Result {}
 
         /** The mutation is applied. */
         record Done(Applied applied) implements Result {}

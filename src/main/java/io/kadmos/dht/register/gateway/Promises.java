@@ -10,15 +10,15 @@ import io.kadmos.dht.record.Ballot;
  * @param held what each member of the quorum holds
  * @param full whether the disk of a member of the quorum is above its high-water mark
  */
-record Promises(List<Held> held, boolean full) {
+record Promises(List<ReplicaValue> held, boolean full) {
 
     Promises {
         held = List.copyOf(held);
     }
 
     /** What was accepted at the greatest ballot (protocol.md R7). */
-    Held newest(int epoch) {
-        return held.stream().reduce((a, b) -> Held.newer(a, b, epoch)).orElseThrow();
+    ReplicaValue newest(int epoch) {
+        return held.stream().reduce((a, b) -> ReplicaValue.newer(a, b, epoch)).orElseThrow();
     }
 
     /**

@@ -29,7 +29,7 @@ final class Proposal {
     private final Operation operation;
     private final Configuration configuration;
     private final Ballot ballot;
-    private final List<Held> promised = new ArrayList<>();
+    private final List<ReplicaValue> promised = new ArrayList<>();
     /** The votes of the present phase. */
     private Votes votes;
     /** Whether a member has refused in the present phase. */
@@ -108,7 +108,7 @@ final class Proposal {
         return switch (response) {
             case Response.Promised(var outline, var body, var isFull) -> {
                 full |= isFull;
-                yield promised(member, List.of(new Held(outline, body)), now);
+                yield promised(member, List.of(new ReplicaValue(outline, body)), now);
             }
             case Response.Damaged() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
             default -> refusal(member, response);
@@ -116,7 +116,7 @@ final class Proposal {
     }
 
     /** A row that is given up tells nothing: as an absent one it would outrank sound records of earlier epochs. */
-    private Step promised(Member member, List<Held> held, TrustedTime now) {
+    private Step promised(Member member, List<ReplicaValue> held, TrustedTime now) {
         if (!votes.grant(member)) {
             return new Step.Wait();
         }
@@ -124,7 +124,7 @@ final class Proposal {
         if (!votes.isWon()) {
             return new Step.Wait();
         }
-        promises = new Promises(promised.isEmpty() ? List.of(Held.NOTHING) : promised, full);
+        promises = new Promises(promised.isEmpty() ? List.of(ReplicaValue.NOTHING) : promised, full);
         return propose(promises, now);
     }
 

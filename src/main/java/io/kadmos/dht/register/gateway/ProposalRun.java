@@ -249,7 +249,7 @@ final class ProposalRun {
                 DiscardedValues.report(where.slot(), key, Discard.ROUND, gateway.events());
             }
             isLarge = !Bodies.IF_SMALL.carries(record.body().value().length());
-            Held wanted = new Held(record.outline(), null);
+            ReplicaValue wanted = new ReplicaValue(record.outline(), null);
             TrustedTime now = gateway.trustedTime();
             // That a value has ended is told when its tombstone is accepted (protocol.md G5).
             seen = wanted.isExpiredAt(now) ? null : new Seen(wanted.version(now), gateway.loop().uptime());
@@ -325,7 +325,7 @@ final class ProposalRun {
         }
 
         /** Goes on at the same ballot when a receipt is known; without it, the mutation is not applied. */
-        private void goOn(Receipts.Answer answer, BiFunction<Held, KnownReceipts, KnownReceipts> update) {
+        private void goOn(Receipts.Answer answer, BiFunction<ReplicaValue, KnownReceipts, KnownReceipts> update) {
             switch (answer) {
                 case Receipts.Answer.Known(var held) when !deadline.hasPassed() -> {
                     learn(known -> update.apply(held, known));

@@ -20,7 +20,7 @@ import io.kadmos.dht.record.Succession;
 final class QuorumRead {
 
     private final Configuration configuration;
-    private final Map<Member, Held> held = new LinkedHashMap<>();
+    private final Map<Member, ReplicaValue> held = new LinkedHashMap<>();
     private final Votes answers;
 
     QuorumRead(Configuration configuration) {
@@ -40,7 +40,7 @@ final class QuorumRead {
          * @param held what the quorum holds; the body may be missing
          * @param holders the members that hold it, body included
          */
-        record Agreed(Held held, Set<Member> holders) implements Step {}
+        record Agreed(ReplicaValue held, Set<Member> holders) implements Step {}
 
         /** The answers of a quorum do not agree, or no quorum answers. */
         record Disagreement() implements Step {}
@@ -53,7 +53,7 @@ final class QuorumRead {
         return switch (response) {
             case Response.Current(var outline, var body) -> {
                 if (answers.grant(member)) {
-                    held.put(member, new Held(outline, body));
+                    held.put(member, new ReplicaValue(outline, body));
                 }
                 yield step();
             }
@@ -74,7 +74,7 @@ final class QuorumRead {
 
     private Step step() {
         int epoch = configuration.epoch();
-        Optional<Held> newest = held.values().stream().reduce((a, b) -> Held.newer(a, b, epoch));
+        Optional<ReplicaValue> newest = held.values().stream().reduce((a, b) -> ReplicaValue.newer(a, b, epoch));
         if (newest.isEmpty()) {
             return answers.open() > 0 ? new Step.Wait() : new Step.Disagreement();
         }
@@ -96,7 +96,7 @@ final class QuorumRead {
     }
 
     private boolean holds(Member member, Ballot accepted) {
-        Held each = held.get(member);
+        ReplicaValue each = held.get(member);
         return each != null && each.accepted(configuration.epoch()).equals(accepted);
     }
 }

@@ -98,7 +98,7 @@ final class ReadRun {
     sealed interface Ending {
 
         /** With what a quorum holds, body included if it was asked for. */
-        record Agreed(Held held) implements Ending {}
+        record Agreed(ReplicaValue held) implements Ending {}
 
         /** A quorum has answered without agreement, or the value has expired: an identity round has to decide. */
         record NeedsIdentityRound() implements Ending {}
@@ -232,7 +232,7 @@ final class ReadRun {
             }
         }
 
-        private void agreed(Held held, Set<Member> holders) {
+        private void agreed(ReplicaValue held, Set<Member> holders) {
             if (!wantsBody) {
                 finish(new Ending.Agreed(held));
             } else if (held.isExpiredAt(gateway.trustedTime())) {
@@ -250,7 +250,7 @@ final class ReadRun {
          * record any more, the read begins anew. A holder that is sending the body already is not asked
          * for it again: large ones would hold each other up.
          */
-        private void fetchBody(Held agreed, List<Member> holders) {
+        private void fetchBody(ReplicaValue agreed, List<Member> holders) {
             EarlyBody sent = early;
             early = null;
             if (sent != null && holders.contains(sent.member)) {
@@ -263,10 +263,10 @@ final class ReadRun {
             }
         }
 
-        private void take(CallResult result, Held agreed, List<Member> others) {
+        private void take(CallResult result, ReplicaValue agreed, List<Member> others) {
             if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _)
                     && body != null && outline != null && outline.equals(agreed.outline())) {
-                finish(new Ending.Agreed(new Held(outline, body)));
+                finish(new Ending.Agreed(new ReplicaValue(outline, body)));
             } else if (hasAskedEarly) {
                 fetchBody(agreed, others);
             } else { // most likely written while the read waited for its permit: the others have the new value, too

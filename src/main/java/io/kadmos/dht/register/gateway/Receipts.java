@@ -40,7 +40,7 @@ final class Receipts {
     sealed interface Answer {
 
         /** A quorum holds this; whether it is a receipt, its lineage tells. */
-        record Known(Held held) implements Answer {}
+        record Known(ReplicaValue held) implements Answer {}
 
         /** There is no answer. */
         record Missing(NotApplied.Reason reason) implements Answer {}
@@ -77,7 +77,7 @@ final class Receipts {
     private void run(Key receipt, Operation operation, Consumer<Answer> done) {
         new ProposalRun(gateway, receipt, operation, deadline, ending -> done.accept(switch (ending) {
             case Ending.Succeeded(Result.Kept(var held), _, _, _) -> new Answer.Known(held);
-            case Ending.Succeeded _ -> new Answer.Known(Held.NOTHING);
+            case Ending.Succeeded _ -> new Answer.Known(ReplicaValue.NOTHING);
             case Ending.NothingDone(var reason) -> new Answer.Missing(reason);
             case Ending.Uncertain() -> new Answer.Missing(NotApplied.Reason.NO_QUORUM);
         })).start();

@@ -247,7 +247,7 @@ public final class RegisterClient {
 
     private Optional<Version> version(CallResult result) {
         return result instanceof CallResult.Answered(Response.Current(var outline, _), _)
-                ? new Held(outline, null).version(gateway.trustedTime())
+                ? new ReplicaValue(outline, null).version(gateway.trustedTime())
                 : Optional.empty();
     }
 
@@ -267,9 +267,9 @@ public final class RegisterClient {
         Duration share = deadline.share(2);
         gateway.members().ask(members.next(), query, deadline.call(share), result -> {
             if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _)) {
-                Held held = new Held(outline, body);
+                ReplicaValue held = new ReplicaValue(outline, body);
                 boolean gone = held.isExpiredAt(gateway.trustedTime());
-                done.accept(gone ? Held.NOTHING.read() : held.read());
+                done.accept(gone ? ReplicaValue.NOTHING.read() : held.read());
             } else if (result instanceof CallResult.Answered(Response.WrongEpoch(var newer), _)
                     && newer.isAfter(query.where().epoch())) {
                 gateway.table().learn(query.where().slot(), newer);

@@ -109,14 +109,14 @@ sealed class Write implements Operation permits ReceiptWrite {
     }
 
     /** Learns that a quorum has accepted this record at one ballot of its epoch. */
-    void learnChosen(Held record) {
+    void learnChosen(ReplicaValue record) {
         if (record.outline() != null && isLeftBehindBy(record.outline())) {
             sent = null;
         }
     }
 
     /** The result of a write that a chosen record remembers; empty if it does not, or only a round tells its value. */
-    Optional<Result> resultIn(Held chosen) {
+    Optional<Result> resultIn(ReplicaValue chosen) {
         if (chosen.outline() == null) {
             return Optional.empty();
         }
@@ -157,8 +157,8 @@ sealed class Write implements Operation permits ReceiptWrite {
     /** Decides what a round proposes at its ballot, over the newest record among the promises. */
     @Override
     public Decision decide(Promises promises, Ballot ballot, TrustedTime now) {
-        Held newest = promises.newest(ballot.epoch());
-        Held current = newest.at(now, ballot);
+        ReplicaValue newest = promises.newest(ballot.epoch());
+        ReplicaValue current = newest.at(now, ballot);
         if (promises.areChosen(ballot.epoch())) {
             learnChosen(newest);
         }
@@ -199,7 +199,7 @@ sealed class Write implements Operation permits ReceiptWrite {
      * Applies the function to the newest value. What comes of it may differ from round to round, so each has a version
      * of its own: a version never names two values (protocol.md R1, R20).
      */
-    private Decision update(Effect.Update update, Held current, Promises promises, Ballot ballot) {
+    private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot) {
         if (!current.hasBody()) {
             return new Decision.NeedsBody();
         }
@@ -246,7 +246,7 @@ sealed class Write implements Operation permits ReceiptWrite {
      * Sees to the receipt of a write before the record forgets it. Only a write that is chosen may have one: a receipt
      * of any other would tell a client that a write was applied which never was.
      */
-    private Decision secure(AppliedOp leaving, Held current, Promises promises, Ballot ballot) {
+    private Decision secure(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
         return promises.areChosen(ballot.epoch()) || leaving.op().equals(receipts.chosen())
                 ? new Decision.WriteReceipt(leaving)
                 : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
@@ -267,7 +267,7 @@ sealed class Write implements Operation permits ReceiptWrite {
         fenceStep = next.fenceStep();
         Outline outline = behind.with(next);
         Body made = mutation.effect() instanceof Effect.Update ? body : null;
-        Applied applied = new Applied(version, write.created(), new Held(outline, body).expiry(),
+        Applied applied = new Applied(version, write.created(), new ReplicaValue(outline, body).expiry(),
                 OptionalLong.of(next.fence(next.chainCount())), made);
         return new Decision.Propose(new StoredRecord(outline, body == null ? Body.NONE : body),
                 new Result.Done(applied));
@@ -288,14 +288,14 @@ sealed class Write implements Operation permits ReceiptWrite {
      * R10). Over nothing there is nothing to accept, unless an ACCEPT of the mutation was sent: a member that has not
      * promised may hold it, and would hand it to the next proposer. A tombstone outranks it.
      */
-    private Decision keep(Held current, Promises promises, Ballot ballot, Result result) {
+    private Decision keep(ReplicaValue current, Promises promises, Ballot ballot, Result result) {
         return isSent() || !promises.areAllAbsent(ballot.epoch())
                 ? Decision.reaccept(current, ballot, result)
                 : new Decision.Answer(result);
     }
 
     /** What a write has done that the record remembers. */
-    private Applied applied(AppliedOp own, Held current) {
+    private Applied applied(AppliedOp own, ReplicaValue current) {
         Outline outline = Objects.requireNonNull(current.outline());
         boolean stillThere = outline.version().equals(own.version());
         long fence = outline.lineage().fence(outline.lineage().countBefore(own) + own.writes());

@@ -20,9 +20,9 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.Held;
 import io.kadmos.dht.register.gateway.PreferredMembers;
 import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.gateway.ReplicaValue;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
@@ -159,7 +159,7 @@ final class SlotPull {
         members.ask(source, new Query(where, key, Bodies.ALWAYS), CALL, result -> {
             if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _) && outline != null
                     && outline.accepted().epoch() == where.epoch()) {
-                accept(key, new Held(outline, body).record(outline.accepted()), goOn);
+                accept(key, new ReplicaValue(outline, body).record(outline.accepted()), goOn);
             } else {
                 goOn.run();
             }

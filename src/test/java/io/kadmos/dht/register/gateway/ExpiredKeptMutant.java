@@ -11,7 +11,7 @@ final class ExpiredKeptMutant {
 
     static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
-        Held newest = promises.newest(ballot.epoch());
+        ReplicaValue newest = promises.newest(ballot.epoch());
         return decision instanceof Decision.Propose(_, Result.Failed failed) && newest.isExpiredAt(now)
                 && newest.hasBody() ? new Decision.Propose(newest.record(ballot), failed) : decision;
     }

@@ -5,7 +5,7 @@ final class FirstPromiseTakenMutant {
 
     private FirstPromiseTakenMutant() {}
 
-    static Held newest(Promises promises, int epoch) {
+    static ReplicaValue newest(Promises promises, int epoch) {
         return promises.held().getFirst();
     }
 }

@@ -90,7 +90,7 @@ class JointUpdateTest {
         assertThat(change.join(part(2, "b"), DEADLINE.minusMillis(1))).isFalse();
         assertThat(change.join(part(2, "b"), DEADLINE.plusMillis(1_001))).isFalse();
         assertThat(change.join(part(2, "b"), DEADLINE.plusMillis(1_000))).isTrue();
-        round(100, Held.NOTHING);
+        round(100, ReplicaValue.NOTHING);
         assertThat(change.join(part(3, "c"), DEADLINE)).isFalse();
     }
 
@@ -131,7 +131,7 @@ class JointUpdateTest {
                 version(number), told::add);
     }
 
-    private Propose round(int counter, Held newest) {
+    private Propose round(int counter, ReplicaValue newest) {
         return (Propose) operation.decide(new Promises(List.of(newest), false), ballot(counter), TIME);
     }
 

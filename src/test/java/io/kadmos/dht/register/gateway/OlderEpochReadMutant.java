@@ -19,20 +19,20 @@ final class OlderEpochReadMutant {
 
     /** A quorum of five members, which a slot has in the runs that show this mutant. */
     private static final int QUORUM = 3;
-    private static final Map<QuorumRead, Map<Member, Held>> HELD = new WeakHashMap<>();
+    private static final Map<QuorumRead, Map<Member, ReplicaValue>> HELD = new WeakHashMap<>();
 
     static Step answered(QuorumRead read, Member member, Response response) {
         Step step = read.answered(member, response);
         if (response instanceof Response.Current(var outline, var body)) {
-            Map<Member, Held> all = HELD.computeIfAbsent(read, _ -> new HashMap<>());
-            all.put(member, new Held(outline, body));
+            Map<Member, ReplicaValue> all = HELD.computeIfAbsent(read, _ -> new HashMap<>());
+            all.put(member, new ReplicaValue(outline, body));
             return step instanceof Step.Agreed || !read.hasQuorum() ? step : agreed(all).orElse(step);
         }
         return step;
     }
 
     /** Agreed as soon as a quorum of members holds the same ballot. */
-    private static Optional<Step> agreed(Map<Member, Held> all) {
+    private static Optional<Step> agreed(Map<Member, ReplicaValue> all) {
         return all.values().stream().filter(held -> held.outline() != null && held.hasBody()).<Step>mapMulti(
                 (held, found) -> {
                     Ballot accepted = held.accepted(0);

@@ -50,7 +50,7 @@ class OperationTest {
 
     @Test
     void aPutOverNothingCreates() {
-        Propose propose = propose(write(put("new", Conditions.NONE)), Held.NOTHING, Held.NOTHING);
+        Propose propose = propose(write(put("new", Conditions.NONE)), ReplicaValue.NOTHING, ReplicaValue.NOTHING);
         assertThat(propose.result()).isEqualTo(done(VERSION, true, 1));
         assertThat(propose.record().body()).isEqualTo(body("new"));
         assertThat(propose.record().accepted()).isEqualTo(BALLOT);
@@ -68,19 +68,19 @@ class OperationTest {
 
     @Test
     void aPutOverATombstoneCreates() {
-        Propose propose = propose(write(put("new", CREATE_ONLY)), held(tombstone(2)), Held.NOTHING);
+        Propose propose = propose(write(put("new", CREATE_ONLY)), held(tombstone(2)), ReplicaValue.NOTHING);
         assertThat(propose.result()).isEqualTo(done(VERSION, true, 3));
     }
 
     @Test
     void aDeleteSetsATombstone() {
         Write delete = write(new Mutation(OP, Conditions.NONE, new Effect.Delete()));
-        assertThat(propose(delete, held(record(1, "old")), Held.NOTHING).record().outline().tombstone()).isTrue();
+        assertThat(propose(delete, held(record(1, "old")), ReplicaValue.NOTHING).record().outline().tombstone()).isTrue();
     }
 
     @Test
     void aFailedConditionHasTheRecordAcceptedAgainBeforeItIsTold() {
-        Propose propose = propose(write(put("new", CREATE_ONLY)), held(record(3, "there")), Held.NOTHING);
+        Propose propose = propose(write(put("new", CREATE_ONLY)), held(record(3, "there")), ReplicaValue.NOTHING);
         assertThat(propose.result()).isEqualTo(new Result.Failed(Optional.of(version(3))));
         assertThat(propose.record()).isEqualTo(record(3, "there").at(BALLOT));
     }
@@ -88,7 +88,7 @@ class OperationTest {
     @Test
     void aFailedConditionOverNothingAtAllIsToldAtOnce() {
         Conditions onlyReplace = new Conditions(new Tags.Any(), null);
-        assertThat(write(put("new", onlyReplace)).decide(promises(Held.NOTHING, Held.NOTHING), BALLOT, TIME))
+        assertThat(write(put("new", onlyReplace)).decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), BALLOT, TIME))
                 .isEqualTo(new Decision.Answer(new Result.Failed(Optional.empty())));
     }
 
@@ -96,8 +96,8 @@ class OperationTest {
     @Test
     void aFailedConditionOverNothingIsAcceptedFirstIfTheWriteWasSentBefore() {
         Write write = write(put("new", new Conditions(new Tags.Any(), null)));
-        propose(write, held(record(3, "there")), Held.NOTHING);
-        Propose propose = propose(write, Held.NOTHING, Held.NOTHING);
+        propose(write, held(record(3, "there")), ReplicaValue.NOTHING);
+        Propose propose = propose(write, ReplicaValue.NOTHING, ReplicaValue.NOTHING);
         assertThat(propose.result()).isEqualTo(new Result.Failed(Optional.empty()));
         assertThat(propose.record().outline().tombstone()).isTrue();
     }
@@ -111,7 +111,7 @@ class OperationTest {
     @Test
     void aRetryRecognisesItsOwnWriteAndAppliesNothing() {
         Write operation = write(put("new", CREATE_ONLY));
-        StoredRecord own = propose(operation, Held.NOTHING, Held.NOTHING).record();
+        StoredRecord own = propose(operation, ReplicaValue.NOTHING, ReplicaValue.NOTHING).record();
         Propose again = (Propose) operation.decide(promises(held(own)), ballot(200), TIME);
         assertThat(again.record()).isEqualTo(own.at(ballot(200)));
         assertThat(again.result()).isEqualTo(done(VERSION, true, 1));
@@ -163,7 +163,7 @@ class OperationTest {
         Conditions ifFirst = new Conditions(new Tags.OneOf(Set.of(version(1))), null);
         Write operation = write(put("new", ifFirst));
         propose(operation, held(record(1, "old")));
-        Held later = held(record(ballot(101), 2, "later", Outline.NEVER));
+        ReplicaValue later = held(record(ballot(101), 2, "later", Outline.NEVER));
         operation.decide(promises(later, held(record(1, "old"))), ballot(200), TIME);
         assertThat(operation.isSent()).as("the later one may not be chosen").isTrue();
         operation.decide(promises(later, later), ballot(201), TIME);
@@ -186,7 +186,7 @@ class OperationTest {
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         assertThat(operation.resultIn(held(behind(own, 3)))).contains(done(VERSION, false, 2));
         assertThat(operation.resultIn(held(record(2, "another")))).isEmpty();
-        assertThat(operation.resultIn(Held.NOTHING)).isEmpty();
+        assertThat(operation.resultIn(ReplicaValue.NOTHING)).isEmpty();
     }
 
     @Test
@@ -204,7 +204,7 @@ class OperationTest {
         Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
         Ballot later = new Ballot(EPOCH + 1, BALLOT.hlc() + 1, 7);
-        assertThat(operation.decide(promises(Held.NOTHING, Held.NOTHING), later, TIME))
+        assertThat(operation.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), later, TIME))
                 .isEqualTo(new Decision.Untraceable());
     }
 
@@ -241,7 +241,7 @@ class OperationTest {
     void aValueEndsWhenTheGatewaySaid() {
         Mutation mutation = new Mutation(OP, Conditions.NONE, new Effect.Put(body("new"), Duration.ofSeconds(30)));
         Instant end = NOW.plusSeconds(30);
-        Propose propose = propose(new Write(mutation, VERSION, Optional.of(end)), Held.NOTHING);
+        Propose propose = propose(new Write(mutation, VERSION, Optional.of(end)), ReplicaValue.NOTHING);
         assertThat(propose.record().outline().expiresAtMillis()).isEqualTo(end.toEpochMilli());
     }
 
@@ -254,8 +254,8 @@ class OperationTest {
     @Test
     void whatIsAbsentInThisEpochBeatsAStragglerOfAnOlderOne() {
         Ballot older = new Ballot(EPOCH - 1, BALLOT.hlc(), 7);
-        Held straggler = held(record(older, 1, "straggler", Outline.NEVER));
-        Propose propose = propose(new IdentityRound(), straggler, Held.NOTHING);
+        ReplicaValue straggler = held(record(older, 1, "straggler", Outline.NEVER));
+        Propose propose = propose(new IdentityRound(), straggler, ReplicaValue.NOTHING);
         assertThat(propose.record().outline().tombstone()).isTrue();
         assertThat(propose.record().outline().version().isOfExpiry()).isFalse();
         assertThat(((Result.Kept) propose.result()).held().read().value()).isEmpty();
@@ -274,7 +274,7 @@ class OperationTest {
         return new Write(mutation, VERSION, Optional.empty());
     }
 
-    private static Propose propose(Operation operation, Held... held) {
+    private static Propose propose(Operation operation, ReplicaValue... held) {
         return (Propose) operation.decide(promises(held), BALLOT, TIME);
     }
 
@@ -296,21 +296,21 @@ class OperationTest {
         assertThat(propose.record().body()).isEqualTo(body("ab"));
         assertThat(applied(propose).value()).isEqualTo(body("ab"));
         assertThat(propose.record().outline().expiresAtMillis()).isEqualTo(there.outline().expiresAtMillis());
-        assertThat(propose(write(appending("b")), Held.NOTHING).record().body()).isEqualTo(body("b"));
+        assertThat(propose(write(appending("b")), ReplicaValue.NOTHING).record().body()).isEqualTo(body("b"));
     }
 
     @Test
     void anInitialTtlAppliesOnlyIfTheUpdateCreatesTheKey() {
         long initial = NOW.plusSeconds(60).toEpochMilli();
         long running = NOW.plusSeconds(9).toEpochMilli();
-        assertThat(expiryWithInitialTtl(Held.NOTHING)).isEqualTo(initial);
+        assertThat(expiryWithInitialTtl(ReplicaValue.NOTHING)).isEqualTo(initial);
         assertThat(expiryWithInitialTtl(held(record(ballot(3), 3, "a", running)))).isEqualTo(running);
         assertThat(expiryWithInitialTtl(held(record(1, "a")))).isEqualTo(Outline.NEVER);
         assertThat(expiryWithInitialTtl(held(record(ballot(3), 3, "a", NOW.minusSeconds(9).toEpochMilli()))))
                 .isEqualTo(initial);
     }
 
-    private static long expiryWithInitialTtl(Held present) {
+    private static long expiryWithInitialTtl(ReplicaValue present) {
         Effect update = new Effect.Update(_ -> new Next.Value(body("1")), Duration.ofSeconds(60), true);
         return propose(new Write(new Mutation(OP, Conditions.NONE, update), VERSION,
                 Optional.of(NOW.plusSeconds(60))), present).record().outline().expiresAtMillis();
@@ -346,7 +346,7 @@ class OperationTest {
     void aRetryIsToldWhatItsFunctionMadeWhileThatIsThere() {
         Instant end = NOW.plusSeconds(30);
         Write operation = new Write(appending("b"), VERSION, Optional.of(end));
-        StoredRecord own = propose(operation, Held.NOTHING).record();
+        StoredRecord own = propose(operation, ReplicaValue.NOTHING).record();
         Applied there = applied((Propose) operation.decide(promises(held(own)), ballot(200), TIME));
         assertThat(there.value()).isEqualTo(body("b"));
         assertThat(there.expiresAt()).isEqualTo(end);

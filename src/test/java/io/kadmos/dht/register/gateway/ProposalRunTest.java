@@ -55,7 +55,7 @@ import io.kadmos.dht.register.gateway.ProposalRun.Ending;
 class ProposalRunTest {
 
     private static final StoredRecord LARGE = record(2, "x".repeat(Bodies.SMALL_BYTES + 1));
-    private static final Held FORGETFUL = held(record(Lineage.REMEMBERED + 1, "busy"));
+    private static final ReplicaValue FORGETFUL = held(record(Lineage.REMEMBERED + 1, "busy"));
     private static final Mutation PUT = put("new", Conditions.NONE);
     private static final Mutation KEYED = new Mutation(new OpId(1, 1), Conditions.NONE, PUT.effect());
     private static final Ballot RIVAL = ballot(1_000);

@@ -46,7 +46,7 @@ class QuorumReadTest {
     @Test
     void aQuorumThatHoldsNothingAgrees() {
         read.answered(A, NOTHING);
-        assertThat(read.answered(C, NOTHING)).isEqualTo(new Step.Agreed(Held.NOTHING, Set.of(A, C)));
+        assertThat(read.answered(C, NOTHING)).isEqualTo(new Step.Agreed(ReplicaValue.NOTHING, Set.of(A, C)));
     }
 
     @Test

@@ -72,7 +72,7 @@ class ReadRunTest {
 
     @Test
     void aReadBeginsAnewWhenTheValueIsReplacedBeforeItIsFetched() {
-        Held newer = held(record(3, "newer"));
+        ReplicaValue newer = held(record(3, "newer"));
         gateway.takePermits(PERMITS / 2);
         read();
         gateway.answer(current(outlineOnly(LARGE)), A, B);
@@ -108,7 +108,7 @@ class ReadRunTest {
         gateway.answer(new NotActive(), A);
         gateway.answer(NOTHING, B, C);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.Agreed(Held.NOTHING));
+        assertThat(told).containsExactly(new Ending.Agreed(ReplicaValue.NOTHING));
         assertThat(gateway.sought).isEmpty();
     }
 

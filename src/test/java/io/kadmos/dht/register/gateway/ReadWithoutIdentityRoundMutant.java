@@ -15,19 +15,19 @@ import io.kadmos.dht.register.gateway.QuorumRead.Step;
 final class ReadWithoutIdentityRoundMutant {
 
     private static final int EPOCH = 1;
-    private static final Map<QuorumRead, List<Held>> ANSWERS = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<QuorumRead, List<ReplicaValue>> ANSWERS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private ReadWithoutIdentityRoundMutant() {}
 
     static Step answered(QuorumRead read, Member member, Response response) {
         Step step = read.answered(member, response);
-        List<Held> answers = ANSWERS.computeIfAbsent(read, _ -> new ArrayList<>());
+        List<ReplicaValue> answers = ANSWERS.computeIfAbsent(read, _ -> new ArrayList<>());
         if (response instanceof Response.Current(var outline, var body)) {
-            answers.add(new Held(outline, body));
+            answers.add(new ReplicaValue(outline, body));
         }
         boolean undecided = step instanceof Step.Wait || step instanceof Step.Disagreement;
         return undecided && read.hasQuorum()
-                ? new Step.Agreed(answers.stream().reduce((a, b) -> Held.newer(a, b, EPOCH)).orElseThrow(),
+                ? new Step.Agreed(answers.stream().reduce((a, b) -> ReplicaValue.newer(a, b, EPOCH)).orElseThrow(),
                         Set.of(member))
                 : step;
     }

@@ -60,7 +60,7 @@ public final class ReceiptCases {
         Write retry = write(op, new Conditions(null, new Tags.Any()));
         Promises before = promises(outlineOnly(record(WRITES, "there")));
         boolean isSought = retry.decide(before, ballot(WRITES), TIME).equals(new Decision.FindReceipt(op));
-        retry.learn(known -> known.read(op, Held.NOTHING, ballot(WRITES)));
+        retry.learn(known -> known.read(op, ReplicaValue.NOTHING, ballot(WRITES)));
         if (!isSought || !(retry.decide(before, ballot(WRITES), TIME) instanceof Decision.NeedsBody)) {
             return Optional.empty();
         }

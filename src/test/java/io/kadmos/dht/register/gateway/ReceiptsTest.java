@@ -78,7 +78,7 @@ class ReceiptsTest {
     @Test
     void aReceiptTellsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
-        StoredRecord receipt = propose(new ReceiptWrite(first), Held.NOTHING, Held.NOTHING).record();
+        StoredRecord receipt = propose(new ReceiptWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record();
         assertThat(receipt.outline().tombstone()).isTrue();
         Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
         Promises later = promises(held(record(20, "later")));
@@ -93,7 +93,7 @@ class ReceiptsTest {
     void aWriteThatWasTakenForANewOneHasANewReceipt() {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
-        Held old = held(propose(new ReceiptWrite(first), Held.NOTHING, Held.NOTHING).record());
+        ReplicaValue old = held(propose(new ReceiptWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record());
         assertThat(propose(new ReceiptWrite(first), old).record().outline().lineage().newest()).containsExactly(first);
         assertThat(propose(new ReceiptWrite(second), old).record().outline().lineage().find(first.op()))
                 .contains(second);
@@ -101,7 +101,7 @@ class ReceiptsTest {
 
     @Test
     void onlyAWriteThatIsChosenHasAReceipt() {
-        Held straggler = held(ReceiptCases.rememberedLast(KEYED));
+        ReplicaValue straggler = held(ReceiptCases.rememberedLast(KEYED));
         Promises promises = promises(straggler, held(record(1, "old")));
         Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises, BALLOT, TIME)).isInstanceOfSatisfying(Propose.class,
@@ -118,7 +118,7 @@ class ReceiptsTest {
         Promises forgetful = promises(held(record(Lineage.REMEMBERED + 1, "one forgotten")));
         for (Ballot round : List.of(ballot(200), ballot(300))) {
             assertThat(write.decide(forgetful, round, TIME)).isEqualTo(new Decision.FindReceipt(KEYED));
-            write.learn(known -> known.read(KEYED, Held.NOTHING, round));
+            write.learn(known -> known.read(KEYED, ReplicaValue.NOTHING, round));
             assertThat(write.decide(forgetful, round, TIME)).isInstanceOf(Propose.class);
         }
     }
@@ -127,7 +127,7 @@ class ReceiptsTest {
         return new Write(mutation, version(50), Optional.empty());
     }
 
-    private static Propose propose(Operation operation, Held... held) {
+    private static Propose propose(Operation operation, ReplicaValue... held) {
         return (Propose) operation.decide(promises(held), BALLOT, TIME);
     }
 }

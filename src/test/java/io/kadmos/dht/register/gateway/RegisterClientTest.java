@@ -39,7 +39,7 @@ import io.kadmos.dht.rpc.CallResult;
 
 class RegisterClientTest {
 
-    private static final Held VALUE = held(record(2, "v"));
+    private static final ReplicaValue VALUE = held(record(2, "v"));
 
     private final ScriptedGateway gateway = ScriptedGateway.formed();
     private final List<Object> told = new ArrayList<>();

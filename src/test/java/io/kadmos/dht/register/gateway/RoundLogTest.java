@@ -37,7 +37,7 @@ class RoundLogTest {
 
     @Test
     void anExplanationTellsWhoAnsweredWhatAndWhen() {
-        Held value = held(record(2, "v"));
+        ReplicaValue value = held(record(2, "v"));
         gateway.registers.explain(KEY, CALL, told::add);
         gateway.answer(NOTHING, A);
         gateway.pass(ofMillis(3));

@@ -76,16 +76,16 @@ public final class Samples {
                 Body.NONE);
     }
 
-    public static Held held(StoredRecord record) {
-        return new Held(record.outline(), record.body());
+    public static ReplicaValue held(StoredRecord record) {
+        return new ReplicaValue(record.outline(), record.body());
     }
 
     /** What a quorum promises whose members hold this. */
-    static Promises promises(Held... held) {
+    static Promises promises(ReplicaValue... held) {
         return new Promises(List.of(held), false);
     }
 
-    public static Held outlineOnly(StoredRecord record) {
-        return new Held(record.outline(), null);
+    public static ReplicaValue outlineOnly(StoredRecord record) {
+        return new ReplicaValue(record.outline(), null);
     }
 }

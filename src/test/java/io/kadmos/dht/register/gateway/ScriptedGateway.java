@@ -49,7 +49,7 @@ final class ScriptedGateway {
     /** The longest pause before a second round. */
     static final Duration PAUSE = ofMillis(40);
     static final int PERMITS = 8;
-    static final Response NOTHING = current(Held.NOTHING);
+    static final Response NOTHING = current(ReplicaValue.NOTHING);
     static final Response PROMISE = new Response.Promised(null, null, false);
     static final StoredRecord EXPIRED = record(ballot(1), 1, "over", NOW.toEpochMilli());
 
@@ -87,11 +87,11 @@ final class ScriptedGateway {
         return gateway;
     }
 
-    static Response current(Held held) {
+    static Response current(ReplicaValue held) {
         return new Response.Current(held.outline(), held.body());
     }
 
-    static Response promised(Held held) {
+    static Response promised(ReplicaValue held) {
         return new Response.Promised(held.outline(), held.body(), false);
     }
 

@@ -34,11 +34,11 @@ public final class SentCases {
         Write write = new Write(
                 new Mutation(OpId.once(seed), ifThere, new Effect.Put(body("new"), null)), version(2),
                 Optional.empty());
-        if (!(write.decide(promises(held(record(1, "there")), Held.NOTHING), ballot(2),
+        if (!(write.decide(promises(held(record(1, "there")), ReplicaValue.NOTHING), ballot(2),
                 TIME) instanceof Decision.Propose)) {
             return Optional.empty();
         }
         return Optional
-                .of(write.decide(promises(Held.NOTHING, Held.NOTHING), ballot(3), TIME) instanceof Decision.Answer);
+                .of(write.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), ballot(3), TIME) instanceof Decision.Answer);
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.register.Read;
 
-class HeldTest {
+class ReplicaValueTest {
 
     @Test
     void aValueIsReadWithItsVersionAndItsEnd() {
@@ -31,7 +31,7 @@ class HeldTest {
 
     @Test
     void aTombstoneIsReadAsNothing() {
-        assertThat(held(tombstone(3)).read()).isEqualTo(Held.NOTHING.read()).isEqualTo(new Read(Optional.empty()));
+        assertThat(held(tombstone(3)).read()).isEqualTo(ReplicaValue.NOTHING.read()).isEqualTo(new Read(Optional.empty()));
     }
 
     @Test

@@ -20,10 +20,10 @@ import io.kadmos.dht.register.Read;
  * @param outline of the record; null if the replica holds nothing
  * @param body of the record; null if the replica holds nothing or left the body out
  */
-public record Held(@Nullable Outline outline, @Nullable Body body) {
+public record ReplicaValue(@Nullable Outline outline, @Nullable Body body) {
 
     /** The replica holds no row for the key. */
-    static final Held NOTHING = new Held(null, null);
+    static final ReplicaValue NOTHING = new ReplicaValue(null, null);
 
     /** The accepted ballot; an absent key counts as accepted at the floor of the epoch (protocol.md R6). */
     Ballot accepted(int epoch) {
@@ -31,7 +31,7 @@ public record Held(@Nullable Outline outline, @Nullable Body body) {
     }
 
     /** Returns the answer with the greater ballot; of two with the same ballot, one with a body. */
-    static Held newer(Held a, Held b, int epoch) {
+    static ReplicaValue newer(ReplicaValue a, ReplicaValue b, int epoch) {
         int order = a.accepted(epoch).compareTo(b.accepted(epoch));
         return order > 0 || (order == 0 && a.hasBody()) ? a : b;
     }
@@ -62,16 +62,16 @@ public record Held(@Nullable Outline outline, @Nullable Body body) {
     }
 
     /** The value at a time: this one, or the tombstone that a round at this ballot writes for an expired value. */
-    Held at(TrustedTime now, Ballot ballot) {
+    ReplicaValue at(TrustedTime now, Ballot ballot) {
         return isExpiredAt(now) ? tombstone(ballot) : this;
     }
 
     /** The tombstone that replaces an expired value or an absent key. Its version is derived from the ballot. */
-    Held tombstone(Ballot ballot) {
+    ReplicaValue tombstone(Ballot ballot) {
         Version version = outline == null
                 ? new Version(ballot.hlc(), ballot.proposer())
                 : Version.ofExpiry(ballot.hlc());
-        return new Held(new Outline(ballot, version, true, Outline.NEVER, lineage(ballot.epoch())), Body.NONE);
+        return new ReplicaValue(new Outline(ballot, version, true, Outline.NEVER, lineage(ballot.epoch())), Body.NONE);
     }
 
     /** The write history of the record; a new one that starts in this epoch if the key is absent. */
