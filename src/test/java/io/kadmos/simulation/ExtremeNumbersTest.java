@@ -35,7 +35,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSuccession;
@@ -134,7 +134,7 @@ class ExtremeNumbersTest {
 
     private Stream<Message> requests() {
         Ballot ballot = new Ballot(1, now() + tried, 7);
-        StoredRecord record = new StoredRecord(new Outline(ballot, new Version(now(), 7), false, now() >>> 16,
+        StoredRecord record = new StoredRecord(new RecordHeader(ballot, new Version(now(), 7), false, now() >>> 16,
                 Lineage.beginningIn(1)), Scenario.body("x"));
         Succession next = new Succession(new Configuration(1, members), new Configuration(2, members));
         SlotSuccession told = new SlotSuccession(SLOT, next);

@@ -3,7 +3,7 @@ package io.kadmos.dht.message;
 import java.util.List;
 
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 
 /** Bounds that several messages check; a value out of bounds is an {@link IllegalArgumentException}. */
 final class Bounds {
@@ -31,7 +31,7 @@ final class Bounds {
     }
 
     /** Checks the numbers of an outline, which this node counts on from and makes times of (protocol.md W14). */
-    static void outline(Outline outline) {
+    static void outline(RecordHeader outline) {
         reading(outline.accepted().hlc());
         reading(outline.version().hlc());
         outline.lineage().newest().forEach(applied -> reading(applied.version().hlc()));

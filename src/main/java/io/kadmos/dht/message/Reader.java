@@ -21,8 +21,8 @@ import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.RecordCodec;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSuccession;
@@ -159,7 +159,7 @@ final class Reader {
         return ballot;
     }
 
-    Outline outline() {
+    RecordHeader outline() {
         return checked(RecordCodec.readOutline(buffer));
     }
 
@@ -198,7 +198,7 @@ final class Reader {
         return length;
     }
 
-    private static Outline checked(Outline outline) {
+    private static RecordHeader checked(RecordHeader outline) {
         Bounds.outline(outline);
         return outline;
     }

@@ -13,7 +13,7 @@ import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -148,7 +148,7 @@ public sealed interface Response extends Message {
      * @param outline null where the replica holds no record of the key
      * @param body null where there is no record, or where the question wants no body of this size
      */
-    record Current(@Nullable Outline outline, @Nullable Body body) implements Response {}
+    record Current(@Nullable RecordHeader outline, @Nullable Body body) implements Response {}
 
     /**
      * Answers {@link Request.Prepare}: the replica promises not to take part in lower ballots (protocol.md R2), and
@@ -157,7 +157,7 @@ public sealed interface Response extends Message {
      * @param full whether the disk is above its high-water mark, so that the gateway applies no write that needs more
      *     space
      */
-    record Promised(@Nullable Outline outline, @Nullable Body body, boolean full) implements Response {}
+    record Promised(@Nullable RecordHeader outline, @Nullable Body body, boolean full) implements Response {}
 
     /** Answers {@link Request.Accept}: the record is accepted and durable at the answerer. */
     record Accepted() implements Response {}

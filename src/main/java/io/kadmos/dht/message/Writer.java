@@ -21,8 +21,8 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
-import io.kadmos.dht.record.Outline;
 import io.kadmos.dht.record.RecordCodec;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -190,7 +190,7 @@ final class Writer {
         return this;
     }
 
-    Writer outline(Outline outline) {
+    Writer outline(RecordHeader outline) {
         RecordCodec.write(outline, room(RecordCodec.size(outline)));
         return this;
     }

@@ -55,19 +55,19 @@ public final class RecordCodec {
 
     /** Reads a record. */
     public static StoredRecord readRecord(ByteBuffer in) {
-        Outline outline = readOutline(in);
+        RecordHeader outline = readOutline(in);
         return new StoredRecord(outline, outline.tombstone() ? Body.NONE : readBody(in));
     }
 
     /** The bytes that an outline takes. */
-    public static int size(Outline outline) {
-        int expiryBytes = outline.expiresAtMillis() == Outline.NEVER ? 0 : Long.BYTES;
+    public static int size(RecordHeader outline) {
+        int expiryBytes = outline.expiresAtMillis() == RecordHeader.NEVER ? 0 : Long.BYTES;
         return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(outline.lineage());
     }
 
     /** Appends an outline. */
-    public static void write(Outline outline, ByteBuffer out) {
-        boolean expires = outline.expiresAtMillis() != Outline.NEVER;
+    public static void write(RecordHeader outline, ByteBuffer out) {
+        boolean expires = outline.expiresAtMillis() != RecordHeader.NEVER;
         out.put((byte) ((outline.tombstone() ? TOMBSTONE : 0) | (expires ? EXPIRES : 0)));
         write(outline.accepted(), out);
         write(outline.version(), out);
@@ -78,15 +78,15 @@ public final class RecordCodec {
     }
 
     /** Reads an outline. */
-    public static Outline readOutline(ByteBuffer in) {
+    public static RecordHeader readOutline(ByteBuffer in) {
         int flags = in.get();
         if ((flags & ~(TOMBSTONE | EXPIRES)) != 0) {
             throw new IllegalArgumentException("outline flags " + flags);
         }
         Ballot accepted = readBallot(in);
         Version version = readVersion(in);
-        long expiresAtMillis = (flags & EXPIRES) == 0 ? Outline.NEVER : in.getLong();
-        return new Outline(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readLineage(in));
+        long expiresAtMillis = (flags & EXPIRES) == 0 ? RecordHeader.NEVER : in.getLong();
+        return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readLineage(in));
     }
 
     /** The bytes that a lineage takes. */
@@ -178,7 +178,7 @@ public final class RecordCodec {
 
     /** Reads a summary. */
     public static Summary readSummary(ByteBuffer in) {
-        Outline outline = readOutline(in);
+        RecordHeader outline = readOutline(in);
         if (outline.tombstone()) {
             return new Summary(outline, Body.NONE.contentType(), 0);
         }

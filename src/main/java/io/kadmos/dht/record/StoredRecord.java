@@ -3,7 +3,7 @@ package io.kadmos.dht.record;
 import java.util.Objects;
 
 /** What a replica holds for a key: the state of its register (the outline) and the body that belongs to it. */
-public record StoredRecord(Outline outline, Body body) {
+public record StoredRecord(RecordHeader outline, Body body) {
 
     /** A tombstone has no body. */
     public StoredRecord {

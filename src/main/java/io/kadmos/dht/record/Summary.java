@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param contentType empty for a tombstone
  * @param bytes the length of the value
  */
-public record Summary(Outline outline, String contentType, int bytes) {
+public record Summary(RecordHeader outline, String contentType, int bytes) {
 
     private static final Lineage UNTOLD = new Lineage(0, 0, List.of());
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 
@@ -52,7 +52,7 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
         public static Found of(Key key, Summary summary) {
             long end = summary.outline().expiresAtMillis();
             return new Found(key, summary.outline().version(), summary.contentType(), summary.bytes(),
-                    end == Outline.NEVER ? null : Instant.ofEpochMilli(end));
+                    end == RecordHeader.NEVER ? null : Instant.ofEpochMilli(end));
         }
 
         /** Only the expiry may be null. */

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk.Edit;
 
@@ -28,10 +28,10 @@ final class RowEdits {
         long ended = expiry(before);
         long ends = expiry(after);
         if (ended != ends) {
-            if (ended != Outline.NEVER) {
+            if (ended != RecordHeader.NEVER) {
                 edits.add(new Edit(Layout.expiry(ended, row.slot(), row.key()), null));
             }
-            if (ends != Outline.NEVER) {
+            if (ends != RecordHeader.NEVER) {
                 edits.add(new Edit(Layout.expiry(ends, row.slot(), row.key()), new byte[0]));
             }
         }
@@ -39,6 +39,6 @@ final class RowEdits {
     }
 
     private static long expiry(@Nullable StoredRecord record) {
-        return record == null ? Outline.NEVER : record.outline().expiresAtMillis();
+        return record == null ? RecordHeader.NEVER : record.outline().expiresAtMillis();
     }
 }

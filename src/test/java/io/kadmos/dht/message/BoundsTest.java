@@ -19,7 +19,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSuccession;
@@ -83,7 +83,7 @@ class BoundsTest {
 
     private static Message accept(Ballot ballot, Version version, long expiresAtMillis, long chainCount) {
         return new Request.Accept(WHERE, Key.of("k"), new StoredRecord(
-                new Outline(ballot, version, false, expiresAtMillis, new Lineage(chainCount, 1, List.of())),
+                new RecordHeader(ballot, version, false, expiresAtMillis, new Lineage(chainCount, 1, List.of())),
                 Body.NONE));
     }
 }

@@ -26,7 +26,7 @@ import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
@@ -50,7 +50,7 @@ final class Examples {
     private static final Ballot BALLOT = new Ballot(7, 0x0190_0000_0000_0001L, 0x1122334455667788L);
     private static final Version VERSION = new Version(0x0190_0000_0000_0000L, 0x99aabbccddeeff00L);
     private static final Lineage LINEAGE = new Lineage(12, 6, List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
-    private static final Outline OUTLINE = new Outline(BALLOT, VERSION, false, 1_700_000_000_000L, LINEAGE);
+    private static final RecordHeader OUTLINE = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L, LINEAGE);
     private static final Body BODY = new Body("text/plain", Bytes.wrap("hello".getBytes(StandardCharsets.US_ASCII)));
     private static final Member MEMBER = new Member(NODE, DISK);
     private static final Configuration CONFIGURATION = new Configuration(7, List.of(MEMBER));

@@ -28,7 +28,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -228,10 +228,10 @@ public final class RandomMessages {
                 random.nextInt(), newest);
     }
 
-    private Outline outline() {
+    private RecordHeader outline() {
         boolean tombstone = random.nextBoolean();
-        long expiresAtMillis = tombstone || random.nextBoolean() ? Outline.NEVER : random.nextLong(1L << 46);
-        return new Outline(ballot(), version(), tombstone, expiresAtMillis, lineage());
+        long expiresAtMillis = tombstone || random.nextBoolean() ? RecordHeader.NEVER : random.nextLong(1L << 46);
+        return new RecordHeader(ballot(), version(), tombstone, expiresAtMillis, lineage());
     }
 
     private Body body() {
@@ -240,7 +240,7 @@ public final class RandomMessages {
     }
 
     private StoredRecord stored() {
-        Outline outline = outline();
+        RecordHeader outline = outline();
         return new StoredRecord(outline, outline.tombstone() ? Body.NONE : body());
     }
 

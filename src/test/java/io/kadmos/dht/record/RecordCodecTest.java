@@ -19,7 +19,7 @@ class RecordCodecTest {
 
     @Test
     void readsARecordOfExactlyTheSizeItTold() {
-        Outline outline = new Outline(BALLOT, VERSION, false, 9, LINEAGE);
+        RecordHeader outline = new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE);
         StoredRecord stored = new StoredRecord(outline, new Body("a/b", Bytes.wrap(new byte[]{1, 2, 3})));
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
         StoredRecord encoded = new StoredRecord(outline, new Body("a/b", "br", Bytes.wrap(new byte[]{1, 2, 3})));
@@ -56,7 +56,7 @@ class RecordCodecTest {
 
     @Test
     void spendsNoBodyOnATombstone() {
-        StoredRecord tombstone = new StoredRecord(new Outline(BALLOT, VERSION, true, Outline.NEVER, LINEAGE),
+        StoredRecord tombstone = new StoredRecord(new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, LINEAGE),
                 Body.NONE);
         assertThat(RecordCodec.size(tombstone)).isEqualTo(RecordCodec.size(tombstone.outline()));
         assertThat(RecordCodec.readRecord(written(tombstone))).isEqualTo(tombstone);
@@ -91,7 +91,7 @@ class RecordCodecTest {
     /** A later release may mean something by it that this one must not lose. */
     @Test
     void refusesARecordWithAFlagThatItDoesNotKnow() {
-        ByteBuffer written = written(new StoredRecord(new Outline(BALLOT, VERSION, false, 9, LINEAGE), Body.NONE));
+        ByteBuffer written = written(new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE), Body.NONE));
         written.put(0, (byte) (written.get(0) | 4));
         assertThatThrownBy(() -> RecordCodec.readRecord(written)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -109,7 +109,7 @@ class RecordCodecTest {
     @Test
     void readsHowManyWritesARoundHasMade() {
         Lineage joint = LINEAGE.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
-        StoredRecord stored = new StoredRecord(new Outline(BALLOT, VERSION, false, 9, joint), Body.NONE);
+        StoredRecord stored = new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, joint), Body.NONE);
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 
@@ -25,11 +25,11 @@ class RangePageTest {
     @Test
     void aKeyIsListedWithItsEndIfItHasOne() {
         assertThat(endingAt(9).expiresAt()).isEqualTo(Instant.ofEpochMilli(9));
-        assertThat(endingAt(Outline.NEVER).expiresAt()).isNull();
+        assertThat(endingAt(RecordHeader.NEVER).expiresAt()).isNull();
     }
 
     private static RangePage.Found endingAt(long millis) {
-        Outline outline = new Outline(new Ballot(1, 2, 3), new Version(2, 3), false, millis, Lineage.beginningIn(1));
+        RecordHeader outline = new RecordHeader(new Ballot(1, 2, 3), new Version(2, 3), false, millis, Lineage.beginningIn(1));
         return RangePage.Found.of(Key.of("a"), new Summary(outline, "", 0));
     }
 }

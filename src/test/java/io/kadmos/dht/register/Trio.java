@@ -21,7 +21,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -75,11 +75,11 @@ public final class Trio extends FakeLoop {
 
     /** A value that is newer than all before. */
     public StoredRecord value(int epoch) {
-        return record(epoch, false, Outline.NEVER);
+        return record(epoch, false, RecordHeader.NEVER);
     }
 
     public StoredRecord tombstone(int epoch) {
-        return record(epoch, true, Outline.NEVER);
+        return record(epoch, true, RecordHeader.NEVER);
     }
 
     public StoredRecord expiringIn(Duration time) {
@@ -90,7 +90,7 @@ public final class Trio extends FakeLoop {
     private StoredRecord record(int epoch, boolean isTombstone, long expiresAtMillis) {
         long now = third.context.clock().tick(wallTime());
         long gateway = random.nextLong();
-        return new StoredRecord(new Outline(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
+        return new StoredRecord(new RecordHeader(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
                 expiresAtMillis, Lineage.beginningIn(1)), Body.NONE);
     }
 

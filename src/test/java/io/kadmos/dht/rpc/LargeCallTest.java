@@ -17,7 +17,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
@@ -100,7 +100,7 @@ class LargeCallTest {
     }
 
     private static StoredRecord record(int valueBytes) {
-        Outline outline = new Outline(new Ballot(1, 2, 3), new Version(4, 5), false, Outline.NEVER,
+        RecordHeader outline = new RecordHeader(new Ballot(1, 2, 3), new Version(4, 5), false, RecordHeader.NEVER,
                 Lineage.beginningIn(1));
         return new StoredRecord(outline, new Body("application/octet-stream", Bytes.wrap(new byte[valueBytes])));
     }

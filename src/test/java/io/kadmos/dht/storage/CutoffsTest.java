@@ -12,7 +12,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.gateway.Samples;
 import io.kadmos.dht.runtime.FakeLoop;
@@ -118,6 +118,6 @@ class CutoffsTest {
     }
 
     private static StoredRecord record(long reading) {
-        return Samples.record(new Ballot(1, reading, 7), 1, "value", Outline.NEVER);
+        return Samples.record(new Ballot(1, reading, 7), 1, "value", RecordHeader.NEVER);
     }
 }

@@ -18,7 +18,7 @@ import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
@@ -193,7 +193,7 @@ class KeyChangeLogTest {
     }
 
     private static StoredRecord record(long hlc) {
-        return new StoredRecord(new Outline(new Ballot(1, hlc, 1), new Version(hlc, 1), false, Outline.NEVER,
+        return new StoredRecord(new RecordHeader(new Ballot(1, hlc, 1), new Version(hlc, 1), false, RecordHeader.NEVER,
                 Lineage.beginningIn(1)), new Body("text/plain", bytes("x")));
     }
 

@@ -23,7 +23,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
@@ -137,7 +137,7 @@ class KeyIndexTest {
         counter++;
         Ballot ballot = new Ballot(1, CLOCK + counter, 42);
         Body body = tombstone ? Body.NONE : new Body("text/plain", Bytes.wrap("x".repeat(bytes).getBytes(UTF_8)));
-        return new StoredRecord(new Outline(ballot, new Version(CLOCK + counter, 42), tombstone, Outline.NEVER,
+        return new StoredRecord(new RecordHeader(ballot, new Version(CLOCK + counter, 42), tombstone, RecordHeader.NEVER,
                 Lineage.beginningIn(1)), body);
     }
 

@@ -8,7 +8,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
@@ -28,7 +28,7 @@ public final class SampleRows {
 
     /** A value that was written and accepted at a ballot. */
     static StoredRecord record(int counter, String value) {
-        return record(counter, value, Outline.NEVER);
+        return record(counter, value, RecordHeader.NEVER);
     }
 
     /** A value that expires. */
@@ -39,11 +39,11 @@ public final class SampleRows {
 
     /** A deletion that was accepted at a ballot. */
     static StoredRecord tombstone(int counter) {
-        return new StoredRecord(outline(counter, true, Outline.NEVER), Body.NONE);
+        return new StoredRecord(outline(counter, true, RecordHeader.NEVER), Body.NONE);
     }
 
-    private static Outline outline(int counter, boolean tombstone, long expiresAtMillis) {
-        return new Outline(ballot(counter), new Version(CLOCK + counter, 42), tombstone, expiresAtMillis,
+    private static RecordHeader outline(int counter, boolean tombstone, long expiresAtMillis) {
+        return new RecordHeader(ballot(counter), new Version(CLOCK + counter, 42), tombstone, expiresAtMillis,
                 Lineage.beginningIn(1));
     }
 

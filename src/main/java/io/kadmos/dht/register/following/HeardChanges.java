@@ -20,7 +20,7 @@ import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.KeyEntry;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.register.Read;
@@ -172,7 +172,7 @@ final class HeardChanges {
         }
     }
 
-    private static boolean isSameValue(Outline a, Outline b) {
+    private static boolean isSameValue(RecordHeader a, RecordHeader b) {
         return a.version().equals(b.version()) && a.expiresAtMillis() == b.expiresAtMillis();
     }
 

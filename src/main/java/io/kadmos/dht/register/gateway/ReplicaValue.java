@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
@@ -20,7 +20,7 @@ import io.kadmos.dht.register.Read;
  * @param outline of the record; null if the replica holds nothing
  * @param body of the record; null if the replica holds nothing or left the body out
  */
-public record ReplicaValue(@Nullable Outline outline, @Nullable Body body) {
+public record ReplicaValue(@Nullable RecordHeader outline, @Nullable Body body) {
 
     /** The replica holds no row for the key. */
     static final ReplicaValue NOTHING = new ReplicaValue(null, null);
@@ -71,7 +71,7 @@ public record ReplicaValue(@Nullable Outline outline, @Nullable Body body) {
         Version version = outline == null
                 ? new Version(ballot.hlc(), ballot.proposer())
                 : Version.ofExpiry(ballot.hlc());
-        return new ReplicaValue(new Outline(ballot, version, true, Outline.NEVER, lineage(ballot.epoch())), Body.NONE);
+        return new ReplicaValue(new RecordHeader(ballot, version, true, RecordHeader.NEVER, lineage(ballot.epoch())), Body.NONE);
     }
 
     /** The write history of the record; a new one that starts in this epoch if the key is absent. */
@@ -92,7 +92,7 @@ public record ReplicaValue(@Nullable Outline outline, @Nullable Body body) {
 
     /** When the value expires; null if it does not. */
     @Nullable Instant expiry() {
-        return outline == null || outline.expiresAtMillis() == Outline.NEVER
+        return outline == null || outline.expiresAtMillis() == RecordHeader.NEVER
                 ? null
                 : Instant.ofEpochMilli(outline.expiresAtMillis());
     }

@@ -10,7 +10,7 @@ import io.kadmos.dht.event.NodeEvent.Phase;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Explanation;
 import io.kadmos.dht.register.Explanation.Reply;
@@ -110,11 +110,11 @@ final class RoundLog implements RoundTrace {
     }
 
     private static Optional<Version> version(Response response) {
-        @Nullable Outline outline = switch (response) {
+        @Nullable RecordHeader outline = switch (response) {
             case Response.Current(var held, _) -> held;
             case Response.Promised(var held, _, _) -> held;
             default -> null; // no other response carries an outline
         };
-        return Optional.ofNullable(outline).map(Outline::version);
+        return Optional.ofNullable(outline).map(RecordHeader::version);
     }
 }

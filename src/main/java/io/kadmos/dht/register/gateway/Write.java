@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
@@ -81,7 +81,7 @@ sealed class Write implements Operation permits ReceiptWrite {
     Write(Mutation mutation, Version version, Optional<Instant> expiry) {
         this.mutation = mutation;
         this.version = version;
-        this.expiresAtMillis = expiry.map(Instant::toEpochMilli).orElse(Outline.NEVER);
+        this.expiresAtMillis = expiry.map(Instant::toEpochMilli).orElse(RecordHeader.NEVER);
     }
 
     /**
@@ -130,7 +130,7 @@ sealed class Write implements Operation permits ReceiptWrite {
      * Whether no ACCEPT sent so far can apply the mutation any more: what was accepted at a later ballot is chosen, and
      * the mutation is not in its chain (protocol.md R12).
      */
-    private boolean isLeftBehindBy(Outline chosen) {
+    private boolean isLeftBehindBy(RecordHeader chosen) {
         return sent != null && chosen.accepted().compareTo(sent.latest) > 0 && !isUntraceable(chosen.lineage())
                 && own(chosen.lineage(), mutation.op()).isEmpty();
     }
@@ -217,7 +217,7 @@ sealed class Write implements Operation permits ReceiptWrite {
                         ? Objects.requireNonNull(current.outline()).expiresAtMillis()
                         : expiresAtMillis;
                 AppliedOp applied = new AppliedOp(mutation.op(), version, !isThere, updates);
-                yield propose(applied, body, new Outline(ballot, version, false, end, lineage));
+                yield propose(applied, body, new RecordHeader(ballot, version, false, end, lineage));
             }
         };
     }
@@ -254,18 +254,18 @@ sealed class Write implements Operation permits ReceiptWrite {
 
     private Decision propose(Lineage lineage, boolean created, Ballot ballot) {
         Body body = mutation.effect() instanceof Effect.Put(var put, _) ? put : null;
-        return propose(entry(created), body, new Outline(ballot, version, body == null, expiresAtMillis, lineage));
+        return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, lineage));
     }
 
     /** Puts the mutation in front of the lineage of an outline. */
-    private Decision propose(AppliedOp write, @Nullable Body body, Outline behind) {
+    private Decision propose(AppliedOp write, @Nullable Body body, RecordHeader behind) {
         Lineage chain = needsTimedChain
                 ? behind.lineage().timedFrom(HybridClock.time(behind.accepted().hlc()))
                 : behind.lineage();
         markSent(behind.accepted(), chain.chainCount());
         Lineage next = chain.push(write);
         fenceStep = next.fenceStep();
-        Outline outline = behind.with(next);
+        RecordHeader outline = behind.with(next);
         Body made = mutation.effect() instanceof Effect.Update ? body : null;
         Applied applied = new Applied(version, write.created(), new ReplicaValue(outline, body).expiry(),
                 OptionalLong.of(next.fence(next.chainCount())), made);
@@ -296,7 +296,7 @@ sealed class Write implements Operation permits ReceiptWrite {
 
     /** What a write has done that the record remembers. */
     private Applied applied(AppliedOp own, ReplicaValue current) {
-        Outline outline = Objects.requireNonNull(current.outline());
+        RecordHeader outline = Objects.requireNonNull(current.outline());
         boolean stillThere = outline.version().equals(own.version());
         long fence = outline.lineage().fence(outline.lineage().countBefore(own) + own.writes());
         fenceStep = outline.lineage().fenceStep();

@@ -15,7 +15,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.replica.Acceptor.Verdict;
@@ -134,7 +134,7 @@ public final class ReplicaServer {
         });
     }
 
-    private static @Nullable Outline outline(@Nullable StoredRecord record) {
+    private static @Nullable RecordHeader outline(@Nullable StoredRecord record) {
         return record == null ? null : record.outline();
     }
 

@@ -12,7 +12,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Formation;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
@@ -101,7 +101,7 @@ final class OldTombstones {
     }
 
     private boolean isForgettable(SlotEpoch where, StoredRecord record) {
-        Outline outline = record.outline();
+        RecordHeader outline = record.outline();
         boolean isOfOlderEpoch = Integer.compareUnsigned(outline.accepted().epoch(), where.epoch()) < 0;
         return outline.tombstone() && isOfOlderEpoch
                 && table.state(where.slot()).filter(state -> state.isActiveIn(where.epoch())).isPresent();

@@ -24,7 +24,7 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -99,7 +99,7 @@ final class FollowedCluster {
     /** A value that is newer than all before. */
     StoredRecord value() {
         long now = now();
-        return new StoredRecord(new Outline(new Ballot(1, now, 7), new Version(now, 7), false, Outline.NEVER,
+        return new StoredRecord(new RecordHeader(new Ballot(1, now, 7), new Version(now, 7), false, RecordHeader.NEVER,
                 Lineage.beginningIn(1)), Body.NONE);
     }
 

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Request.Prepare;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Following;
@@ -63,7 +63,7 @@ class HeardChangesTest {
         Version version = cluster.put("a", value);
         cluster.put("a", value.at(cluster.value().accepted()));
         assertThat(follower.versions()).containsExactly(version);
-        Outline ending = new Outline(cluster.value().accepted(), version, false, 1, value.outline().lineage());
+        RecordHeader ending = new RecordHeader(cluster.value().accepted(), version, false, 1, value.outline().lineage());
         cluster.put("a", new StoredRecord(ending, value.body()));
         assertThat(follower.versions()).containsExactly(version, version);
     }

@@ -16,7 +16,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.gateway.ListedKey.Verdict;
@@ -41,7 +41,7 @@ class ListedKeyTest {
 
     @Test
     void aTombstoneTellsWhetherTheTimeOfTheValueWasOver() {
-        Outline ended = new Outline(new Ballot(EPOCH, 7, 1), Version.ofExpiry(7), true, Outline.NEVER,
+        RecordHeader ended = new RecordHeader(new Ballot(EPOCH, 7, 1), Version.ofExpiry(7), true, RecordHeader.NEVER,
                 new Lineage(0, 0, List.of()));
         Summary row = new Summary(ended, "", 0);
         assertThat(judge(row, row)).isEqualTo(new Verdict.Nothing(true));
@@ -80,8 +80,8 @@ class ListedKeyTest {
         return new Summary(outline(epoch, counter, true), "", 0);
     }
 
-    private static Outline outline(int epoch, int counter, boolean tombstone) {
-        return new Outline(new Ballot(epoch, counter, 1), new Version(counter, 1), tombstone, Outline.NEVER,
+    private static RecordHeader outline(int epoch, int counter, boolean tombstone) {
+        return new RecordHeader(new Ballot(epoch, counter, 1), new Version(counter, 1), tombstone, RecordHeader.NEVER,
                 new Lineage(0, 0, List.of()));
     }
 }

@@ -28,7 +28,7 @@ import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
@@ -150,9 +150,9 @@ class OperationTest {
     void whatIsChosenLaterWithoutAWriteLeavesItBehind() {
         Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
-        operation.learnChosen(held(record(ballot(99), 2, "accepted before", Outline.NEVER)));
+        operation.learnChosen(held(record(ballot(99), 2, "accepted before", RecordHeader.NEVER)));
         assertThat(operation.isSent()).isTrue();
-        operation.learnChosen(outlineOnly(record(ballot(101), 2, "accepted later", Outline.NEVER)));
+        operation.learnChosen(outlineOnly(record(ballot(101), 2, "accepted later", RecordHeader.NEVER)));
         assertThat(operation.isSent()).isFalse();
         assertThat(operation.decide(promises(held(record(30, "much later"))), ballot(200), TIME))
                 .isInstanceOf(Propose.class);
@@ -163,7 +163,7 @@ class OperationTest {
         Conditions ifFirst = new Conditions(new Tags.OneOf(Set.of(version(1))), null);
         Write operation = write(put("new", ifFirst));
         propose(operation, held(record(1, "old")));
-        ReplicaValue later = held(record(ballot(101), 2, "later", Outline.NEVER));
+        ReplicaValue later = held(record(ballot(101), 2, "later", RecordHeader.NEVER));
         operation.decide(promises(later, held(record(1, "old"))), ballot(200), TIME);
         assertThat(operation.isSent()).as("the later one may not be chosen").isTrue();
         operation.decide(promises(later, later), ballot(201), TIME);
@@ -176,7 +176,7 @@ class OperationTest {
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         operation.learnChosen(held(behind(own, 3).at(ballot(101))));
         assertThat(operation.isSent()).isTrue();
-        operation.learnChosen(held(record(ballot(102), 10, "nine later", Outline.NEVER)));
+        operation.learnChosen(held(record(ballot(102), 10, "nine later", RecordHeader.NEVER)));
         assertThat(operation.isSent()).isTrue();
     }
 
@@ -254,7 +254,7 @@ class OperationTest {
     @Test
     void whatIsAbsentInThisEpochBeatsAStragglerOfAnOlderOne() {
         Ballot older = new Ballot(EPOCH - 1, BALLOT.hlc(), 7);
-        ReplicaValue straggler = held(record(older, 1, "straggler", Outline.NEVER));
+        ReplicaValue straggler = held(record(older, 1, "straggler", RecordHeader.NEVER));
         Propose propose = propose(new IdentityRound(), straggler, ReplicaValue.NOTHING);
         assertThat(propose.record().outline().tombstone()).isTrue();
         assertThat(propose.record().outline().version().isOfExpiry()).isFalse();
@@ -280,12 +280,12 @@ class OperationTest {
 
     /** The record that stands after so many writes of other clients followed this one. */
     private static StoredRecord behind(StoredRecord record, int writes) {
-        Outline outline = record.outline();
+        RecordHeader outline = record.outline();
         Lineage lineage = outline.lineage();
         for (int i = 1; i <= writes; i++) {
             lineage = lineage.push(new AppliedOp(OpId.once(98L << 32 | i), version(100 + i), false));
         }
-        return new StoredRecord(new Outline(ballot(100 + writes), version(100 + writes), false, Outline.NEVER, lineage),
+        return new StoredRecord(new RecordHeader(ballot(100 + writes), version(100 + writes), false, RecordHeader.NEVER, lineage),
                 body("later"));
     }
 
@@ -305,7 +305,7 @@ class OperationTest {
         long running = NOW.plusSeconds(9).toEpochMilli();
         assertThat(expiryWithInitialTtl(ReplicaValue.NOTHING)).isEqualTo(initial);
         assertThat(expiryWithInitialTtl(held(record(ballot(3), 3, "a", running)))).isEqualTo(running);
-        assertThat(expiryWithInitialTtl(held(record(1, "a")))).isEqualTo(Outline.NEVER);
+        assertThat(expiryWithInitialTtl(held(record(1, "a")))).isEqualTo(RecordHeader.NEVER);
         assertThat(expiryWithInitialTtl(held(record(ballot(3), 3, "a", NOW.minusSeconds(9).toEpochMilli()))))
                 .isEqualTo(initial);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.gateway.QuorumRead.Step;
@@ -81,7 +81,7 @@ class QuorumReadTest {
 
     @Test
     void recordsOfAnOlderEpochAreNeverToldInOneRoundTrip() {
-        StoredRecord older = record(new Ballot(EPOCH - 1, ballot(1).hlc(), 7), 1, "older", Outline.NEVER);
+        StoredRecord older = record(new Ballot(EPOCH - 1, ballot(1).hlc(), 7), 1, "older", RecordHeader.NEVER);
         assertThat(read.answered(A, current(older))).isEqualTo(new Step.Wait());
         assertThat(read.answered(B, current(older))).isEqualTo(new Step.Disagreement());
         assertThat(read.hasQuorum()).isTrue();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
@@ -72,7 +72,7 @@ public final class ReceiptCases {
     static StoredRecord rememberedLast(OpId op) {
         List<AppliedOp> others = record(Lineage.REMEMBERED - 1, "newest").outline().lineage().newest();
         List<AppliedOp> all = Stream.concat(others.stream(), Stream.of(new AppliedOp(op, version(0), true))).toList();
-        return new StoredRecord(new Outline(ballot(WRITES), all.getFirst().version(), false, Outline.NEVER,
+        return new StoredRecord(new RecordHeader(ballot(WRITES), all.getFirst().version(), false, RecordHeader.NEVER,
                 new Lineage(Lineage.REMEMBERED, EPOCH, all)), body("newest"));
     }
 

@@ -17,7 +17,7 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.TrustedTime;
@@ -59,7 +59,7 @@ public final class Samples {
 
     /** A record that write number {@code counter} of another client set. */
     public static StoredRecord record(int counter, String text) {
-        return record(ballot(counter), counter, text, Outline.NEVER);
+        return record(ballot(counter), counter, text, RecordHeader.NEVER);
     }
 
     public static StoredRecord record(Ballot accepted, int counter, String text, long expiresAtMillis) {
@@ -67,12 +67,12 @@ public final class Samples {
         for (int i = 1; i <= counter; i++) {
             lineage = lineage.push(new AppliedOp(OpId.once(99L << 32 | i), version(i), i == 1));
         }
-        return new StoredRecord(new Outline(accepted, version(counter), false, expiresAtMillis, lineage), body(text));
+        return new StoredRecord(new RecordHeader(accepted, version(counter), false, expiresAtMillis, lineage), body(text));
     }
 
     public static StoredRecord tombstone(int counter) {
-        Outline value = record(counter, "").outline();
-        return new StoredRecord(new Outline(value.accepted(), value.version(), true, Outline.NEVER, value.lineage()),
+        RecordHeader value = record(counter, "").outline();
+        return new StoredRecord(new RecordHeader(value.accepted(), value.version(), true, RecordHeader.NEVER, value.lineage()),
                 Body.NONE);
     }
 

@@ -17,7 +17,7 @@ import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
@@ -31,7 +31,7 @@ class KeyChangeServerTest {
 
     private static final Key KEY = Key.of("key");
     private static final StoredRecord RECORD = Samples.record(new Ballot(1, Samples.ballot(1).hlc(), 7), 1, "value",
-            Outline.NEVER);
+            RecordHeader.NEVER);
 
     private final LoneReplica lone = new LoneReplica(request -> new Response.NotActive());
     private final SlotTable table = lone.context.table();

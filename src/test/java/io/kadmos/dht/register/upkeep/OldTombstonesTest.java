@@ -23,7 +23,7 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -138,7 +138,7 @@ class OldTombstonesTest {
 
     private static StoredRecord tombstone(int epoch) {
         Ballot ballot = new Ballot(epoch, HybridClock.at(FakeLoop.NOW), 7);
-        return new StoredRecord(new Outline(ballot, new Version(ballot.hlc(), 7), true, Outline.NEVER,
+        return new StoredRecord(new RecordHeader(ballot, new Version(ballot.hlc(), 7), true, RecordHeader.NEVER,
                 Lineage.beginningIn(1)), Body.NONE);
     }
 

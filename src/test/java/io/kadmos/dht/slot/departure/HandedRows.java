@@ -13,7 +13,7 @@ import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
@@ -68,7 +68,7 @@ final class HandedRows {
 
     private void store(Slot slot, Key key, boolean isTombstone) {
         StoredRecord record = new StoredRecord(
-                new Outline(ACCEPTED, new Version(1, 7), isTombstone, Outline.NEVER, Lineage.beginningIn(1)),
+                new RecordHeader(ACCEPTED, new Version(1, 7), isTombstone, RecordHeader.NEVER, Lineage.beginningIn(1)),
                 Body.NONE);
         Rows rows = cluster.context.rows();
         rows.cover(record, () -> rows.load(slot, key, row -> rows.store(row, record, () -> {})));

@@ -16,7 +16,7 @@ import io.kadmos.dht.message.Request.Accept;
 import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -67,7 +67,7 @@ class CoveredRowsTest {
 
     private StoredRecord later(int epoch, SplittableRandom random) {
         reading += 1 + random.nextLong(HybridClock.span(Duration.ofMinutes(1)));
-        return Samples.record(new Ballot(epoch, reading, 7), 1, "value", Outline.NEVER);
+        return Samples.record(new Ballot(epoch, reading, 7), 1, "value", RecordHeader.NEVER);
     }
 
     private void passAndCheck(Duration time) {

@@ -20,7 +20,7 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.TrioMember;
 import io.kadmos.dht.register.gateway.Samples;
@@ -68,7 +68,7 @@ class InheritedCutoffTest {
 
     private Response accept(long reading) {
         return newcomer.ask(new Accept(SECOND_EPOCH, KEY,
-                Samples.record(new Ballot(2, reading, 7), 1, "value", Outline.NEVER))).getFirst();
+                Samples.record(new Ballot(2, reading, 7), 1, "value", RecordHeader.NEVER))).getFirst();
     }
 
     private List<KeyEntry> changedSince(long reading) {

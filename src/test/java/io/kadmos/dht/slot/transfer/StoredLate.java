@@ -14,7 +14,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Lineage;
-import io.kadmos.dht.record.Outline;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
@@ -65,7 +65,7 @@ public final class StoredLate {
     }
 
     private static StoredRecord record(int epoch) {
-        return new StoredRecord(new Outline(new Ballot(epoch, epoch, 1), new Version(epoch, 1), true, Outline.NEVER,
+        return new StoredRecord(new RecordHeader(new Ballot(epoch, epoch, 1), new Version(epoch, 1), true, RecordHeader.NEVER,
                 Lineage.beginningIn(1)), Body.NONE);
     }
 }

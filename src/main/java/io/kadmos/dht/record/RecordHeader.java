@@ -9,13 +9,13 @@ import java.util.Objects;
  * @param version names the write that set the value
  * @param expiresAtMillis milliseconds since 1970 at which the value expires, or {@link #NEVER}
  */
-public record Outline(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, Lineage lineage) {
+public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, Lineage lineage) {
 
     /** The expiry of a value that does not expire. */
     public static final long NEVER = 0;
 
     /** A tombstone never expires. */
-    public Outline {
+    public RecordHeader {
         Objects.requireNonNull(accepted);
         Objects.requireNonNull(version);
         Objects.requireNonNull(lineage);
@@ -34,12 +34,12 @@ public record Outline(Ballot accepted, Version version, boolean tombstone, long 
     }
 
     /** The same outline with another history. */
-    public Outline with(Lineage other) {
-        return new Outline(accepted, version, tombstone, expiresAtMillis, other);
+    public RecordHeader with(Lineage other) {
+        return new RecordHeader(accepted, version, tombstone, expiresAtMillis, other);
     }
 
     /** The same outline, accepted at another ballot. */
-    public Outline at(Ballot ballot) {
-        return new Outline(ballot, version, tombstone, expiresAtMillis, lineage);
+    public RecordHeader at(Ballot ballot) {
+        return new RecordHeader(ballot, version, tombstone, expiresAtMillis, lineage);
     }
 }
