@@ -32,7 +32,6 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecordHeader;
@@ -42,6 +41,7 @@ import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Mutation.Effect;
 
 /**
@@ -135,7 +135,7 @@ class ExtremeNumbersTest {
     private Stream<Message> requests() {
         Ballot ballot = new Ballot(1, now() + tried, 7);
         StoredRecord record = new StoredRecord(new RecordHeader(ballot, new Version(now(), 7), false, now() >>> 16,
-                Lineage.beginningIn(1)), Scenario.body("x"));
+                WriteHistory.beginningIn(1)), Scenario.body("x"));
         Succession next = new Succession(new Configuration(1, members), new Configuration(2, members));
         SlotSuccession told = new SlotSuccession(SLOT, next);
         Member stranger = new Member(Id.ofNode(Cluster.NAME, "insider"), new DiskId(1, 2));

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.ListOutcome;
@@ -64,7 +64,7 @@ class ListingTest {
 
     @Test
     void leavesOutReceiptsHoweverManyThereAre() {
-        for (int i = 0; i < Response.Rows.MAX_ROWS + 2 * Lineage.REMEMBERED; i++) {
+        for (int i = 0; i < Response.Rows.MAX_ROWS + 2 * WriteHistory.REMEMBERED; i++) {
             three.write(i % 3, KEY, three.keyed(new Effect.Delete(), Conditions.NONE));
         }
         KeyPage first = (KeyPage) list(1, null);

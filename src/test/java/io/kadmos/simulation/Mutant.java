@@ -14,7 +14,7 @@ enum Mutant {
     /** A replica accepts what it promised not to. */
     PROMISE_IGNORED(Shape.ORDINARY, "register.replica.PromiseIgnoredMutant", "register.replica.Acceptor#accept"),
     /** A gateway does not recognise its own write. */
-    OP_IDS_IGNORED(Shape.ORDINARY, "register.gateway.OpIdsIgnoredMutant", "record.Lineage#find",
+    OP_IDS_IGNORED(Shape.ORDINARY, "register.gateway.OpIdsIgnoredMutant", "record.WriteHistory#find",
             "register.gateway.Write#isUntraceable"),
     /** A gateway applies a write again although the record may only have forgotten it. */
     GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.gateway.GuardOffMutant", "register.gateway.Write#isUntraceable"),
@@ -64,7 +64,7 @@ enum Mutant {
     OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.gateway.OlderEpochReadMutant",
             "register.gateway.QuorumRead#answered"),
     /** A gateway does not see that a record began anew after its write was sent. */
-    CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.Lineage#createdEpoch"),
+    CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.WriteHistory#createdEpoch"),
     /** A node with a new disk answers for its old one. */
     DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers"),
     /** A listing believes one member about a key. */

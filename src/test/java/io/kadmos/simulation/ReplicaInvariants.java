@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.storage.DurableRows;
 
 /**
@@ -109,7 +109,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
     }
 
     private static boolean isBeyondMemory(StoredRecord row, Version version) {
-        return row.outline().lineage().newest().size() == Lineage.REMEMBERED
+        return row.outline().lineage().newest().size() == WriteHistory.REMEMBERED
                 && Long.compareUnsigned(row.accepted().hlc(), version.hlc()) > 0;
     }
 

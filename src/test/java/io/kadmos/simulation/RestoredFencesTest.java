@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
@@ -17,7 +17,7 @@ class RestoredFencesTest {
     private static final String KEY = "locks/report";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** The greatest token of a cluster that was never restored, after 63 recoveries of the slot. */
-    private static final long OLD_CLUSTER = Lineage.beginningIn(64 * 65_536 - 1).fence(Long.MAX_VALUE);
+    private static final long OLD_CLUSTER = WriteHistory.beginningIn(64 * 65_536 - 1).fence(Long.MAX_VALUE);
 
     private final Scenario three = new Scenario(SimulationOptions.calm(7, 3));
 

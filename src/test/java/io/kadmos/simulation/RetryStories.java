@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-import io.kadmos.dht.record.Lineage;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 
@@ -72,13 +72,13 @@ final class RetryStories {
         int gateway = 1;
         return Story.tell(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
             Unheard write = beginUnheard(story, gateway, replica);
-            for (int i = 0; i <= Lineage.REMEMBERED; i++) {
+            for (int i = 0; i <= WriteHistory.REMEMBERED; i++) {
                 story.put(replica, "later-" + i);
             }
             story.restart(replica);
             story.heal(write.silence);
             story.within(Duration.ofSeconds(20), write.writing.isAnswered());
-            story.mayOnlyRead(replica, "later-" + Lineage.REMEMBERED);
+            story.mayOnlyRead(replica, "later-" + WriteHistory.REMEMBERED);
         });
     }
 

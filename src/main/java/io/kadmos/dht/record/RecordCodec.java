@@ -90,7 +90,7 @@ public final class RecordCodec {
     }
 
     /** The bytes that a lineage takes. */
-    public static int size(Lineage lineage) {
+    public static int size(WriteHistory lineage) {
         return LINEAGE_HEAD_BYTES + lineage.newest().size() * APPLIED_OP_BYTES;
     }
 
@@ -98,7 +98,7 @@ public final class RecordCodec {
      * Appends a lineage. The last byte of a write tells whether it created the value, and for how many writes it
      * stands; the release before reads only whether it is 0.
      */
-    public static void write(Lineage lineage, ByteBuffer out) {
+    public static void write(WriteHistory lineage, ByteBuffer out) {
         List<AppliedOp> newest = lineage.newest();
         out.putLong(lineage.chainCount()).putInt(lineage.createdEpoch()).put((byte) newest.size());
         for (AppliedOp applied : newest) {
@@ -109,11 +109,11 @@ public final class RecordCodec {
     }
 
     /** Reads a lineage. */
-    public static Lineage readLineage(ByteBuffer in) {
+    public static WriteHistory readLineage(ByteBuffer in) {
         long chainCount = in.getLong();
         int createdEpoch = in.getInt();
         int count = Byte.toUnsignedInt(in.get());
-        if (count > Lineage.REMEMBERED) {
+        if (count > WriteHistory.REMEMBERED) {
             throw new IllegalArgumentException(count + " remembered writes");
         }
         List<AppliedOp> newest = new ArrayList<>(count);
@@ -123,7 +123,7 @@ public final class RecordCodec {
             int what = Byte.toUnsignedInt(in.get());
             newest.add(new AppliedOp(op, version, (what & 1) != 0, (what >> 1) + 1));
         }
-        return new Lineage(chainCount, createdEpoch, newest);
+        return new WriteHistory(chainCount, createdEpoch, newest);
     }
 
     /** The bytes that a body takes. */

@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param version names the write that set the value
  * @param expiresAtMillis milliseconds since 1970 at which the value expires, or {@link #NEVER}
  */
-public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, Lineage lineage) {
+public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, WriteHistory lineage) {
 
     /** The expiry of a value that does not expire. */
     public static final long NEVER = 0;
@@ -34,7 +34,7 @@ public record RecordHeader(Ballot accepted, Version version, boolean tombstone, 
     }
 
     /** The same outline with another history. */
-    public RecordHeader with(Lineage other) {
+    public RecordHeader with(WriteHistory other) {
         return new RecordHeader(accepted, version, tombstone, expiresAtMillis, other);
     }
 

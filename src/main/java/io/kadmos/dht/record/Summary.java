@@ -12,7 +12,7 @@ import java.util.Objects;
  */
 public record Summary(RecordHeader outline, String contentType, int bytes) {
 
-    private static final Lineage UNTOLD = new Lineage(0, 0, List.of());
+    private static final WriteHistory UNTOLD = new WriteHistory(0, 0, List.of());
 
     /** Checks the bounds of a body. */
     public Summary {

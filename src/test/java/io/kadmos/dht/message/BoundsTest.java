@@ -17,7 +17,6 @@ import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
@@ -26,6 +25,7 @@ import io.kadmos.dht.record.SlotSuccession;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 
 /** Numbers from which a node could not count on are no message (protocol.md W14). */
 class BoundsTest {
@@ -83,7 +83,7 @@ class BoundsTest {
 
     private static Message accept(Ballot ballot, Version version, long expiresAtMillis, long chainCount) {
         return new Request.Accept(WHERE, Key.of("k"), new StoredRecord(
-                new RecordHeader(ballot, version, false, expiresAtMillis, new Lineage(chainCount, 1, List.of())),
+                new RecordHeader(ballot, version, false, expiresAtMillis, new WriteHistory(chainCount, 1, List.of())),
                 Body.NONE));
     }
 }

@@ -22,7 +22,6 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.OpId;
@@ -37,6 +36,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 
 /** One message of every type. They never change, because their bytes are the golden files. */
 final class Examples {
@@ -49,7 +49,7 @@ final class Examples {
     private static final SlotEpoch WHERE = new SlotEpoch(SLOT, 7);
     private static final Ballot BALLOT = new Ballot(7, 0x0190_0000_0000_0001L, 0x1122334455667788L);
     private static final Version VERSION = new Version(0x0190_0000_0000_0000L, 0x99aabbccddeeff00L);
-    private static final Lineage LINEAGE = new Lineage(12, 6, List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
+    private static final WriteHistory LINEAGE = new WriteHistory(12, 6, List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
     private static final RecordHeader OUTLINE = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L, LINEAGE);
     private static final Body BODY = new Body("text/plain", Bytes.wrap("hello".getBytes(StandardCharsets.US_ASCII)));
     private static final Member MEMBER = new Member(NODE, DISK);

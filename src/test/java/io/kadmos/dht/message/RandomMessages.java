@@ -25,7 +25,6 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
@@ -38,6 +37,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 
 /** Valid messages of every type with random contents, sizes at their bounds included. */
 public final class RandomMessages {
@@ -220,11 +220,11 @@ public final class RandomMessages {
         return new Version(reading(), random.nextLong());
     }
 
-    private Lineage lineage() {
-        List<AppliedOp> newest = list(Lineage.REMEMBERED,
+    private WriteHistory lineage() {
+        List<AppliedOp> newest = list(WriteHistory.REMEMBERED,
                 () -> new AppliedOp(new OpId(random.nextLong(), random.nextLong()), version(), random.nextBoolean(),
                         random.nextInt(1, AppliedOp.MAX_WRITES + 1)));
-        return new Lineage(newest.stream().mapToInt(AppliedOp::writes).sum() + random.nextLong(1L << 40),
+        return new WriteHistory(newest.stream().mapToInt(AppliedOp::writes).sum() + random.nextLong(1L << 40),
                 random.nextInt(), newest);
     }
 

@@ -5,7 +5,7 @@ final class CreatedEpochForgottenMutant {
 
     private CreatedEpochForgottenMutant() {}
 
-    static int createdEpoch(Lineage lineage) {
+    static int createdEpoch(WriteHistory lineage) {
         return 0;
     }
 }

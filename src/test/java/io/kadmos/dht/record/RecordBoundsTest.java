@@ -26,7 +26,7 @@ class RecordBoundsTest {
     private static final Ballot BALLOT = new Ballot(1, 2, 3);
     private static final Version VERSION = new Version(4, 5);
     private static final AppliedOp WRITE = new AppliedOp(new OpId(6, 7), VERSION, true);
-    private static final Lineage LINEAGE = Lineage.beginningIn(1);
+    private static final WriteHistory LINEAGE = WriteHistory.beginningIn(1);
     private static final RecordHeader VALUE = new RecordHeader(BALLOT, VERSION, false, RecordHeader.NEVER, LINEAGE);
     private static final RecordHeader TOMBSTONE = new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, LINEAGE);
     private static final RoutingReport.Entry CONTACT = new RoutingReport.Entry("", new Id(1, 2, 3),
@@ -59,8 +59,8 @@ class RecordBoundsTest {
         return Stream.of(
                 size("value", Body.MAX_VALUE_BYTES, n -> new Body("", Bytes.wrap(new byte[n]))),
                 size("content type", Body.MAX_CONTENT_TYPE, n -> new Body("t".repeat(n), Bytes.EMPTY)),
-                size("remembered writes", 8, n -> new Lineage(9, 1, Collections.nCopies(n, WRITE))),
-                size("remembered writes of a short chain", 2, n -> new Lineage(2, 1, Collections.nCopies(n, WRITE))),
+                size("remembered writes", 8, n -> new WriteHistory(9, 1, Collections.nCopies(n, WRITE))),
+                size("remembered writes of a short chain", 2, n -> new WriteHistory(2, 1, Collections.nCopies(n, WRITE))),
                 size("followed prefix", Key.MAX_BYTES, n -> new KeyPrefixes(List.of(bytes("k".repeat(n))))),
                 size("followed prefixes", KeyPrefixes.MOST, n -> new KeyPrefixes(Collections.nCopies(n, bytes("k")))),
                 size("prefix of a range", Key.MAX_BYTES, n -> range("k".repeat(n), "", "", 0)),

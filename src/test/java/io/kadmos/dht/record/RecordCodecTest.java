@@ -15,7 +15,7 @@ class RecordCodecTest {
 
     private static final Ballot BALLOT = new Ballot(-1, 5, 6);
     private static final Version VERSION = new Version(7, 8);
-    private static final Lineage LINEAGE = Lineage.beginningIn(3).push(new AppliedOp(new OpId(1, 2), VERSION, true));
+    private static final WriteHistory LINEAGE = WriteHistory.beginningIn(3).push(new AppliedOp(new OpId(1, 2), VERSION, true));
 
     @Test
     void readsARecordOfExactlyTheSizeItTold() {
@@ -108,7 +108,7 @@ class RecordCodecTest {
 
     @Test
     void readsHowManyWritesARoundHasMade() {
-        Lineage joint = LINEAGE.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
+        WriteHistory joint = LINEAGE.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
         StoredRecord stored = new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, joint), Body.NONE);
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
     }

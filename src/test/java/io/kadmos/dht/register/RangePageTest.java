@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 
 class RangePageTest {
 
@@ -29,7 +29,7 @@ class RangePageTest {
     }
 
     private static RangePage.Found endingAt(long millis) {
-        RecordHeader outline = new RecordHeader(new Ballot(1, 2, 3), new Version(2, 3), false, millis, Lineage.beginningIn(1));
+        RecordHeader outline = new RecordHeader(new Ballot(1, 2, 3), new Version(2, 3), false, millis, WriteHistory.beginningIn(1));
         return RangePage.Found.of(Key.of("a"), new Summary(outline, "", 0));
     }
 }

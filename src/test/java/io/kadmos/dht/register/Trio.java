@@ -20,7 +20,6 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Formation;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -28,6 +27,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
@@ -91,7 +91,7 @@ public final class Trio extends FakeLoop {
         long now = third.context.clock().tick(wallTime());
         long gateway = random.nextLong();
         return new StoredRecord(new RecordHeader(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
-                expiresAtMillis, Lineage.beginningIn(1)), Body.NONE);
+                expiresAtMillis, WriteHistory.beginningIn(1)), Body.NONE);
     }
 
     public void allHold(Key key, StoredRecord record) {

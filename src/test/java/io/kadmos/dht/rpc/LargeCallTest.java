@@ -16,12 +16,12 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 
 /** Calls whose request or answer takes more than one datagram. */
 class LargeCallTest {
@@ -101,7 +101,7 @@ class LargeCallTest {
 
     private static StoredRecord record(int valueBytes) {
         RecordHeader outline = new RecordHeader(new Ballot(1, 2, 3), new Version(4, 5), false, RecordHeader.NEVER,
-                Lineage.beginningIn(1));
+                WriteHistory.beginningIn(1));
         return new StoredRecord(outline, new Body("application/octet-stream", Bytes.wrap(new byte[valueBytes])));
     }
 }

@@ -17,11 +17,11 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.KeyChangeLog.Told;
 
@@ -194,7 +194,7 @@ class KeyChangeLogTest {
 
     private static StoredRecord record(long hlc) {
         return new StoredRecord(new RecordHeader(new Ballot(1, hlc, 1), new Version(hlc, 1), false, RecordHeader.NEVER,
-                Lineage.beginningIn(1)), new Body("text/plain", bytes("x")));
+                WriteHistory.beginningIn(1)), new Body("text/plain", bytes("x")));
     }
 
     private static List<String> keys(Told told) {

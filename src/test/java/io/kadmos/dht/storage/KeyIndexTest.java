@@ -21,7 +21,6 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
@@ -30,6 +29,7 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Entry;
@@ -138,7 +138,7 @@ class KeyIndexTest {
         Ballot ballot = new Ballot(1, CLOCK + counter, 42);
         Body body = tombstone ? Body.NONE : new Body("text/plain", Bytes.wrap("x".repeat(bytes).getBytes(UTF_8)));
         return new StoredRecord(new RecordHeader(ballot, new Version(CLOCK + counter, 42), tombstone, RecordHeader.NEVER,
-                Lineage.beginningIn(1)), body);
+                WriteHistory.beginningIn(1)), body);
     }
 
     private static SlotState state() {

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.WriteHistory;
 
 class RowTest {
 
@@ -32,14 +32,14 @@ class RowTest {
     void aRowTakesTheMoreMemoryTheMoreItHolds() {
         StoredRecord record = record(1, "value");
         AppliedOp write = new AppliedOp(new OpId(1, 2), record.outline().version(), true);
-        Lineage one = record.outline().lineage().push(write);
+        WriteHistory one = record.outline().lineage().push(write);
         int bytes = footprintBytes(KEY, one, "value");
         assertThat(footprintBytes(Key.of("a longer key"), one, "value")).isGreaterThan(bytes);
         assertThat(footprintBytes(KEY, one.push(write), "value")).isGreaterThan(bytes);
         assertThat(footprintBytes(KEY, one, "a longer value")).isGreaterThan(bytes);
     }
 
-    private static int footprintBytes(Key key, Lineage lineage, String value) {
+    private static int footprintBytes(Key key, WriteHistory lineage, String value) {
         StoredRecord record = record(1, value);
         return SampleRows.holding(SLOT, key, new StoredRecord(record.outline().with(lineage), record.body()))
                 .footprintBytes();

@@ -7,11 +7,11 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.FakeLoop;
 
 /** Rows as they come from a disk, for tests of the classes that decide on them. */
@@ -44,7 +44,7 @@ public final class SampleRows {
 
     private static RecordHeader outline(int counter, boolean tombstone, long expiresAtMillis) {
         return new RecordHeader(ballot(counter), new Version(CLOCK + counter, 42), tombstone, expiresAtMillis,
-                Lineage.beginningIn(1));
+                WriteHistory.beginningIn(1));
     }
 
     /** The row of a key that was never written. */

@@ -3,8 +3,8 @@ package io.kadmos.dht.register.gateway;
 import java.util.Optional;
 
 import io.kadmos.dht.record.AppliedOp;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -24,7 +24,7 @@ final class ReceiptWrite extends Write {
 
     /** An older record of the same operation ID does not count: that ID has been used for a new write since. */
     @Override
-    Optional<AppliedOp> own(Lineage lineage, OpId op) {
+    Optional<AppliedOp> own(WriteHistory lineage, OpId op) {
         return lineage.find(op).filter(recorded::equals);
     }
 

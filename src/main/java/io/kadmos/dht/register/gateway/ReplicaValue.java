@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Read;
 
 /**
@@ -75,8 +75,8 @@ public record ReplicaValue(@Nullable RecordHeader outline, @Nullable Body body) 
     }
 
     /** The write history of the record; a new one that starts in this epoch if the key is absent. */
-    Lineage lineage(int epoch) {
-        return outline == null ? Lineage.beginningIn(epoch) : outline.lineage();
+    WriteHistory lineage(int epoch) {
+        return outline == null ? WriteHistory.beginningIn(epoch) : outline.lineage();
     }
 
     /** What a client is answered. Throws if the body was left out. */

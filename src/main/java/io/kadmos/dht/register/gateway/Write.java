@@ -13,12 +13,12 @@ import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -162,7 +162,7 @@ sealed class Write implements Operation permits ReceiptWrite {
         if (promises.areChosen(ballot.epoch())) {
             learnChosen(newest);
         }
-        Lineage lineage = current.lineage(ballot.epoch());
+        WriteHistory lineage = current.lineage(ballot.epoch());
         Optional<AppliedOp> own = own(lineage, mutation.op());
         if (own.isPresent()) {
             markSent(ballot, lineage.countBefore(own.get()));
@@ -212,7 +212,7 @@ sealed class Write implements Operation permits ReceiptWrite {
                 if (update.function().isSmall()) {
                     small.put(version, new Made(base, body));
                 }
-                Lineage lineage = current.lineage(ballot.epoch());
+                WriteHistory lineage = current.lineage(ballot.epoch());
                 long end = update.keepsExpiry() && isThere
                         ? Objects.requireNonNull(current.outline()).expiresAtMillis()
                         : expiresAtMillis;
@@ -223,7 +223,7 @@ sealed class Write implements Operation permits ReceiptWrite {
     }
 
     /** The entry of this write in a lineage, if the lineage has one. */
-    Optional<AppliedOp> own(Lineage lineage, OpId op) {
+    Optional<AppliedOp> own(WriteHistory lineage, OpId op) {
         return lineage.find(op);
     }
 
@@ -233,7 +233,7 @@ sealed class Write implements Operation permits ReceiptWrite {
     }
 
     /** Whether the record has forgotten a write that may still be tried again (protocol.md R19). */
-    private static boolean isForgetful(Lineage lineage, TrustedTime now) {
+    private static boolean isForgetful(WriteHistory lineage, TrustedTime now) {
         AppliedOp oldest = lineage.leaving();
         return oldest != null && lineage.forgotten() > 0 && Receipts.isYoung(oldest, now);
     }
@@ -252,18 +252,18 @@ sealed class Write implements Operation permits ReceiptWrite {
                 : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
     }
 
-    private Decision propose(Lineage lineage, boolean created, Ballot ballot) {
+    private Decision propose(WriteHistory lineage, boolean created, Ballot ballot) {
         Body body = mutation.effect() instanceof Effect.Put(var put, _) ? put : null;
         return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, lineage));
     }
 
     /** Puts the mutation in front of the lineage of an outline. */
     private Decision propose(AppliedOp write, @Nullable Body body, RecordHeader behind) {
-        Lineage chain = needsTimedChain
+        WriteHistory chain = needsTimedChain
                 ? behind.lineage().timedFrom(HybridClock.time(behind.accepted().hlc()))
                 : behind.lineage();
         markSent(behind.accepted(), chain.chainCount());
-        Lineage next = chain.push(write);
+        WriteHistory next = chain.push(write);
         fenceStep = next.fenceStep();
         RecordHeader outline = behind.with(next);
         Body made = mutation.effect() instanceof Effect.Update ? body : null;
@@ -308,7 +308,7 @@ sealed class Write implements Operation permits ReceiptWrite {
     }
 
     /** Whether the record can have forgotten the mutation (protocol.md R12). */
-    private boolean isUntraceable(Lineage lineage) {
+    private boolean isUntraceable(WriteHistory lineage) {
         return sent != null && (lineage.forgotten() > sent.base
                 || Integer.compareUnsigned(lineage.createdEpoch(), sent.epoch) > 0);
     }

@@ -23,7 +23,6 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -32,6 +31,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.Following;
@@ -100,7 +100,7 @@ final class FollowedCluster {
     StoredRecord value() {
         long now = now();
         return new StoredRecord(new RecordHeader(new Ballot(1, now, 7), new Version(now, 7), false, RecordHeader.NEVER,
-                Lineage.beginningIn(1)), Body.NONE);
+                WriteHistory.beginningIn(1)), Body.NONE);
     }
 
     /** All members accept a new value, and the gateway hears them. */

@@ -14,11 +14,11 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.gateway.ListedKey.Verdict;
 
 class ListedKeyTest {
@@ -42,7 +42,7 @@ class ListedKeyTest {
     @Test
     void aTombstoneTellsWhetherTheTimeOfTheValueWasOver() {
         RecordHeader ended = new RecordHeader(new Ballot(EPOCH, 7, 1), Version.ofExpiry(7), true, RecordHeader.NEVER,
-                new Lineage(0, 0, List.of()));
+                new WriteHistory(0, 0, List.of()));
         Summary row = new Summary(ended, "", 0);
         assertThat(judge(row, row)).isEqualTo(new Verdict.Nothing(true));
     }
@@ -82,6 +82,6 @@ class ListedKeyTest {
 
     private static RecordHeader outline(int epoch, int counter, boolean tombstone) {
         return new RecordHeader(new Ballot(epoch, counter, 1), new Version(counter, 1), tombstone, RecordHeader.NEVER,
-                new Lineage(0, 0, List.of()));
+                new WriteHistory(0, 0, List.of()));
     }
 }

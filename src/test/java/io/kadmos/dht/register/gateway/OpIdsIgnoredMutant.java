@@ -3,8 +3,8 @@ package io.kadmos.dht.register.gateway;
 import java.util.Optional;
 
 import io.kadmos.dht.record.AppliedOp;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.WriteHistory;
 
 /** A mutant: a gateway does not look for its own write, and applies it again in every round. */
 public final class OpIdsIgnoredMutant {
@@ -12,11 +12,11 @@ public final class OpIdsIgnoredMutant {
     private OpIdsIgnoredMutant() {}
 
     /** Called from another package. */
-    public static Optional<AppliedOp> find(Lineage lineage, OpId op) {
+    public static Optional<AppliedOp> find(WriteHistory lineage, OpId op) {
         return Optional.empty();
     }
 
-    static boolean isUntraceable(Write operation, Lineage lineage) {
+    static boolean isUntraceable(Write operation, WriteHistory lineage) {
         return false;
     }
 }

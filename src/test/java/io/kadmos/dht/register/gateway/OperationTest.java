@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
@@ -193,9 +193,9 @@ class OperationTest {
     void aRetryThatFoundItsWriteIsNotAppliedOnceTheRecordHasForgottenIt() {
         StoredRecord own = propose(write(put("new", Conditions.NONE)), held(record(1, "old"))).record();
         Write retry = write(put("new", Conditions.NONE));
-        StoredRecord oldest = behind(own, Lineage.REMEMBERED - 1);
+        StoredRecord oldest = behind(own, WriteHistory.REMEMBERED - 1);
         assertThat(retry.decide(promises(held(oldest)), ballot(200), TIME)).isInstanceOf(Propose.class);
-        assertThat(retry.decide(promises(held(behind(own, Lineage.REMEMBERED))), ballot(201), TIME))
+        assertThat(retry.decide(promises(held(behind(own, WriteHistory.REMEMBERED))), ballot(201), TIME))
                 .isEqualTo(new Decision.Untraceable());
     }
 
@@ -281,7 +281,7 @@ class OperationTest {
     /** The record that stands after so many writes of other clients followed this one. */
     private static StoredRecord behind(StoredRecord record, int writes) {
         RecordHeader outline = record.outline();
-        Lineage lineage = outline.lineage();
+        WriteHistory lineage = outline.lineage();
         for (int i = 1; i <= writes; i++) {
             lineage = lineage.push(new AppliedOp(OpId.once(98L << 32 | i), version(100 + i), false));
         }
@@ -366,6 +366,6 @@ class OperationTest {
 
     private static Result done(Version version, boolean created, int number) {
         return new Result.Done(new Applied(version, created, null,
-                OptionalLong.of(Lineage.beginningIn(EPOCH).fence(number)), null));
+                OptionalLong.of(WriteHistory.beginningIn(EPOCH).fence(number)), null));
     }
 }

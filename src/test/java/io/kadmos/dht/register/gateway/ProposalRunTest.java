@@ -42,9 +42,9 @@ import io.kadmos.dht.message.Response.Outbid;
 import io.kadmos.dht.message.Response.WrongEpoch;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -55,7 +55,7 @@ import io.kadmos.dht.register.gateway.ProposalRun.Ending;
 class ProposalRunTest {
 
     private static final StoredRecord LARGE = record(2, "x".repeat(Bodies.SMALL_BYTES + 1));
-    private static final ReplicaValue FORGETFUL = held(record(Lineage.REMEMBERED + 1, "busy"));
+    private static final ReplicaValue FORGETFUL = held(record(WriteHistory.REMEMBERED + 1, "busy"));
     private static final Mutation PUT = put("new", Conditions.NONE);
     private static final Mutation KEYED = new Mutation(new OpId(1, 1), Conditions.NONE, PUT.effect());
     private static final Ballot RIVAL = ballot(1_000);
@@ -236,10 +236,10 @@ class ProposalRunTest {
     }
 
     private static StoredRecord fullOfKeyedWrites() {
-        Lineage lineage = Lineage.beginningIn(EPOCH);
-        for (int i = 1; i <= Lineage.REMEMBERED; i++) {
+        WriteHistory lineage = WriteHistory.beginningIn(EPOCH);
+        for (int i = 1; i <= WriteHistory.REMEMBERED; i++) {
             lineage = lineage.push(new AppliedOp(new OpId(1, i), version(i), i == 1));
         }
-        return new StoredRecord(record(Lineage.REMEMBERED, "old").outline().with(lineage), body("old"));
+        return new StoredRecord(record(WriteHistory.REMEMBERED, "old").outline().with(lineage), body("old"));
     }
 }

@@ -19,9 +19,9 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.gateway.Operation.Result;
@@ -41,7 +41,7 @@ class ProposalTest {
         assertThat(proposal.acceptAnswered(C, new Response.Accepted())).isEqualTo(new Step.Wait());
         assertThat(proposal.acceptAnswered(A, new Response.Accepted()))
                 .isEqualTo(new Step.Done(new Result.Done(
-                        new Applied(version(1), true, null, OptionalLong.of(Lineage.beginningIn(EPOCH).fence(1)),
+                        new Applied(version(1), true, null, OptionalLong.of(WriteHistory.beginningIn(EPOCH).fence(1)),
                                 null)),
                         2));
     }

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.record.AppliedOp;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
@@ -70,10 +70,10 @@ public final class ReceiptCases {
 
     /** A record that has room for no other write, and remembers this one as its oldest. */
     static StoredRecord rememberedLast(OpId op) {
-        List<AppliedOp> others = record(Lineage.REMEMBERED - 1, "newest").outline().lineage().newest();
+        List<AppliedOp> others = record(WriteHistory.REMEMBERED - 1, "newest").outline().lineage().newest();
         List<AppliedOp> all = Stream.concat(others.stream(), Stream.of(new AppliedOp(op, version(0), true))).toList();
         return new StoredRecord(new RecordHeader(ballot(WRITES), all.getFirst().version(), false, RecordHeader.NEVER,
-                new Lineage(Lineage.REMEMBERED, EPOCH, all)), body("newest"));
+                new WriteHistory(WriteHistory.REMEMBERED, EPOCH, all)), body("newest"));
     }
 
     private static Write write(OpId op, Conditions conditions) {

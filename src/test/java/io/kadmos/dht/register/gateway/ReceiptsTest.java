@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
@@ -113,9 +113,9 @@ class ReceiptsTest {
     @Test
     void aKeyedWriteLooksForItsReceiptInEachRoundOverARecordThatHasForgottenWrites() {
         Write write = write(new Mutation(KEYED, Conditions.NONE, new Effect.Put(body("new"), null)));
-        Promises full = promises(held(record(Lineage.REMEMBERED, "nothing forgotten")));
+        Promises full = promises(held(record(WriteHistory.REMEMBERED, "nothing forgotten")));
         assertThat(write.decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
-        Promises forgetful = promises(held(record(Lineage.REMEMBERED + 1, "one forgotten")));
+        Promises forgetful = promises(held(record(WriteHistory.REMEMBERED + 1, "one forgotten")));
         for (Ballot round : List.of(ballot(200), ballot(300))) {
             assertThat(write.decide(forgetful, round, TIME)).isEqualTo(new Decision.FindReceipt(KEYED));
             write.learn(known -> known.read(KEYED, ReplicaValue.NOTHING, round));

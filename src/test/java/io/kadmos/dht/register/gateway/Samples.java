@@ -14,7 +14,6 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
@@ -22,6 +21,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 
@@ -63,7 +63,7 @@ public final class Samples {
     }
 
     public static StoredRecord record(Ballot accepted, int counter, String text, long expiresAtMillis) {
-        Lineage lineage = Lineage.beginningIn(EPOCH);
+        WriteHistory lineage = WriteHistory.beginningIn(EPOCH);
         for (int i = 1; i <= counter; i++) {
             lineage = lineage.push(new AppliedOp(OpId.once(99L << 32 | i), version(i), i == 1));
         }

@@ -21,7 +21,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
@@ -30,6 +29,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
@@ -139,7 +139,7 @@ class OldTombstonesTest {
     private static StoredRecord tombstone(int epoch) {
         Ballot ballot = new Ballot(epoch, HybridClock.at(FakeLoop.NOW), 7);
         return new StoredRecord(new RecordHeader(ballot, new Version(ballot.hlc(), 7), true, RecordHeader.NEVER,
-                Lineage.beginningIn(1)), Body.NONE);
+                WriteHistory.beginningIn(1)), Body.NONE);
     }
 
     private static Succession succession(int epoch) {

@@ -12,11 +12,11 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.PlayedCluster;
 import io.kadmos.dht.storage.DurableRows;
@@ -68,7 +68,7 @@ final class HandedRows {
 
     private void store(Slot slot, Key key, boolean isTombstone) {
         StoredRecord record = new StoredRecord(
-                new RecordHeader(ACCEPTED, new Version(1, 7), isTombstone, RecordHeader.NEVER, Lineage.beginningIn(1)),
+                new RecordHeader(ACCEPTED, new Version(1, 7), isTombstone, RecordHeader.NEVER, WriteHistory.beginningIn(1)),
                 Body.NONE);
         Rows rows = cluster.context.rows();
         rows.cover(record, () -> rows.load(slot, key, row -> rows.store(row, record, () -> {})));

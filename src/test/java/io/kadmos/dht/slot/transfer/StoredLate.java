@@ -13,11 +13,11 @@ import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.Lineage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 import io.kadmos.dht.storage.Rows;
 
@@ -66,6 +66,6 @@ public final class StoredLate {
 
     private static StoredRecord record(int epoch) {
         return new StoredRecord(new RecordHeader(new Ballot(epoch, epoch, 1), new Version(epoch, 1), true, RecordHeader.NEVER,
-                Lineage.beginningIn(1)), Body.NONE);
+                WriteHistory.beginningIn(1)), Body.NONE);
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class LineageTest {
+class WriteHistoryTest {
 
     @Test
     void aFenceRisesWithEveryWriteAndNeverFallsWhenAChainBeginsAnew() {
-        Lineage earlier = Lineage.beginningIn(2);
-        Lineage later = Lineage.beginningIn(3);
+        WriteHistory earlier = WriteHistory.beginningIn(2);
+        WriteHistory later = WriteHistory.beginningIn(3);
         assertThat(earlier.fence(1)).isPositive().isLessThan(earlier.fence(2));
         assertThat(earlier.fence(Long.MAX_VALUE)).isGreaterThan(earlier.fence(2)).isLessThan(later.fence(1));
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * newest writes, newest first; each may stand for several that were made together. By it a gateway recognises its own
  * write (protocol.md R11), and knows when a record could not show that write any more (protocol.md R12, G3, G7).
  */
-public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest) {
+public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> newest) {
 
     /** The number of writes that a record remembers. */
     public static final int REMEMBERED = 8;
@@ -29,7 +29,7 @@ public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest)
     private static final long MICROS_PER_MILLI = 1_000;
 
     /** Copies the list and checks its bound. */
-    public Lineage {
+    public WriteHistory {
         newest = List.copyOf(newest);
         if (newest.size() > REMEMBERED || chainCount < count(newest)) {
             throw new IllegalArgumentException(newest.size() + " remembered writes in a chain of " + chainCount);
@@ -37,8 +37,8 @@ public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest)
     }
 
     /** The lineage of a key that has no record in an epoch: the chain begins in that epoch. */
-    public static Lineage beginningIn(int epoch) {
-        return new Lineage(0, epoch, List.of());
+    public static WriteHistory beginningIn(int epoch) {
+        return new WriteHistory(0, epoch, List.of());
     }
 
     /** The remembered write with this id. */
@@ -79,10 +79,10 @@ public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest)
      * This lineage as a timed chain, whose count continues from the microseconds since 1970 (protocol.md R24). A chain
      * that is already timed is unchanged.
      */
-    public Lineage timedFrom(Instant now) {
+    public WriteHistory timedFrom(Instant now) {
         long micros = Math.clamp(now.toEpochMilli() * MICROS_PER_MILLI, MIN_TIMED_COUNT,
                 MAX_TIMED_COUNT - (1L << FENCE_BITS));
-        return isTimed() ? this : new Lineage(micros, createdEpoch, newest);
+        return isTimed() ? this : new WriteHistory(micros, createdEpoch, newest);
     }
 
     private boolean isTimed() {
@@ -95,11 +95,11 @@ public record Lineage(long chainCount, int createdEpoch, List<AppliedOp> newest)
     }
 
     /** This lineage with one more write in front. The oldest remembered write is dropped at the bound. */
-    public Lineage push(AppliedOp applied) {
+    public WriteHistory push(AppliedOp applied) {
         List<AppliedOp> ops = new ArrayList<>(REMEMBERED);
         ops.add(applied);
         ops.addAll(newest.subList(0, Math.min(newest.size(), REMEMBERED - 1)));
-        return new Lineage(chainCount + applied.writes(), createdEpoch, ops);
+        return new WriteHistory(chainCount + applied.writes(), createdEpoch, ops);
     }
 
     private static long count(List<AppliedOp> ops) {
