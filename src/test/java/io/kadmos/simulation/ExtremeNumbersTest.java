@@ -27,6 +27,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
@@ -37,9 +38,8 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -136,8 +136,8 @@ class ExtremeNumbersTest {
         Ballot ballot = new Ballot(1, now() + tried, 7);
         StoredRecord record = new StoredRecord(new RecordHeader(ballot, new Version(now(), 7), false, now() >>> 16,
                 WriteHistory.beginningIn(1)), Scenario.body("x"));
-        Succession next = new Succession(new Configuration(1, members), new Configuration(2, members));
-        SlotSuccession told = new SlotSuccession(SLOT, next);
+        ConfigurationTransition next = new ConfigurationTransition(new Configuration(1, members), new Configuration(2, members));
+        SlotTransition told = new SlotTransition(SLOT, next);
         Member stranger = new Member(Id.ofNode(Cluster.NAME, "insider"), new DiskId(1, 2));
         return Stream.of(
                 new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,

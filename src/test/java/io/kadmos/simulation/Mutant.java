@@ -144,9 +144,9 @@ enum Mutant {
     SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.change.SayOfAnyMemberMutant",
             "slot.change.ChangeAcceptor#hasSay"),
     /** A node takes an older succession for a newer one. */
-    ANY_SUCCESSION(Shape.MOVING, "record.AnySuccessionMutant", "record.Succession#isNewerThan"),
+    ANY_SUCCESSION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
     /** After a recovery not all survivors are asked for what they have. */
-    SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant", "record.Succession#isOfRecovery"),
+    SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant", "record.ConfigurationTransition#isOfRecovery"),
     /** A member that answers twice counts as two. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.gateway.MemberCountedTwiceMutant",
             "register.gateway.Proposal#acceptAnswered",

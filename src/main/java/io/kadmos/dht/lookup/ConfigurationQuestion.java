@@ -5,8 +5,8 @@ import java.util.Optional;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.Succession;
 
 /**
  * Asks for the configuration of a slot on the way to the point of the slot. The configuration of the highest epoch wins
@@ -14,7 +14,7 @@ import io.kadmos.dht.record.Succession;
  *
  * @param target the point of the slot
  */
-public record ConfigurationQuestion(Slot slot, Id target) implements Question<Succession> {
+public record ConfigurationQuestion(Slot slot, Id target) implements Question<ConfigurationTransition> {
 
     @Override
     public Request request() {
@@ -22,14 +22,14 @@ public record ConfigurationQuestion(Slot slot, Id target) implements Question<Su
     }
 
     @Override
-    public Optional<Reply<Succession>> read(Response response) {
+    public Optional<Reply<ConfigurationTransition>> read(Response response) {
         return response instanceof Response.SlotFound(var succession, var closest)
                 ? Optional.of(new Reply<>(closest, succession))
                 : Optional.empty();
     }
 
     @Override
-    public Succession better(Succession one, Succession other) {
+    public ConfigurationTransition better(ConfigurationTransition one, ConfigurationTransition other) {
         return other.isNewerThan(one) ? other : one;
     }
 }

@@ -3,9 +3,9 @@ package io.kadmos.dht.message;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.Succession;
 
 /**
  * What a member says about the next members of one slot, in either phase of a change (protocol.md C4). The state behind
@@ -38,7 +38,7 @@ public sealed interface ChangeVerdict {
     }
 
     /** The member knows that the slot is in a later epoch. */
-    record Moved(Slot slot, Succession newer) implements ChangeVerdict {}
+    record Moved(Slot slot, ConfigurationTransition newer) implements ChangeVerdict {}
 
     /** The member has no say in that epoch (protocol.md C7), and knows no later one. */
     record NoSay(Slot slot) implements ChangeVerdict {}

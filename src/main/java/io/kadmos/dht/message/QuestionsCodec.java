@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.message.Request.ListTakeover;
 import io.kadmos.dht.message.Request.RowsQuestion;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 
 /**
  * Writes or reads the questions of one {@link Request.ListSlots}, in order. The slots of a change have the same
@@ -19,14 +19,14 @@ final class QuestionsCodec {
     /** Stands in the place of a type: a {@link ListTakeover} with the members of the one before. */
     private static final int ALIKE = 0;
 
-    private @Nullable Succession before;
+    private @Nullable ConfigurationTransition before;
 
     void write(Writer out, RowsQuestion question) {
         if (!(question instanceof ListTakeover(var taking, var after))) {
             RequestCodec.write(question, out.u8(question.type().code()));
             return;
         }
-        Succession succession = taking.succession();
+        ConfigurationTransition succession = taking.succession();
         Configuration previous = succession.previous();
         if (previous != null && isAlike(previous, succession.current())) {
             out.u8(ALIKE).slot(taking.slot()).u32(previous.epoch()).u32(succession.epoch())
@@ -60,14 +60,14 @@ final class QuestionsCodec {
     }
 
     private RowsQuestion readAlike(Reader in) {
-        Succession first = before;
+        ConfigurationTransition first = before;
         if (first == null || first.previous() == null) {
             throw new IllegalArgumentException("a question like none before");
         }
         Slot slot = in.slot();
         Configuration previous = new Configuration(in.u32(), first.previous().members());
-        Succession succession = new Succession(previous, new Configuration(in.u32(), first.current().members()));
+        ConfigurationTransition succession = new ConfigurationTransition(previous, new Configuration(in.u32(), first.current().members()));
         Bounds.epoch(succession.epoch());
-        return new ListTakeover(new SlotSuccession(slot, succession), in.optional(Reader::key));
+        return new ListTakeover(new SlotTransition(slot, succession), in.optional(Reader::key));
     }
 }

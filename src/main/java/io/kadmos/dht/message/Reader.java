@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.ConfigurationCodec;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -25,9 +26,8 @@ import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 
 /**
@@ -133,14 +133,14 @@ final class Reader {
         return ConfigurationCodec.readMember(buffer);
     }
 
-    Succession succession() {
-        Succession succession = ConfigurationCodec.readSuccession(buffer);
+    ConfigurationTransition succession() {
+        ConfigurationTransition succession = ConfigurationCodec.readSuccession(buffer);
         Bounds.epoch(succession.epoch());
         return succession;
     }
 
-    SlotSuccession slotSuccession() {
-        return new SlotSuccession(slot(), succession());
+    SlotTransition slotSuccession() {
+        return new SlotTransition(slot(), succession());
     }
 
     Decree decree() {

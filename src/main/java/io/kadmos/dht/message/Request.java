@@ -17,7 +17,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
 
 /**
@@ -268,7 +268,7 @@ public sealed interface Request extends Message {
      * them are durable before the answer (protocol.md C5). From then on the node's replica refuses every message about
      * data of an older epoch (protocol.md C3). Answer: {@link Response.Standings}.
      */
-    record TellSuccessions(List<SlotSuccession> successions) implements Request {
+    record TellSuccessions(List<SlotTransition> successions) implements Request {
 
         /** Copies the successions and checks their number. */
         public TellSuccessions {
@@ -315,7 +315,7 @@ public sealed interface Request extends Message {
      *
      * @param after the page begins behind this key; null for the beginning of the slot
      */
-    record ListTakeover(SlotSuccession taking, @Nullable Key after) implements RowsQuestion {}
+    record ListTakeover(SlotTransition taking, @Nullable Key after) implements RowsQuestion {}
 
     /**
      * A takeover, a warm-up or a leaving node asks a member about several slots at once. The member answers each

@@ -9,6 +9,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -17,8 +18,7 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 
 /**
  * An answer of one node to a {@link Request} of another, or a refusal (protocol.md §3). An answer that shows or
@@ -82,7 +82,7 @@ public sealed interface Response extends Message {
      * Answers {@link Request.FindSlot}: the newest succession that the answerer knows, if any, and the contacts closest
      * to the slot's point, nearest first.
      */
-    record SlotFound(@Nullable Succession succession, List<Contact> closest) implements Response {
+    record SlotFound(@Nullable ConfigurationTransition succession, List<Contact> closest) implements Response {
 
         /** Copies the contacts and checks their number. */
         public SlotFound {
@@ -236,7 +236,7 @@ public sealed interface Response extends Message {
      *
      * @param more whether there are more of them than one answer takes
      */
-    record Successions(List<SlotSuccession> successions, boolean more) implements Response {
+    record Successions(List<SlotTransition> successions, boolean more) implements Response {
 
         /** Copies the successions and checks their number. */
         public Successions {
@@ -380,7 +380,7 @@ public sealed interface Response extends Message {
      *
      * @param newer the newest succession that the answerer knows
      */
-    record WrongEpoch(Succession newer) implements Refusal {}
+    record WrongEpoch(ConfigurationTransition newer) implements Refusal {}
 
     /**
      * The answerer does not serve the slot in that epoch and knows no later one, or its disk is not believed

@@ -16,6 +16,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.ConfigurationCodec;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -26,9 +27,8 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 
 /** Appends values to a buffer, which grows as needed and serves for the next message again. One thread only. */
@@ -166,12 +166,12 @@ final class Writer {
         return this;
     }
 
-    Writer succession(Succession succession) {
+    Writer succession(ConfigurationTransition succession) {
         ConfigurationCodec.write(succession, room(ConfigurationCodec.size(succession)));
         return this;
     }
 
-    Writer slotSuccession(SlotSuccession known) {
+    Writer slotSuccession(SlotTransition known) {
         return slot(known.slot()).succession(known.succession());
     }
 

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Succession;
 
 /**
  * The votes of some members on one question, of which a certain number is needed (protocol.md C1). Every member has one
@@ -55,7 +55,7 @@ public final class Votes {
      * No vote yet, of the present members about the next ones: a majority of them is needed, or one half with the
      * senior member (protocol.md C11).
      */
-    public static Votes deciding(Succession present) {
+    public static Votes deciding(ConfigurationTransition present) {
         List<Member> members = present.current().members();
         boolean isEven = members.size() % 2 == 0;
         return new Votes(members, present.current().quorum(), isEven ? 1L << members.indexOf(present.senior()) : 0);

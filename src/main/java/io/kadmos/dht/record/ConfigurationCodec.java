@@ -47,13 +47,13 @@ public final class ConfigurationCodec {
     }
 
     /** The bytes that a succession takes. */
-    public static int size(Succession succession) {
+    public static int size(ConfigurationTransition succession) {
         Configuration previous = succession.previous();
         return 1 + (previous == null ? 0 : size(previous)) + size(succession.current());
     }
 
     /** Appends a succession. */
-    public static void write(Succession succession, ByteBuffer out) {
+    public static void write(ConfigurationTransition succession, ByteBuffer out) {
         Configuration previous = succession.previous();
         out.put((byte) (previous == null ? 0 : 1));
         if (previous != null) {
@@ -63,9 +63,9 @@ public final class ConfigurationCodec {
     }
 
     /** Reads a succession. */
-    public static Succession readSuccession(ByteBuffer in) {
+    public static ConfigurationTransition readSuccession(ByteBuffer in) {
         Configuration previous = in.get() == 0 ? null : readConfiguration(in);
-        return new Succession(previous, readConfiguration(in));
+        return new ConfigurationTransition(previous, readConfiguration(in));
     }
 
     /** The bytes that a decree takes. */

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the proposal for the next members that this node accepted in this epoch and whose decision it does
  * not know
  */
-public record SlotState(Succession succession, ReplicaState replica, int replicaEpoch, @Nullable Ballot promised,
+public record SlotState(ConfigurationTransition succession, ReplicaState replica, int replicaEpoch, @Nullable Ballot promised,
         @Nullable Decree accepted) {
 
     /** The state of a slot in its first epoch: active if this node is a member with this disk (protocol.md C2, F8). */
     public static SlotState first(Configuration configuration, Member self) {
         ReplicaState replica = configuration.contains(self) ? ReplicaState.ACTIVE : ReplicaState.INACTIVE;
-        return new SlotState(new Succession(null, configuration), replica, configuration.epoch(), null, null);
+        return new SlotState(new ConfigurationTransition(null, configuration), replica, configuration.epoch(), null, null);
     }
 
     /** The newest configuration that this node knows. */
@@ -42,7 +42,7 @@ public record SlotState(Succession succession, ReplicaState replica, int replica
     }
 
     /** Whether the replica is sealed in the epoch whose rows a succession takes over. */
-    public boolean isSealedFor(Succession taking) {
+    public boolean isSealedFor(ConfigurationTransition taking) {
         return replica == ReplicaState.SEALED && taking.previous() != null
                 && replicaEpoch == taking.previous().epoch();
     }
@@ -76,7 +76,7 @@ public record SlotState(Succession succession, ReplicaState replica, int replica
      * succession takes over is sealed. A replica of an older epoch becomes inactive: its rows are not needed, because a
      * majority of every epoch in between was active.
      */
-    public SlotState learning(Succession newer) {
+    public SlotState learning(ConfigurationTransition newer) {
         boolean hands = replica != ReplicaState.INACTIVE && newer.previous() != null
                 && newer.previous().epoch() == replicaEpoch;
         return new SlotState(newer, hands ? ReplicaState.SEALED : ReplicaState.INACTIVE, replicaEpoch, null, null);

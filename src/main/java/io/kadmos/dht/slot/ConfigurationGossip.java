@@ -13,7 +13,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.rpc.HandlerRegistry;
@@ -76,13 +76,13 @@ public final class ConfigurationGossip {
     private Response compare(CompareConfigurations request) {
         List<Long> ours = digests();
         int groups = Math.min(ours.size(), request.digests().size());
-        List<SlotSuccession> news = new ArrayList<>();
+        List<SlotTransition> news = new ArrayList<>();
         int first = groups == 0 ? 0 : context.random().nextInt(groups);
         boolean more = false;
         for (int i = 0; i < groups; i++) {
             int group = (first + i) % groups;
             if (!ours.get(group).equals(request.digests().get(group))) {
-                List<SlotSuccession> known = successions(group);
+                List<SlotTransition> known = successions(group);
                 more |= news.size() + known.size() > Request.MAX_BATCH;
                 known.stream().limit(Request.MAX_BATCH - news.size()).forEach(news::add);
             }
@@ -95,12 +95,12 @@ public final class ConfigurationGossip {
     }
 
     /** Without the slots in their first epoch: every node knows that epoch from the formation. */
-    private List<SlotSuccession> successions(int group) {
-        List<SlotSuccession> known = new ArrayList<>();
+    private List<SlotTransition> successions(int group) {
+        List<SlotTransition> known = new ArrayList<>();
         for (int i = 0; i < slotsPerGroup(); i++) {
             Slot slot = new Slot(group * slotsPerGroup() + i);
             context.table().state(slot).map(SlotState::succession).filter(succession -> succession.previous() != null)
-                    .ifPresent(succession -> known.add(new SlotSuccession(slot, succession)));
+                    .ifPresent(succession -> known.add(new SlotTransition(slot, succession)));
         }
         return known;
     }

@@ -20,6 +20,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
@@ -27,8 +28,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 import io.kadmos.dht.storage.SlotStates.Loaded;
@@ -236,17 +236,17 @@ public final class SlotTable {
     }
 
     /** Takes a succession that another node told, if it is newer. The caller does not wait until it is durable. */
-    public void learn(Slot slot, Succession newer) {
-        learn(List.of(new SlotSuccession(slot, newer)), () -> {});
+    public void learn(Slot slot, ConfigurationTransition newer) {
+        learn(List.of(new SlotTransition(slot, newer)), () -> {});
     }
 
     /**
      * Takes those successions that are newer than the known ones (protocol.md C8). Runs {@code whenDurable} when all of
      * them are durable (protocol.md C5).
      */
-    public void learn(List<SlotSuccession> told, Runnable whenDurable) {
+    public void learn(List<SlotTransition> told, Runnable whenDurable) {
         Map<Slot, SlotState> news = new LinkedHashMap<>();
-        for (SlotSuccession each : told) {
+        for (SlotTransition each : told) {
             SlotState known = news.getOrDefault(each.slot(), known(each.slot()));
             if (known != null && each.succession().isNewerThan(known.succession())) {
                 news.put(each.slot(), known.learning(each.succession()));
@@ -274,7 +274,7 @@ public final class SlotTable {
      * <p>The activation waits for the disk twice, to load the rows and to write the batch. If the state of the slot
      * changes during either wait, the newer state wins, in memory and on the disk, and the replica stays inactive.
      */
-    public void activate(Slot slot, Succession complete, Set<Key> obsolete, Runnable active) {
+    public void activate(Slot slot, ConfigurationTransition complete, Set<Key> obsolete, Runnable active) {
         SlotState state = states[slot.index()];
         if (!state.succession().equals(complete) || !activating.add(slot)) {
             return;

@@ -14,7 +14,7 @@ import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
@@ -28,7 +28,7 @@ public final class Successors {
     /** Never iterated. */
     private final Map<Slot, Votes> active = new HashMap<>();
 
-    private Successors(List<SlotSuccession> decided) {
+    private Successors(List<SlotTransition> decided) {
         decided.forEach(each -> active.put(each.slot(), Votes.of(each.succession().current())));
     }
 
@@ -37,7 +37,7 @@ public final class Successors {
      * when every member has answered or its time is over. The question tells the members these successions, so a member
      * that has not heard of one learns it.
      */
-    public static void ask(SlotContext context, List<Member> members, List<SlotSuccession> decided,
+    public static void ask(SlotContext context, List<Member> members, List<SlotTransition> decided,
             Consumer<Successors> answered) {
         Successors successors = new Successors(decided);
         TellSuccessions question = new TellSuccessions(decided);

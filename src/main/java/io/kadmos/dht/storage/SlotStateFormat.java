@@ -8,11 +8,11 @@ import java.util.Optional;
 
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ConfigurationCodec;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.Succession;
 
 /**
  * The bytes of a slot's state: format u8, succession, replica state u8, replica epoch u32, flag and promised ballot,
@@ -59,7 +59,7 @@ final class SlotStateFormat {
             if (buffer.get() != FORMAT) {
                 return Optional.empty();
             }
-            Succession succession = ConfigurationCodec.readSuccession(buffer);
+            ConfigurationTransition succession = ConfigurationCodec.readSuccession(buffer);
             ReplicaState replica = STATES.get(buffer.get());
             int replicaEpoch = buffer.getInt();
             Ballot promised = buffer.get() == 0 ? null : RecordCodec.readBallot(buffer);

@@ -13,6 +13,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
@@ -21,9 +22,8 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 
@@ -53,7 +53,7 @@ class BoundsTest {
     static Stream<Message> endless() {
         return Stream.concat(Stream.of((1L << 62) + 1, Long.MAX_VALUE).map(count -> accept(BALLOT, VERSION, 0, count)),
                 Stream.of(-1, -2, Bounds.MAX_EPOCH + 1).map(epoch -> new Request.TellSuccessions(List.of(
-                        new SlotSuccession(new Slot(1), new Succession(null, new Configuration(epoch, MEMBERS)))))));
+                        new SlotTransition(new Slot(1), new ConfigurationTransition(null, new Configuration(epoch, MEMBERS)))))));
     }
 
     @ParameterizedTest

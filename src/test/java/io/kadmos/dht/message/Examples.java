@@ -15,6 +15,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
@@ -31,9 +32,8 @@ import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
@@ -54,7 +54,7 @@ final class Examples {
     private static final Body BODY = new Body("text/plain", Bytes.wrap("hello".getBytes(StandardCharsets.US_ASCII)));
     private static final Member MEMBER = new Member(NODE, DISK);
     private static final Configuration CONFIGURATION = new Configuration(7, List.of(MEMBER));
-    private static final Succession SUCCESSION = new Succession(new Configuration(6, List.of(MEMBER)), CONFIGURATION);
+    private static final ConfigurationTransition SUCCESSION = new ConfigurationTransition(new Configuration(6, List.of(MEMBER)), CONFIGURATION);
     private static final Decree DECREE = new Decree(Decree.ballot(0x0190_0000_0000_0001L, 5), List.of(MEMBER));
     private static final Formation FORMATION = new Formation(List.of(MEMBER), 3, SlotSpace.DEFAULT);
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);
@@ -85,10 +85,10 @@ final class Examples {
                 new Request.ListRows(WHERE, KEY),
                 new Request.PrepareChange(List.of(WHERE), Decree.ballot(0x0190_0000_0000_0001L, 5)),
                 new Request.AcceptChange(List.of(WHERE), DECREE),
-                new Request.TellSuccessions(List.of(new SlotSuccession(SLOT, SUCCESSION))),
+                new Request.TellSuccessions(List.of(new SlotTransition(SLOT, SUCCESSION))),
                 new Request.CompareConfigurations(List.of(0x0102030405060708L)),
                 new Request.WarmUp(List.of(WHERE), List.of(MEMBER)),
-                new Request.ListTakeover(new SlotSuccession(SLOT, SUCCESSION), KEY),
+                new Request.ListTakeover(new SlotTransition(SLOT, SUCCESSION), KEY),
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(DISK, new DiskId(1, 2), 0x0102030405060708L),
                 new Request.AskRoutingTable(),
@@ -123,7 +123,7 @@ final class Examples {
                         new ChangeVerdict.Moved(SLOT, SUCCESSION),
                         new ChangeVerdict.NoSay(SLOT))),
                 new Response.Standings(List.of(new SlotStanding(WHERE, true))),
-                new Response.Successions(List.of(new SlotSuccession(SLOT, SUCCESSION)), true),
+                new Response.Successions(List.of(new SlotTransition(SLOT, SUCCESSION)), true),
                 new Response.Warm(List.of(SLOT)),
                 new Response.TakeoverPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true, Cutoff.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, new StoredRecord(OUTLINE, BODY)))),

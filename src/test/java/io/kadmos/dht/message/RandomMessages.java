@@ -17,6 +17,7 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
@@ -32,9 +33,8 @@ import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
@@ -102,11 +102,11 @@ public final class RandomMessages {
 
     /** Among them are neighbours with the same members. */
     private List<Request.RowsQuestion> questions() {
-        SlotSuccession taking = slotSuccession();
+        SlotTransition taking = slotSuccession();
         return List.of(new Request.ListRows(where(), maybe(this::key)),
                 new Request.ListTakeover(slotSuccession(), maybe(this::key)),
                 new Request.ListTakeover(taking, maybe(this::key)),
-                new Request.ListTakeover(new SlotSuccession(slot(), taking.succession()), maybe(this::key)),
+                new Request.ListTakeover(new SlotTransition(slot(), taking.succession()), maybe(this::key)),
                 new Request.ListRows(where(), null), new Request.ListTakeover(taking, null));
     }
 
@@ -263,14 +263,14 @@ public final class RandomMessages {
         return new Decree(ballot(), members(Configuration.MAX_MEMBERS));
     }
 
-    private SlotSuccession slotSuccession() {
-        return new SlotSuccession(slot(), succession());
+    private SlotTransition slotSuccession() {
+        return new SlotTransition(slot(), succession());
     }
 
-    private Succession succession() {
+    private ConfigurationTransition succession() {
         int epoch = random.nextInt(1, Integer.MAX_VALUE);
         Configuration previous = new Configuration(epoch - 1, members(Configuration.MAX_MEMBERS));
-        return new Succession(random.nextBoolean() ? previous : null,
+        return new ConfigurationTransition(random.nextBoolean() ? previous : null,
                 new Configuration(epoch, members(Configuration.MAX_MEMBERS)));
     }
 

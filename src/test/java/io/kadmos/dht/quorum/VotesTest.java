@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.quorum.Votes.Outcome;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Succession;
 
 class VotesTest {
 
@@ -116,7 +116,7 @@ class VotesTest {
     })
     void aboutTheNextMembersOneHalfDecidesIfTheSeniorIsInIt(int members, String said, Outcome outcome) {
         Configuration before = new Configuration(0, MEMBERS.subList(1, members));
-        Votes deciding = Votes.deciding(new Succession(before, configuration(members)));
+        Votes deciding = Votes.deciding(new ConfigurationTransition(before, configuration(members)));
         for (int i = 0; i < said.length(); i++) {
             assertThat(said.charAt(i) == 'y' ? deciding.grant(MEMBERS.get(i)) : deciding.deny(MEMBERS.get(i))).isTrue();
         }

@@ -5,7 +5,7 @@ final class SurvivorsIgnoredMutant {
 
     private SurvivorsIgnoredMutant() {}
 
-    static boolean isOfRecovery(Succession succession) {
+    static boolean isOfRecovery(ConfigurationTransition succession) {
         return false;
     }
 }

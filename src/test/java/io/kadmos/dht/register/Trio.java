@@ -19,13 +19,13 @@ import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.rpc.CallResult;
@@ -101,7 +101,7 @@ public final class Trio extends FakeLoop {
     /** The same members serve {@link #SLOT} in the next epoch, each with the rows that it has. */
     public void beginSecondEpoch() {
         Configuration before = first.context.table().configuration(SLOT).orElseThrow();
-        Succession next = new Succession(before, new Configuration(2, before.members()));
+        ConfigurationTransition next = new ConfigurationTransition(before, new Configuration(2, before.members()));
         for (TrioMember each : members) {
             each.context.table().learn(SLOT, next);
             each.context.table().activate(SLOT, next, Set.of(), () -> {});

@@ -17,17 +17,17 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.CompareConfigurations;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
 class ConfigurationGossipTest {
 
-    private static final Succession MOVED = new Succession(new Configuration(1, List.of(LoneReplica.SELF)),
+    private static final ConfigurationTransition MOVED = new ConfigurationTransition(new Configuration(1, List.of(LoneReplica.SELF)),
             new Configuration(2, List.of(LoneReplica.OTHER)));
 
     private final LoneReplica asker = new LoneReplica(_ -> new Response.Busy());
@@ -63,7 +63,7 @@ class ConfigurationGossipTest {
         move(other, 31, 48);
         compare();
         assertThat(answers)
-                .containsExactly(new Response.Successions(List.of(new SlotSuccession(new Slot(31), MOVED)), false));
+                .containsExactly(new Response.Successions(List.of(new SlotTransition(new Slot(31), MOVED)), false));
     }
 
     @ParameterizedTest
@@ -79,7 +79,7 @@ class ConfigurationGossipTest {
     @Test
     void aComparisonWithANodeThatIsFarBehindEnds() {
         move(other, 0, 1024);
-        Succession later = new Succession(MOVED.current(), new Configuration(3, List.of(LoneReplica.OTHER)));
+        ConfigurationTransition later = new ConfigurationTransition(MOVED.current(), new Configuration(3, List.of(LoneReplica.OTHER)));
         IntStream.range(0, 1024).forEach(index -> asker.context.table().learn(new Slot(index), later));
         compare();
         assertThat(compared).hasValue(1);

@@ -34,6 +34,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.SlotStanding;
 import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
@@ -42,7 +43,6 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
@@ -115,7 +115,7 @@ public final class PlayedCluster {
     /** The node learns the members of the next epoch. */
     public void move(Slot slot, List<Member> members) {
         Configuration before = state(slot).current();
-        context.table().learn(slot, new Succession(before, new Configuration(before.epoch() + 1, members)));
+        context.table().learn(slot, new ConfigurationTransition(before, new Configuration(before.epoch() + 1, members)));
     }
 
     public void change(Slot slot, UnaryOperator<SlotState> step) {

@@ -13,10 +13,10 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.message.Request.FindSlot;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
 class SlotLocatorTest {
@@ -34,7 +34,7 @@ class SlotLocatorTest {
         cluster.successors.forEach(member -> locatorOf(member).register(cluster.village.server(member)));
         SlotLocator locator = new SlotLocator(cluster.context.table(), cluster.membership);
         for (int epoch = 2; epoch <= 3; epoch++) {
-            Succession next = new Succession(cluster.state(SLOT).current(), new Configuration(epoch, cluster.present));
+            ConfigurationTransition next = new ConfigurationTransition(cluster.state(SLOT).current(), new Configuration(epoch, cluster.present));
             others.context.table().learn(SLOT, next);
             locator.locate(SLOT);
             cluster.pass(TICK);

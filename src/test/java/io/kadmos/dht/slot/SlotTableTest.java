@@ -18,6 +18,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -27,7 +28,6 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeFacts;
@@ -74,7 +74,7 @@ class SlotTableTest {
         assertThat(first.contains(SLOT)).isTrue();
         assertThat(table.stillOpen(first)).isSameAs(first);
 
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
         assertThat(table.open().contains(SLOT)).isFalse();
@@ -111,7 +111,7 @@ class SlotTableTest {
     @Test
     void refusesOlderEpochsWithWhatItKnowsAndNewerOnesWithout() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession third = succession(3, OTHER);
+        ConfigurationTransition third = succession(3, OTHER);
         table.learn(SLOT, third);
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.WrongEpoch(third));
         assertThat(table.refusal(new SlotEpoch(SLOT, 4))).contains(new Response.NotActive());
@@ -121,7 +121,7 @@ class SlotTableTest {
     @Test
     void neverGoesBackToAnOlderConfiguration() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession third = succession(3, OTHER);
+        ConfigurationTransition third = succession(3, OTHER);
         table.learn(SLOT, third);
         table.learn(SLOT, succession(2, SELF));
         assertThat(table.configuration(SLOT)).contains(third.current());
@@ -138,7 +138,7 @@ class SlotTableTest {
     @Test
     void anEpochThatNamesItIsServedOnlyOnceItsRowsAreCompleteAndThatIsDurable() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         assertThat(table.refusal(new SlotEpoch(SLOT, 2))).contains(new Response.NotActive());
         table.activate(SLOT, second, Set.of(), () -> {});
@@ -150,7 +150,7 @@ class SlotTableTest {
     @Test
     void doesNotActivateAnEpochThatEndedMeanwhile() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
         table.learn(SLOT, succession(3, SELF, OTHER));
@@ -162,11 +162,11 @@ class SlotTableTest {
     @Test
     void anActivationDoesNotOverwriteAnEpochLearnedWhileItsRowsWereLoading() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         disk.keepNextAnswer();
         table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
-        Succession third = succession(3, OTHER);
+        ConfigurationTransition third = succession(3, OTHER);
         table.learn(SLOT, third);
         disk.answer();
         disk.sync();
@@ -180,7 +180,7 @@ class SlotTableTest {
     @ValueSource(booleans = {true, false})
     void anActivationDoesNotOverwriteAConcurrentRecoveryDecree(boolean whileRowsAreLoading) {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         Runnable recover = () -> table.replace(Map.of(SLOT, table.state(SLOT).orElseThrow()
                 .recovering(new Decree(new Ballot(1, 5, 5), List.of(SELF)), SELF)), () -> {});
@@ -210,7 +210,7 @@ class SlotTableTest {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         assertThat(changed).hasSize(SlotSpace.DEFAULT.count()).contains(SLOT);
         changed.clear();
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         assertThat(changed).containsExactly(SLOT);
         table.activate(SLOT, second, Set.of(), () -> {});
@@ -221,7 +221,7 @@ class SlotTableTest {
     @Test
     void activatesAnEpochOnce() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        Succession second = succession(2, SELF);
+        ConfigurationTransition second = succession(2, SELF);
         table.learn(SLOT, second);
         AtomicInteger active = new AtomicInteger();
         table.activate(SLOT, second, Set.of(), active::incrementAndGet);
@@ -305,8 +305,8 @@ class SlotTableTest {
         return trust;
     }
 
-    private static Succession succession(int epoch, Member... members) {
-        return new Succession(new Configuration(epoch - 1, List.of(SELF, OTHER)),
+    private static ConfigurationTransition succession(int epoch, Member... members) {
+        return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF, OTHER)),
                 new Configuration(epoch, List.of(members)));
     }
 }

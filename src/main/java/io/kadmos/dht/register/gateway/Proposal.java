@@ -11,10 +11,10 @@ import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
@@ -85,7 +85,7 @@ final class Proposal {
         record NeedsBody() implements Step {}
 
         /** The slot has a newer configuration. */
-        record Moved(Succession newer) implements Step {}
+        record Moved(ConfigurationTransition newer) implements Step {}
 
         /** The round proposed nothing, because a disk is above its high-water mark. */
         record Full() implements Step {}

@@ -14,8 +14,8 @@ import io.kadmos.dht.message.Response.SalvagedRows;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.KeyPage;
 
 /**
@@ -49,7 +49,7 @@ final class QuorumListing {
         record Impossible() implements Step {}
 
         /** The slot has a newer configuration. */
-        record Moved(Succession newer) implements Step {}
+        record Moved(ConfigurationTransition newer) implements Step {}
     }
 
     Step answered(Member member, Response response) {

@@ -9,8 +9,8 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Succession;
 
 /**
  * The one round trip of a read: whether a quorum holds the same. If a quorum holds the greatest accepted ballot of the
@@ -46,7 +46,7 @@ final class QuorumRead {
         record Disagreement() implements Step {}
 
         /** The slot has a newer configuration. */
-        record Moved(Succession newer) implements Step {}
+        record Moved(ConfigurationTransition newer) implements Step {}
     }
 
     Step answered(Member member, Response response) {

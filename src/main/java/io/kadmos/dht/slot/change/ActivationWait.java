@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.Successors;
 
@@ -21,10 +21,10 @@ final class ActivationWait {
     private final SlotContext context;
     private final Runnable done;
     private final Duration end;
-    private List<SlotSuccession> moving;
+    private List<SlotTransition> moving;
 
     /** Waits for what was decided. Runs {@code done} once. */
-    ActivationWait(SlotContext context, List<SlotSuccession> decided, Runnable done) {
+    ActivationWait(SlotContext context, List<SlotTransition> decided, Runnable done) {
         this.context = context;
         this.moving = decided;
         this.done = done;

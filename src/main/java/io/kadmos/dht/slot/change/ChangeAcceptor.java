@@ -21,7 +21,7 @@ import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotTable;
 
@@ -71,7 +71,7 @@ public final class ChangeAcceptor {
 
     private void learn(TellSuccessions request, Consumer<Response> answer) {
         table.learn(request.successions(), () -> answer.accept(new Response.Standings(
-                request.successions().stream().map(SlotSuccession::slot).distinct().map(this::standing)
+                request.successions().stream().map(SlotTransition::slot).distinct().map(this::standing)
                         .flatMap(Optional::stream).toList())));
     }
 

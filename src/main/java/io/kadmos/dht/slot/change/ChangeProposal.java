@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.message.ChangeVerdict;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 
 /**
  * The proposer of the single-decree Paxos (Lamport, 1998) about the next members of one slot, at one ballot
@@ -24,7 +24,7 @@ import io.kadmos.dht.record.Succession;
 final class ChangeProposal {
 
     private final SlotEpoch where;
-    private final Succession present;
+    private final ConfigurationTransition present;
     private final List<Member> wanted;
     private final Set<Member> staying;
     /** The votes of the present phase. */
@@ -44,7 +44,7 @@ final class ChangeProposal {
         FAILED
     }
 
-    ChangeProposal(SlotEpoch where, Succession present, List<Member> wanted, Set<Member> staying) {
+    ChangeProposal(SlotEpoch where, ConfigurationTransition present, List<Member> wanted, Set<Member> staying) {
         this.where = where;
         this.present = present;
         this.wanted = wanted;
@@ -52,7 +52,7 @@ final class ChangeProposal {
         this.votes = noVotes(present);
     }
 
-    private static Votes noVotes(Succession present) {
+    private static Votes noVotes(ConfigurationTransition present) {
         return Votes.deciding(present);
     }
 
@@ -70,9 +70,9 @@ final class ChangeProposal {
     }
 
     /** The decided succession; it has a meaning only in the state {@link State#DECIDED}. */
-    SlotSuccession decision() {
-        return new SlotSuccession(where.slot(),
-                new Succession(present.current(), new Configuration(present.epoch() + 1, value())));
+    SlotTransition decision() {
+        return new SlotTransition(where.slot(),
+                new ConfigurationTransition(present.current(), new Configuration(present.epoch() + 1, value())));
     }
 
     /** Takes the verdict of a member in the first phase. */

@@ -28,7 +28,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.SlotContext;
@@ -54,7 +54,7 @@ final class ChangeRun {
 
     private final SlotContext context;
     private final SlotChange change;
-    private final Consumer<List<SlotSuccession>> done;
+    private final Consumer<List<SlotTransition>> done;
     private final Map<Slot, ChangeProposal> proposals = new LinkedHashMap<>();
     private final long proposer;
     private int warmSlots;
@@ -69,7 +69,7 @@ final class ChangeRun {
      * @param proposer a random number that no other proposer has
      * @param done called once with the decided successions; the list is empty if no slot was decided
      */
-    ChangeRun(SlotContext context, SlotChange change, long proposer, Consumer<List<SlotSuccession>> done) {
+    ChangeRun(SlotContext context, SlotChange change, long proposer, Consumer<List<SlotTransition>> done) {
         this.context = context;
         this.change = change;
         this.proposer = proposer;
@@ -95,8 +95,8 @@ final class ChangeRun {
      * members of the first epoch it knows from the formation.
      */
     private void introduce() {
-        List<SlotSuccession> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()
-                .map(state -> new SlotSuccession(slot, state.succession()))).toList();
+        List<SlotTransition> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()
+                .map(state -> new SlotTransition(slot, state.succession()))).toList();
         context.calls().ask(change.newcomers().getFirst(), new TellSuccessions(present), INTRODUCTION, result -> {
             if (result instanceof CallResult.Answered(Response.Standings _, _)) {
                 warmUp();
@@ -229,7 +229,7 @@ final class ChangeRun {
         if (deadline != null) {
             deadline.cancel();
         }
-        List<SlotSuccession> decided = in(State.DECIDED).stream().map(ChangeProposal::decision).toList();
+        List<SlotTransition> decided = in(State.DECIDED).stream().map(ChangeProposal::decision).toList();
         context.table().learn(decided, () -> {});
         List<Member> concerned = Stream.concat(change.concerned().stream(),
                 decided.stream().flatMap(each -> each.succession().current().members().stream())).distinct().toList();
@@ -243,7 +243,7 @@ final class ChangeRun {
      * Tells a member what was decided, five times at most. A member that this does not reach learns it when a next
      * member takes over, when a replica retires, or by gossip (protocol.md C10).
      */
-    private void tell(Member member, List<SlotSuccession> decided, int attemptsLeft) {
+    private void tell(Member member, List<SlotTransition> decided, int attemptsLeft) {
         context.calls().ask(member, new TellSuccessions(decided), CALL_TIMEOUT, result -> {
             if (!(result instanceof CallResult.Answered) && attemptsLeft > 1) {
                 tell(member, decided, attemptsLeft - 1);

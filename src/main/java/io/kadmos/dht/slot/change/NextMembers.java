@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Succession;
 
 /**
  * The rule that says which members a slot should have in its next epoch (protocol.md C9). It goes towards the nearest
@@ -106,7 +106,7 @@ final class NextMembers {
      * None is suspect, unless a member wants to leave. A lost member may stay until its own turn to be replaced.
      */
     private boolean isSafe(Configuration current, List<Member> next, boolean isLeft) {
-        Succession succession = new Succession(current, new Configuration(current.epoch() + 1, next));
+        ConfigurationTransition succession = new ConfigurationTransition(current, new Configuration(current.epoch() + 1, next));
         Votes known = Votes.deciding(succession);
         next.stream().filter(member -> isAlive(member) && current.contains(member)).forEach(known::grant);
         return (isLeft || next.stream().noneMatch(member -> condition(member) == Condition.SUSPECT))

@@ -29,7 +29,7 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
@@ -305,7 +305,7 @@ public final class Rebalancing {
         }
     }
 
-    private void awaitActivation(List<SlotSuccession> decided) {
+    private void awaitActivation(List<SlotTransition> decided) {
         activating++;
         new ActivationWait(context, decided, () -> {
             activating--;
@@ -317,9 +317,9 @@ public final class Rebalancing {
         context.loop().execute(this::next);
     }
 
-    private void ended(SlotChange change, ChangeReason reason, List<SlotSuccession> decided, Duration elapsed) {
+    private void ended(SlotChange change, ChangeReason reason, List<SlotTransition> decided, Duration elapsed) {
         context.events().accept(new NodeEvent.Reconfigured(reason, change.slots().size(), decided.size(), elapsed));
-        List<Slot> moved = decided.stream().map(SlotSuccession::slot).toList();
+        List<Slot> moved = decided.stream().map(SlotTransition::slot).toList();
         for (Slot slot : change.slots()) {
             PendingReconfiguration wish = wishes.get(slot);
             if (wish != null && !moved.contains(slot)) {

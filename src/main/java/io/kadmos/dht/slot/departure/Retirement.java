@@ -18,7 +18,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.Successors;
 import io.kadmos.dht.slot.transfer.WarmUps;
@@ -113,13 +113,13 @@ public final class Retirement {
     }
 
     private void ask(List<Member> members, List<Slot> slots) {
-        List<SlotSuccession> told = slots.stream().flatMap(slot -> context.table().state(slot).stream()
-                .map(state -> new SlotSuccession(slot, state.succession()))).toList();
+        List<SlotTransition> told = slots.stream().flatMap(slot -> context.table().state(slot).stream()
+                .map(state -> new SlotTransition(slot, state.succession()))).toList();
         Successors.ask(context, members, told,
                 asked -> told.forEach(each -> retire(each, asked.active(each.slot()))));
     }
 
-    private void retire(SlotSuccession told, Votes active) {
+    private void retire(SlotTransition told, Votes active) {
         Slot slot = told.slot();
         SlotState state = context.table().state(slot).orElseThrow();
         Duration waited = context.loop().uptime().minus(since.getOrDefault(slot, context.loop().uptime()));

@@ -29,7 +29,7 @@ import io.kadmos.dht.record.RecoveryOutcome.Loss;
 import io.kadmos.dht.record.RecoveryOutcome.Refused;
 import io.kadmos.dht.record.RecoveryOutcome.Report;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
@@ -231,8 +231,8 @@ public final class Recovery {
          * Tells the other nodes what was decided. A node that this does not reach learns it from this node later,
          * because this node keeps it.
          */
-        private void decided(List<SlotSuccession> successions) {
-            for (SlotSuccession each : successions) {
+        private void decided(List<SlotTransition> successions) {
+            for (SlotTransition each : successions) {
                 if (each.succession().current().members().stream().anyMatch(lost::contains)) {
                     outdated++;
                 } else {

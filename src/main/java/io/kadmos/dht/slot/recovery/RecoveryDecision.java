@@ -20,7 +20,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOutcome.Loss;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
@@ -36,7 +36,7 @@ final class RecoveryDecision {
     private final RecoveryPlan plan;
     private final Ballot ballot;
     private final Map<Slot, Loss> losses = new LinkedHashMap<>();
-    private final List<SlotSuccession> decided = new ArrayList<>();
+    private final List<SlotTransition> decided = new ArrayList<>();
 
     RecoveryDecision(SlotContext context, List<Member> living, RecoveryPlan plan, long proposer) {
         this.context = context;
@@ -49,7 +49,7 @@ final class RecoveryDecision {
     sealed interface Ended {
 
         /** Every node that is left accepted. */
-        record Decided(List<SlotSuccession> successions) implements Ended {}
+        record Decided(List<SlotTransition> successions) implements Ended {}
 
         /** A node did not answer, or refused. */
         record Stopped(String reason) implements Ended {}

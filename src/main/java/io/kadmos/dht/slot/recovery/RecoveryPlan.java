@@ -15,13 +15,13 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.SlotSurvey;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOutcome.Loss;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /**
@@ -71,7 +71,7 @@ final class RecoveryPlan {
     }
 
     private Set<Member> responsibleFor(Slot slot) {
-        Succession newest = newest(slot);
+        ConfigurationTransition newest = newest(slot);
         Set<Member> members = new HashSet<>(newest.current().members());
         if (newest.previous() != null && !isTakenOver(slot, newest)) {
             members.addAll(newest.previous().members());
@@ -86,14 +86,14 @@ final class RecoveryPlan {
     List<TakeoverTrial> trials() {
         List<TakeoverTrial> trials = new ArrayList<>();
         surveys.forEach((slot, said) -> {
-            Succession newest = newest(slot);
+            ConfigurationTransition newest = newest(slot);
             Configuration previous = newest.previous();
             List<Member> holders = previous == null ? List.of() : holders(slot, previous.epoch());
             newest.current().members().stream().filter(member -> !holders.isEmpty() && said.containsKey(member)
                     && !holders(slot, newest.epoch()).contains(member))
                     .min(Comparator.comparing(
                             member -> previous != null && previous.contains(member) && !holders.contains(member)))
-                    .map(taker -> new TakeoverTrial(new SlotSuccession(slot, newest), taker, holders))
+                    .map(taker -> new TakeoverTrial(new SlotTransition(slot, newest), taker, holders))
                     .ifPresent(trials::add);
         });
         return trials;
@@ -114,7 +114,7 @@ final class RecoveryPlan {
     List<Loss> losses(Set<Member> lost) {
         List<Loss> losses = new ArrayList<>();
         for (Slot slot : surveys.keySet()) {
-            Succession newest = newest(slot);
+            ConfigurationTransition newest = newest(slot);
             if (Votes.cast(newest.current(), member -> !lost.contains(member)).isLost() || waits(slot, newest, lost)
                     || blocked.contains(slot)) {
                 losses.add(new Loss(slot, newest.current(), survivors(slot)));
@@ -136,14 +136,14 @@ final class RecoveryPlan {
      * Whether no member has taken a slot over yet, and those that should hand it over are lost by now: a quorum of them
      * or, after a recovery, any of them (protocol.md V4).
      */
-    private boolean waits(Slot slot, Succession newest, Set<Member> lost) {
+    private boolean waits(Slot slot, ConfigurationTransition newest, Set<Member> lost) {
         Configuration previous = newest.previous();
         return previous != null && !isTakenOver(slot, newest) && (newest.isOfRecovery()
                 ? previous.members().stream().anyMatch(lost::contains)
                 : Votes.cast(previous, member -> !lost.contains(member)).isLost());
     }
 
-    private boolean isTakenOver(Slot slot, Succession newest) {
+    private boolean isTakenOver(Slot slot, ConfigurationTransition newest) {
         return surveysOf(slot).values().stream()
                 .anyMatch(survey -> survey.replica() == ReplicaState.ACTIVE && survey.replicaEpoch() == newest.epoch());
     }
@@ -156,16 +156,16 @@ final class RecoveryPlan {
     }
 
     /** The succession by which the slot goes on with these members. */
-    SlotSuccession succession(Loss loss, List<Member> successors) {
+    SlotTransition succession(Loss loss, List<Member> successors) {
         int known = loss.configuration().epoch();
         int held = successors.stream().map(member -> survey(loss.slot(), member)).flatMap(Optional::stream)
                 .filter(RecoveryPlan::holdsRows).map(SlotSurvey::replicaEpoch).max(Integer::compareUnsigned)
                 .orElse(known);
-        return new SlotSuccession(loss.slot(), new Succession(new Configuration(held, successors),
+        return new SlotTransition(loss.slot(), new ConfigurationTransition(new Configuration(held, successors),
                 new Configuration(known + LEAP, successors)));
     }
 
-    private Succession newest(Slot slot) {
+    private ConfigurationTransition newest(Slot slot) {
         return surveysOf(slot).values().stream().map(SlotSurvey::succession)
                 .max((a, b) -> Integer.compareUnsigned(a.epoch(), b.epoch())).orElseThrow();
     }

@@ -14,13 +14,13 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request.CompareDisk;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.Disk;
@@ -244,7 +244,7 @@ public final class DiskWitnesses {
 
     /** Adds the other members of a slot if this node has a part in it. Returns whether one of them is new. */
     private boolean addSharers(Set<Member> members, SlotState state) {
-        Succession succession = state.succession();
+        ConfigurationTransition succession = state.succession();
         Configuration previous = succession.previous();
         boolean isNew = addOthers(members, succession.current());
         if (previous != null && state.replica() == ReplicaState.SEALED) {

@@ -19,8 +19,8 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.Succession;
 
 /**
  * Merges the pages that members hand over behind a key. For every key the record with the greatest accepted ballot
@@ -60,7 +60,7 @@ final class TakeoverMerge {
     }
 
     /** How many members of the previous epoch must hand over their pages. */
-    static int sourcesOf(Succession taking) {
+    static int sourcesOf(ConfigurationTransition taking) {
         Configuration previous = Objects.requireNonNull(taking.previous());
         return taking.isOfRecovery() ? previous.members().size() : previous.half();
     }

@@ -15,9 +15,9 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.quorum.RollCall;
 import io.kadmos.dht.quorum.RollCall.Heard;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
 
 /**
@@ -27,7 +27,7 @@ import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
  * @param taker a next member that is not active yet
  * @param holders all living nodes that have rows to hand over; at least one
  */
-public record TakeoverTrial(SlotSuccession taking, Member taker, List<Member> holders) {
+public record TakeoverTrial(SlotTransition taking, Member taker, List<Member> holders) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -55,7 +55,7 @@ public record TakeoverTrial(SlotSuccession taking, Member taker, List<Member> ho
     }
 
     private Optional<Merged> merge(Map<Member, Response> pages) {
-        Succession succession = taking.succession();
+        ConfigurationTransition succession = taking.succession();
         TakeoverMerge merge = new TakeoverMerge(taker, Objects.requireNonNull(succession.previous()),
                 TakeoverMerge.sourcesOf(succession));
         for (Map.Entry<Member, Response> page : pages.entrySet()) {

@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.message.Request.ListTakeover;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 
@@ -83,7 +83,7 @@ public final class Takeovers {
                 .isPresent();
     }
 
-    private boolean isStill(Slot slot, Succession taking) {
+    private boolean isStill(Slot slot, ConfigurationTransition taking) {
         return context.table().state(slot).filter(state -> state.succession().equals(taking)).isPresent();
     }
 
@@ -95,7 +95,7 @@ public final class Takeovers {
     }
 
     private void begin(Slot slot) {
-        Succession taking = context.table().state(slot).orElseThrow().succession();
+        ConfigurationTransition taking = context.table().state(slot).orElseThrow().succession();
         Configuration previous = taking.previous();
         if (!isNeeded(slot) || previous == null || !context.table().trust().covers(taking.current())) {
             ended(slot);
@@ -103,7 +103,7 @@ public final class Takeovers {
         }
         List<Member> members = Stream.concat(previous.members().stream(), taking.current().members().stream())
                 .distinct().toList();
-        SlotSuccession told = new SlotSuccession(slot, taking);
+        SlotTransition told = new SlotTransition(slot, taking);
         int needed = TakeoverMerge.sourcesOf(taking);
         TransferPlan plan = new TransferPlan(members, previous, needed, after -> new ListTakeover(told, after),
                 () -> isNeeded(slot) && isStill(slot, taking));

@@ -16,13 +16,13 @@ import io.kadmos.dht.message.Request.ListTakeover;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
@@ -66,7 +66,7 @@ public final class TransferServer {
      */
     private void list(ListTakeover request, Consumer<Response> answer) {
         Slot slot = request.taking().slot();
-        Succession taking = request.taking().succession();
+        ConfigurationTransition taking = request.taking().succession();
         table.learn(List.of(request.taking()), () -> {
             SlotState state = table.state(slot).orElse(null);
             if (state == null || taking.isNewerThan(state.succession())) {
@@ -82,7 +82,7 @@ public final class TransferServer {
         });
     }
 
-    private boolean mayHandOver(SlotState state, Succession taking) {
+    private boolean mayHandOver(SlotState state, ConfigurationTransition taking) {
         Configuration previous = taking.previous();
         return state.isActive()
                 ? table.trust().covers(state.current())

@@ -19,6 +19,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyRange;
@@ -28,7 +29,6 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
@@ -123,7 +123,7 @@ final class FollowedCluster {
 
     /** The gateway learns that the newcomer alone serves both slots in the second epoch. */
     void moveSlots() {
-        Succession moved = new Succession(null, new Configuration(2, List.of(newcomer.member)));
+        ConfigurationTransition moved = new ConfigurationTransition(null, new Configuration(2, List.of(newcomer.member)));
         BOTH_SLOTS.forEach(where -> table.learn(where.slot(), moved));
     }
 

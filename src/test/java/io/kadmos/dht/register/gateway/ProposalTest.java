@@ -19,8 +19,8 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Conditions;
@@ -135,7 +135,7 @@ class ProposalTest {
     @Test
     void aNewerConfigurationIsFollowedAndAnOlderOneIsNot() {
         assertThat(proposal.promiseAnswered(A, new Response.WrongEpoch(NEWER), TIME)).isEqualTo(new Step.Moved(NEWER));
-        Succession ours = new Succession(null, CONFIGURATION);
+        ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
         assertThat(new Proposal(operation, CONFIGURATION, ballot(10))
                 .promiseAnswered(B, new Response.WrongEpoch(ours), TIME)).isEqualTo(new Step.Wait());
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.gateway.QuorumListing.Step;
 
@@ -108,7 +108,7 @@ class QuorumListingTest {
     @Test
     void aNewerConfigurationIsFollowedAndAnOlderOneIsNot() {
         assertThat(listing.answered(A, new Response.WrongEpoch(NEWER))).isEqualTo(new Step.Moved(NEWER));
-        Succession ours = new Succession(null, CONFIGURATION);
+        ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
         assertThat(listing.answered(B, new Response.WrongEpoch(ours))).isEqualTo(new Step.Wait());
     }
 

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.gateway.QuorumRead.Step;
 
 class QuorumReadTest {
@@ -115,7 +115,7 @@ class QuorumReadTest {
     @Test
     void aNewerConfigurationIsFollowedAndAnOlderOneIsNot() {
         assertThat(read.answered(A, new Response.WrongEpoch(NEWER))).isEqualTo(new Step.Moved(NEWER));
-        Succession ours = new Succession(null, CONFIGURATION);
+        ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
         assertThat(read.answered(B, new Response.WrongEpoch(ours))).isEqualTo(new Step.Wait());
     }
 

@@ -20,10 +20,10 @@ import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.message.Response.NotActive;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.Succession;
 
 class RangeSurveyTest {
 
@@ -94,7 +94,7 @@ class RangeSurveyTest {
         survey("");
         List<SlotEpoch> later = List.of(new SlotEpoch(new Slot(0), EPOCH + 1), new SlotEpoch(new Slot(1), EPOCH + 1));
         gateway.answer(new KeysListed(later, List.of(), null), A, B, C);
-        gateway.learn(new Succession(null, new Configuration(EPOCH + 1, List.of(A, B, C))));
+        gateway.learn(new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(A, B, C))));
         gateway.pass(PAUSE);
         assertThat(told.getFirst()).isPresent();
     }
@@ -105,7 +105,7 @@ class RangeSurveyTest {
     }
 
     private void giveASlotToTheStranger() {
-        gateway.context.table().learn(SLOT, new Succession(null, new Configuration(EPOCH + 1, List.of(STRANGER))));
+        gateway.context.table().learn(SLOT, new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(STRANGER))));
     }
 
     private static KeysListed serving(int epoch) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.message.Response.WrongEpoch;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Explanation;
 import io.kadmos.dht.register.Explanation.Reply;
@@ -63,7 +63,7 @@ class RoundLogTest {
     void allRoundsAreCountedAndOnlyTheFirstAreExplained() {
         gateway.registers.explain(KEY, CALL, told::add);
         for (int i = 1; i <= RoundLog.MAX_ROUNDS; i++) {
-            gateway.answer(new WrongEpoch(new Succession(null, new Configuration(EPOCH + i, List.of(A)))), A);
+            gateway.answer(new WrongEpoch(new ConfigurationTransition(null, new Configuration(EPOCH + i, List.of(A)))), A);
         }
         gateway.answer(NOTHING, A);
         assertThat(told.getFirst().rounds()).hasSize(RoundLog.MAX_ROUNDS);

@@ -12,13 +12,13 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
@@ -36,7 +36,7 @@ public final class Samples {
     public static final Member C = new Member(Id.ofNode("c", "c"), new DiskId(3, 3));
     public static final Member STRANGER = new Member(Id.ofNode("c", "stranger"), new DiskId(4, 4));
     public static final Configuration CONFIGURATION = new Configuration(EPOCH, List.of(A, B, C));
-    public static final Succession NEWER = new Succession(CONFIGURATION, new Configuration(EPOCH + 1, List.of(A, B)));
+    public static final ConfigurationTransition NEWER = new ConfigurationTransition(CONFIGURATION, new Configuration(EPOCH + 1, List.of(A, B)));
     public static final OpId OP = OpId.once(2);
 
     private Samples() {}

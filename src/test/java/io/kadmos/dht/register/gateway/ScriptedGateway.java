@@ -26,6 +26,7 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Accepted;
 import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
@@ -33,7 +34,6 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.RegisterSettings;
@@ -83,7 +83,7 @@ final class ScriptedGateway {
     static ScriptedGateway formed() {
         ScriptedGateway gateway = new ScriptedGateway(TIME);
         gateway.context.table().adopt(new Formation(CONFIGURATION.members(), 3, new SlotSpace(1)));
-        gateway.learn(new Succession(null, CONFIGURATION));
+        gateway.learn(new ConfigurationTransition(null, CONFIGURATION));
         return gateway;
     }
 
@@ -104,7 +104,7 @@ final class ScriptedGateway {
         return new KeysListed(null, List.of(rows), null);
     }
 
-    void learn(Succession ofBothSlots) {
+    void learn(ConfigurationTransition ofBothSlots) {
         context.table().learn(new Slot(0), ofBothSlots);
         context.table().learn(new Slot(1), ofBothSlots);
     }

@@ -15,13 +15,13 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.gateway.Samples;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.transfer.LoneReplica;
@@ -57,7 +57,7 @@ class KeyChangeServerTest {
     void whatATakeoverBringsDoesNotCountAsAccepted() {
         Slot slot = table.slotOf(KEY);
         Configuration first = table.configuration(slot).orElseThrow();
-        table.learn(slot, new Succession(first, new Configuration(2, first.members())));
+        table.learn(slot, new ConfigurationTransition(first, new Configuration(2, first.members())));
         store();
         assertThat(next().rows()).extracting(KeyEntry::key).containsExactly(KEY);
         assertThat(told.getLast().served()).isNotEmpty().doesNotContain(new SlotEpoch(slot, 1));

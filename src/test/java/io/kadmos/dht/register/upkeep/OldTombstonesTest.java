@@ -18,6 +18,7 @@ import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
@@ -27,7 +28,6 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.FakeLoop;
@@ -58,7 +58,7 @@ class OldTombstonesTest {
     void anEpochFollowsTheDelete() {
         table.adopt(new Formation(List.of(SELF), 1, SlotSpace.DEFAULT));
         store(KEY, tombstone(1));
-        Succession second = succession(2);
+        ConfigurationTransition second = succession(2);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
         disk.sync();
@@ -142,7 +142,7 @@ class OldTombstonesTest {
                 WriteHistory.beginningIn(1)), Body.NONE);
     }
 
-    private static Succession succession(int epoch) {
-        return new Succession(new Configuration(epoch - 1, List.of(SELF)), new Configuration(epoch, List.of(SELF)));
+    private static ConfigurationTransition succession(int epoch) {
+        return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF)), new Configuration(epoch, List.of(SELF)));
     }
 }

@@ -12,6 +12,7 @@ import io.kadmos.dht.message.Request.AcceptChange;
 import io.kadmos.dht.message.Request.PrepareChange;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
@@ -20,7 +21,6 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
@@ -86,7 +86,7 @@ class ChangeAcceptorTest {
 
     @Test
     void hasNoSayInAnotherEpochAndTellsANewerOne() {
-        Succession second = new Succession(new Configuration(1, List.of(SELF)), new Configuration(2, List.of(OTHER)));
+        ConfigurationTransition second = new ConfigurationTransition(new Configuration(1, List.of(SELF)), new Configuration(2, List.of(OTHER)));
         table.learn(SLOT, second);
         prepare(FIRST, 5);
         prepare(new SlotEpoch(SLOT, 3), 5);
@@ -97,7 +97,7 @@ class ChangeAcceptorTest {
     @Test
     void hasASayInAnEpochOnceItIsActiveInItAndInARecoveryAtOnce() {
         Configuration both = new Configuration(2, List.of(SELF, OTHER));
-        table.learn(SLOT, new Succession(new Configuration(1, both.members()), both));
+        table.learn(SLOT, new ConfigurationTransition(new Configuration(1, both.members()), both));
         SlotEpoch second = new SlotEpoch(SLOT, 2);
         prepare(second, 5);
         acceptor.prepare(new PrepareChange(List.of(second), Decree.recoveryBallot(5, 1)), this::take);

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.ChangeVerdict;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.change.ChangeProposal.State;
 
 class ChangeProposalTest {
@@ -41,7 +41,7 @@ class ChangeProposalTest {
         proposal.acceptAnswered(C, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.DECIDED);
         assertThat(proposal.decision())
-                .isEqualTo(new SlotSuccession(SLOT, new Succession(PRESENT, new Configuration(5, WANTED))));
+                .isEqualTo(new SlotTransition(SLOT, new ConfigurationTransition(PRESENT, new Configuration(5, WANTED))));
     }
 
     @Test
@@ -138,7 +138,7 @@ class ChangeProposalTest {
     }
 
     private static ChangeProposal proposal(Set<Member> staying) {
-        return new ChangeProposal(new SlotEpoch(SLOT, 4), new Succession(null, PRESENT), WANTED, staying);
+        return new ChangeProposal(new SlotEpoch(SLOT, 4), new ConfigurationTransition(null, PRESENT), WANTED, staying);
     }
 
     private static Member member(String name) {

@@ -19,21 +19,21 @@ import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.PlayedCluster;
 
 class ChangeRunTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final List<Slot> slots = cluster.place(1, cluster.present);
-    private final Succession moved = new Succession(new Configuration(1, cluster.present),
+    private final ConfigurationTransition moved = new ConfigurationTransition(new Configuration(1, cluster.present),
             new Configuration(2, cluster.successors));
-    private final List<SlotSuccession> decision = List.of(new SlotSuccession(SLOT, moved));
-    private final List<List<SlotSuccession>> ended = new ArrayList<>();
+    private final List<SlotTransition> decision = List.of(new SlotTransition(SLOT, moved));
+    private final List<List<SlotTransition>> ended = new ArrayList<>();
 
     @Test
     void theProposerLearnsTheDecisionAndTellsItOnceToTheMembersOfBothEpochs() {
@@ -47,12 +47,12 @@ class ChangeRunTest {
     @Test
     void oneOfTwoNextMembersIsToldThePresentOnesFirst() {
         cluster.move(SLOT, cluster.present);
-        Succession present = cluster.state(SLOT).succession();
+        ConfigurationTransition present = cluster.state(SLOT).succession();
         cluster.silence(cluster.newcomer);
         propose(List.of(cluster.self, cluster.newcomer));
         cluster.pass(ofSeconds(5));
         assertThat(told(cluster.newcomer))
-                .containsExactly(new TellSuccessions(List.of(new SlotSuccession(SLOT, present))));
+                .containsExactly(new TellSuccessions(List.of(new SlotTransition(SLOT, present))));
         assertThat(cluster.asked(cluster.newcomer, WarmUp.class)).isEmpty();
         assertThat(ended).containsExactly(List.of());
     }

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.message.Request.AcceptChange;
 import io.kadmos.dht.message.Request.PrepareChange;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.Trio;
 import io.kadmos.dht.register.TrioMember;
 import io.kadmos.dht.slot.change.ChangeAcceptor;
@@ -65,7 +65,7 @@ class RecoveryDecisionTest {
     @Test
     void aSlotThatHasMovedOnStopsItAndIsLearned() {
         Configuration next = new Configuration(2, rival);
-        other.context.table().learn(SLOT, new Succession(present, next));
+        other.context.table().learn(SLOT, new ConfigurationTransition(present, next));
         assertThat(objection()).contains("moved on to epoch 2");
         assertThat(proposer.context.table().configuration(SLOT)).contains(next);
     }

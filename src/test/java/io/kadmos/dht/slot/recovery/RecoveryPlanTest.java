@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.SlotSurvey;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOutcome.Loss;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /** A slot moves from a, b and c to c, d and e. */
@@ -28,7 +28,7 @@ final class RecoveryPlanTest {
     private static final Member D = member("d");
     private static final Member E = member("e");
     private static final Slot SLOT = new Slot(3);
-    private static final Succession MOVING = new Succession(new Configuration(4, List.of(A, B, C)),
+    private static final ConfigurationTransition MOVING = new ConfigurationTransition(new Configuration(4, List.of(A, B, C)),
             new Configuration(5, List.of(C, D, E)));
 
     private final RecoveryPlan plan = new RecoveryPlan(new SlotSpace(4));
@@ -93,7 +93,7 @@ final class RecoveryPlanTest {
     @Test
     void behindARecoveryASlotIsLostWithAnyOfThoseWhoShouldHandItOver() {
         Configuration survivors = new Configuration(4, List.of(A, B, C));
-        Succession recovered = new Succession(survivors,
+        ConfigurationTransition recovered = new ConfigurationTransition(survivors,
                 new Configuration(4 + RecoveryPlan.LEAP, survivors.members()));
         says(A, recovered, ReplicaState.SEALED, 4);
         says(B, recovered, ReplicaState.SEALED, 4);
@@ -103,7 +103,7 @@ final class RecoveryPlanTest {
 
     @Test
     void theNewestConfigurationThatAnyLivingNodeKnowsCounts() {
-        says(A, new Succession(null, new Configuration(4, List.of(A, B, C))), ReplicaState.ACTIVE, 4);
+        says(A, new ConfigurationTransition(null, new Configuration(4, List.of(A, B, C))), ReplicaState.ACTIVE, 4);
         says(C, ReplicaState.SEALED, 4);
         assertThat(plan.missing()).containsExactlyInAnyOrder(B, D, E);
         assertThat(plan.losses(Set.of(D, E))).extracting(loss -> loss.configuration().epoch()).containsExactly(5);
@@ -112,7 +112,7 @@ final class RecoveryPlanTest {
     @Test
     void ofANodeThatLostTwoDisksBothAreMissing() {
         Member otherDisk = new Member(A.node(), new DiskId(2, 2));
-        says(B, new Succession(new Configuration(4, List.of(A, B)), new Configuration(5, List.of(otherDisk, B))),
+        says(B, new ConfigurationTransition(new Configuration(4, List.of(A, B)), new Configuration(5, List.of(otherDisk, B))),
                 ReplicaState.SEALED, 4);
         assertThat(plan.missing()).containsExactlyInAnyOrder(A, otherDisk);
     }
@@ -124,7 +124,7 @@ final class RecoveryPlanTest {
         says(C, ReplicaState.ACTIVE, 5);
         says(E, ReplicaState.INACTIVE, 5);
         TakeoverTrial trial = plan.trials().getFirst();
-        assertThat(trial.taking()).isEqualTo(new SlotSuccession(SLOT, MOVING));
+        assertThat(trial.taking()).isEqualTo(new SlotTransition(SLOT, MOVING));
         assertThat(trial.taker()).isEqualTo(E);
         assertThat(trial.holders()).containsExactlyInAnyOrder(B, C);
     }
@@ -159,7 +159,7 @@ final class RecoveryPlanTest {
         says(member, MOVING, replica, epoch);
     }
 
-    private void says(Member member, Succession newest, ReplicaState replica, int epoch) {
+    private void says(Member member, ConfigurationTransition newest, ReplicaState replica, int epoch) {
         plan.surveyed(member, List.of(new SlotSurvey(SLOT, newest, replica, epoch)));
     }
 

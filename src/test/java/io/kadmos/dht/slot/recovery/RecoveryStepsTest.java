@@ -27,7 +27,7 @@ import io.kadmos.dht.record.RecoveryOutcome.Refused;
 import io.kadmos.dht.record.RecoveryOutcome.Report;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.PlayedCluster;
 
 /** Two of the three members of a slot are lost, and no node that is left says that it has rows. */
@@ -56,7 +56,7 @@ class RecoveryStepsTest {
         assertThat(cluster.asked(cluster.second, Request.class)).hasExactlyElementsOfTypes(SurveySlots.class,
                 GiveUpDisks.class, PrepareChange.class, AcceptChange.class, TellSuccessions.class);
         assertThat(cluster.asked(cluster.second, TellSuccessions.class).getFirst().successions())
-                .containsExactly(new SlotSuccession(slot, cluster.state(slot).succession()));
+                .containsExactly(new SlotTransition(slot, cluster.state(slot).succession()));
     }
 
     @Test

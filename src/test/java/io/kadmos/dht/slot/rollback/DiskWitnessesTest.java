@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.message.Request.CompareDisk;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.NodeFacts;
 
@@ -186,7 +186,7 @@ class DiskWitnessesTest {
         begin(SELF, ONE);
         node.answer(ONE, SAW_NO_MORE);
         node.nextQuestions();
-        node.table.learn(new Slot(0), new Succession(new Configuration(7, List.of(SELF, TWO)),
+        node.table.learn(new Slot(0), new ConfigurationTransition(new Configuration(7, List.of(SELF, TWO)),
                 new Configuration(8, List.of(SELF, TWO, NEWCOMER))));
         assertThat(isBelievedAmong(SELF, NEWCOMER)).isFalse();
     }
@@ -250,7 +250,7 @@ class DiskWitnessesTest {
     private void change(int slot, Member... members) {
         Configuration present = node.table.configuration(new Slot(slot)).orElseThrow();
         node.table.learn(new Slot(slot),
-                new Succession(present, new Configuration(present.epoch() + 1, List.of(members))));
+                new ConfigurationTransition(present, new Configuration(present.epoch() + 1, List.of(members))));
     }
 
     private boolean isBelievedAmong(Member... members) {

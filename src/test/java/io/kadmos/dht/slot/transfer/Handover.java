@@ -12,10 +12,10 @@ import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.Trio;
 import io.kadmos.dht.register.TrioMember;
 import io.kadmos.dht.register.gateway.Samples;
@@ -52,7 +52,7 @@ final class Handover {
 
     /** The newcomer learns that it follows the giver in an epoch. */
     void appoint(Slot slot, int epoch) {
-        newcomer.context.table().learn(slot, new Succession(new Configuration(epoch - 1, List.of(giver.member)),
+        newcomer.context.table().learn(slot, new ConfigurationTransition(new Configuration(epoch - 1, List.of(giver.member)),
                 new Configuration(epoch, List.of(newcomer.member))));
     }
 

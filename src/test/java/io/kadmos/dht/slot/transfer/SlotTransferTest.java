@@ -22,8 +22,8 @@ import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.Trio;
 import io.kadmos.dht.register.TrioMember;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
@@ -132,7 +132,7 @@ class SlotTransferTest {
     @Test
     void theTakerLearnsOfANewerEpochFromTheGiver() {
         Configuration next = new Configuration(2, withoutTaker.members());
-        giver.context.table().learn(SLOT, new Succession(withoutTaker, next));
+        giver.context.table().learn(SLOT, new ConfigurationTransition(withoutTaker, next));
         assertThat(transfer(withoutTaker)).isEmpty();
         assertThat(taker.context.table().configuration(SLOT)).contains(next);
     }

@@ -16,10 +16,10 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.record.SlotSuccession;
-import io.kadmos.dht.record.Succession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.PlayedCluster;
 
 /** Three sealed members hand over the same two pages, of which the first is sound. */
@@ -54,9 +54,9 @@ class TakeoverTrialTest {
 
     private boolean isBlocked(List<Member> next, Response second) {
         cluster.answer(ListTakeover.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
-        Succession taking = new Succession(new Configuration(1, cluster.present), new Configuration(2, next));
+        ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present), new Configuration(2, next));
         List<Boolean> told = new ArrayList<>();
-        new TakeoverTrial(new SlotSuccession(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
+        new TakeoverTrial(new SlotTransition(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
                 .run(cluster.context.calls(), told::add);
         cluster.pass(Duration.ofSeconds(3));
         assertThat(told).hasSize(1);

@@ -16,18 +16,18 @@ import io.kadmos.dht.message.Request.ListTakeover;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.SlotSuccession;
+import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.Succession;
 import io.kadmos.dht.register.gateway.Samples;
 import io.kadmos.dht.storage.Rows;
 
 class TransferServerTest {
 
     private static final Configuration FIRST = new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER));
-    private static final Succession SECOND = new Succession(FIRST, new Configuration(2, List.of(LoneReplica.OTHER)));
+    private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST, new Configuration(2, List.of(LoneReplica.OTHER)));
     private static final ListTakeover QUESTION = takingOver(SECOND);
     private static final Key KEY = Key.of("key");
     private static final StoredRecord RECORD = Samples.record(1, "value");
@@ -77,7 +77,7 @@ class TransferServerTest {
     @Test
     void handsOverWhatItServesInTheNewEpoch() {
         replica.context.table().adopt(LoneReplica.FORMATION);
-        Succession staying = new Succession(FIRST, new Configuration(2, FIRST.members()));
+        ConfigurationTransition staying = new ConfigurationTransition(FIRST, new Configuration(2, FIRST.members()));
         replica.context.table().learn(LoneReplica.SLOT, staying);
         replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(), () -> {});
         replica.pass();
@@ -100,7 +100,7 @@ class TransferServerTest {
     void handsOverNothingWhileItBecomesActive() {
         replica.context.table().adopt(LoneReplica.FORMATION);
         store(KEY, RECORD);
-        Succession staying = new Succession(FIRST, new Configuration(2, FIRST.members()));
+        ConfigurationTransition staying = new ConfigurationTransition(FIRST, new Configuration(2, FIRST.members()));
         ask(takingOver(staying));
         replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(KEY), () -> {});
         replica.pass();
@@ -110,7 +110,7 @@ class TransferServerTest {
     @Test
     void handsOverNothingForAnEpochThatIsOver() {
         replica.context.table().adopt(LoneReplica.FORMATION);
-        Succession third = new Succession(SECOND.current(), new Configuration(3, FIRST.members()));
+        ConfigurationTransition third = new ConfigurationTransition(SECOND.current(), new Configuration(3, FIRST.members()));
         replica.context.table().learn(LoneReplica.SLOT, third);
         ask(QUESTION);
         replica.pass();
@@ -148,7 +148,7 @@ class TransferServerTest {
         replica.pass();
     }
 
-    private static ListTakeover takingOver(Succession taking) {
-        return new ListTakeover(new SlotSuccession(LoneReplica.SLOT, taking), null);
+    private static ListTakeover takingOver(ConfigurationTransition taking) {
+        return new ListTakeover(new SlotTransition(LoneReplica.SLOT, taking), null);
     }
 }

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.Succession;
 
 class WarmUpsTest {
 
@@ -55,7 +55,7 @@ class WarmUpsTest {
     @Test
     void whoHasTheRowsFromTheEpochBeforeIsWarmAtOnce() {
         replica.context.table().adopt(LoneReplica.FORMATION);
-        Succession second = new Succession(new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER)),
+        ConfigurationTransition second = new ConfigurationTransition(new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER)),
                 new Configuration(2, List.of(LoneReplica.OTHER)));
         replica.context.table().learn(SLOTS.getFirst(), second);
         assertThat(warm(2, LoneReplica.OTHER)).contains(SLOTS.getFirst());
@@ -69,7 +69,7 @@ class WarmUpsTest {
         assertThat(warmUps.expected()).isZero();
         replica.pass();
         assertThat(warmUps.expected()).isEqualTo(SLOTS.size());
-        replica.context.table().learn(SLOTS.getFirst(), new Succession(
+        replica.context.table().learn(SLOTS.getFirst(), new ConfigurationTransition(
                 new Configuration(1, List.of(LoneReplica.OTHER)), new Configuration(2, List.of(LoneReplica.OTHER))));
         assertThat(warmUps.expected()).isEqualTo(SLOTS.size() - 1);
     }

@@ -3,10 +3,10 @@ package io.kadmos.dht.record;
 import java.util.Objects;
 
 /** A slot and the newest succession of it that a node knows. */
-public record SlotSuccession(Slot slot, Succession succession) {
+public record SlotTransition(Slot slot, ConfigurationTransition succession) {
 
     /** Both parts are required. */
-    public SlotSuccession {
+    public SlotTransition {
         Objects.requireNonNull(slot);
         Objects.requireNonNull(succession);
     }

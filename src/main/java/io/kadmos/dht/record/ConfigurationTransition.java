@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param previous the configuration before; null if the cluster began with the current one
  */
-public record Succession(@Nullable Configuration previous, Configuration current) {
+public record ConfigurationTransition(@Nullable Configuration previous, Configuration current) {
 
     /** Checks that the epoch is greater than the previous one. */
-    public Succession {
+    public ConfigurationTransition {
         if (previous != null && Integer.compareUnsigned(previous.epoch(), current.epoch()) >= 0) {
             throw new IllegalArgumentException("epoch " + current.epoch() + " does not follow " + previous.epoch());
         }
@@ -40,7 +40,7 @@ public record Succession(@Nullable Configuration previous, Configuration current
     }
 
     /** Whether this is newer than another. */
-    public boolean isNewerThan(Succession other) {
+    public boolean isNewerThan(ConfigurationTransition other) {
         return isAfter(other.epoch());
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.id.Id;
 
-class SuccessionTest {
+class ConfigurationTransitionTest {
 
     /** The last column of each row is the later epoch: 2³¹ is negative as an int of Java's. */
     @ParameterizedTest
@@ -26,14 +26,14 @@ class SuccessionTest {
     @CsvSource({"1, 1", "2, 1", "-1, 1"})
     void anEpochFollowsAnEarlierOne(int previous, int next) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Succession(in(previous).current(), in(next).current()));
+                .isThrownBy(() -> new ConfigurationTransition(in(previous).current(), in(next).current()));
     }
 
     @Test
     void onlyARecoveryLeapsOverEpochs() {
         assertThat(in(5).isOfRecovery()).as("the cluster began with it").isFalse();
-        assertThat(new Succession(in(4).current(), in(5).current()).isOfRecovery()).isFalse();
-        assertThat(new Succession(in(4).current(), in(6).current()).isOfRecovery()).isTrue();
+        assertThat(new ConfigurationTransition(in(4).current(), in(5).current()).isOfRecovery()).isFalse();
+        assertThat(new ConfigurationTransition(in(4).current(), in(6).current()).isOfRecovery()).isTrue();
     }
 
     @Test
@@ -49,11 +49,11 @@ class SuccessionTest {
     void whereAllMembersAreNewTheFirstIsTheSenior() {
         Configuration next = new Configuration(2, List.of(new Member(new Id(2, 0, 0), new DiskId(2, 2)),
                 new Member(new Id(3, 0, 0), new DiskId(3, 3))));
-        assertThat(new Succession(in(1).current(), next).senior()).isEqualTo(next.members().getFirst());
+        assertThat(new ConfigurationTransition(in(1).current(), next).senior()).isEqualTo(next.members().getFirst());
     }
 
-    private static Succession in(int epoch) {
+    private static ConfigurationTransition in(int epoch) {
         Member member = new Member(Id.ofKey(new byte[]{1}), new DiskId(1, 1));
-        return new Succession(null, new Configuration(epoch, List.of(member)));
+        return new ConfigurationTransition(null, new Configuration(epoch, List.of(member)));
     }
 }

@@ -1,0 +1,11 @@
+package io.kadmos.dht.record;
+
+/** A mutant: a node takes any succession that it is told, an older one as well. */
+final class AnyTransitionMutant {
+
+    private AnyTransitionMutant() {}
+
+    static boolean isNewerThan(ConfigurationTransition succession, ConfigurationTransition other) {
+        return !succession.equals(other);
+    }
+}
