@@ -30,7 +30,7 @@ enum Mutant {
             "register.gateway.Promises#areChosen"),
     /** What a gateway learned of receipts in one round counts in all later ones. */
     RECEIPT_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.gateway.ReceiptSoughtOnceMutant",
-            "register.gateway.KnownReceipts#isSoughtIn"),
+            "register.gateway.KnownIdempotencyRecords#isSoughtIn"),
     /** A gateway answers that a condition failed without an identity round. */
     FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.gateway.FailedFromPrepareAloneMutant",
             "register.gateway.Write#decide"),

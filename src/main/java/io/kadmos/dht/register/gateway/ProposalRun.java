@@ -144,7 +144,7 @@ final class ProposalRun {
     }
 
     /** Only a write has steps that concern idempotency records. */
-    private void learn(UnaryOperator<KnownReceipts> update) {
+    private void learn(UnaryOperator<KnownIdempotencyRecords> update) {
         ((Write) operation).learn(update);
     }
 
@@ -320,22 +320,22 @@ final class ProposalRun {
             }
         }
 
-        private Receipts receipts() {
-            return new Receipts(gateway, key, deadline);
+        private IdempotencyRecords receipts() {
+            return new IdempotencyRecords(gateway, key, deadline);
         }
 
         /** Goes on at the same ballot when a receipt is known; without it, the mutation is not applied. */
-        private void goOn(Receipts.Answer answer, BiFunction<ReplicaValue, KnownReceipts, KnownReceipts> update) {
+        private void goOn(IdempotencyRecords.Answer answer, BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
             switch (answer) {
-                case Receipts.Answer.Known(var held) when !deadline.hasPassed() -> {
+                case IdempotencyRecords.Answer.Known(var held) when !deadline.hasPassed() -> {
                     learn(known -> update.apply(held, known));
                     follow(decide(() -> proposal.goOn(gateway.trustedTime())));
                 }
-                case Receipts.Answer.Known _ -> {
+                case IdempotencyRecords.Answer.Known _ -> {
                     end(RoundEnd.FAILED);
                     giveUp(NotApplied.Reason.NO_QUORUM);
                 }
-                case Receipts.Answer.Missing(var reason) -> {
+                case IdempotencyRecords.Answer.Missing(var reason) -> {
                     end(RoundEnd.FAILED);
                     giveUp(reason);
                 }

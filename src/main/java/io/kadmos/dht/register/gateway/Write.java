@@ -45,12 +45,12 @@ import io.kadmos.dht.register.Mutation.Next;
  * the history, the write that displaces it therefore stores an idempotency record, and a retry looks for that record
  * (protocol.md R19). Event loop only.
  */
-sealed class Write implements Operation permits ReceiptWrite {
+sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     private final Mutation mutation;
     private Version version;
     private final long expiresAtMillis;
-    private KnownReceipts receipts = KnownReceipts.NONE;
+    private KnownIdempotencyRecords receipts = KnownIdempotencyRecords.NONE;
     private @Nullable Sent sent;
     /** Whether the cluster was restored from a backup of another one, so that the write needs a timed chain. */
     private boolean needsTimedChain;
@@ -104,7 +104,7 @@ sealed class Write implements Operation permits ReceiptWrite {
     }
 
     /** A round has learned something about a receipt. */
-    void learn(UnaryOperator<KnownReceipts> what) {
+    void learn(UnaryOperator<KnownIdempotencyRecords> what) {
         receipts = what.apply(receipts);
     }
 
@@ -235,11 +235,11 @@ sealed class Write implements Operation permits ReceiptWrite {
     /** Whether the record has forgotten a write that may still be tried again (protocol.md R19). */
     private static boolean isForgetful(WriteHistory lineage, TrustedTime now) {
         AppliedOp oldest = lineage.leaving();
-        return oldest != null && lineage.forgotten() > 0 && Receipts.isYoung(oldest, now);
+        return oldest != null && lineage.forgotten() > 0 && IdempotencyRecords.isYoung(oldest, now);
     }
 
     private boolean needsReceipt(AppliedOp leaving, TrustedTime now) {
-        return leaving.op().isKeyed() && !leaving.op().equals(receipts.written()) && Receipts.isYoung(leaving, now);
+        return leaving.op().isKeyed() && !leaving.op().equals(receipts.written()) && IdempotencyRecords.isYoung(leaving, now);
     }
 
     /**

@@ -7,7 +7,7 @@ final class ReceiptSoughtOnceMutant {
 
     private ReceiptSoughtOnceMutant() {}
 
-    static boolean isSoughtIn(KnownReceipts known, Ballot ballot) {
+    static boolean isSoughtIn(KnownIdempotencyRecords known, Ballot ballot) {
         return known.soughtIn() != null;
     }
 }

@@ -13,11 +13,11 @@ import io.kadmos.dht.register.Mutation.Effect;
  * Stores an idempotency record: a tombstone whose history contains one write of another key (protocol.md R19). Event
  * loop only.
  */
-final class ReceiptWrite extends Write {
+final class IdempotencyRecordWrite extends Write {
 
     private final AppliedOp recorded;
 
-    ReceiptWrite(AppliedOp recorded) {
+    IdempotencyRecordWrite(AppliedOp recorded) {
         super(new Mutation(recorded.op(), Conditions.NONE, new Effect.Delete()), recorded.version(), Optional.empty());
         this.recorded = recorded;
     }

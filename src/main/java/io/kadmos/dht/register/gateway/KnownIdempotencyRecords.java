@@ -14,10 +14,10 @@ import io.kadmos.dht.record.OpId;
  * @param chosen a write that a quorum remembers, and that may have a receipt
  * @param written a write of which a quorum holds the receipt
  */
-record KnownReceipts(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Nullable OpId chosen,
+record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Nullable OpId chosen,
         @Nullable OpId written) {
 
-    static final KnownReceipts NONE = new KnownReceipts(null, null, null, null);
+    static final KnownIdempotencyRecords NONE = new KnownIdempotencyRecords(null, null, null, null);
 
     /**
      * Whether the round of this ballot has looked for the receipt. Another round has to look again, since others may
@@ -28,16 +28,16 @@ record KnownReceipts(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Null
     }
 
     /** The register of the receipt was read after a quorum had promised this ballot. */
-    KnownReceipts read(OpId op, ReplicaValue held, Ballot ballot) {
+    KnownIdempotencyRecords read(OpId op, ReplicaValue held, Ballot ballot) {
         AppliedOp applied = held.outline() == null ? null : held.outline().lineage().find(op).orElse(null);
-        return new KnownReceipts(applied, ballot, chosen, written);
+        return new KnownIdempotencyRecords(applied, ballot, chosen, written);
     }
 
-    KnownReceipts withChosen(OpId op) {
-        return new KnownReceipts(found, soughtIn, op, written);
+    KnownIdempotencyRecords withChosen(OpId op) {
+        return new KnownIdempotencyRecords(found, soughtIn, op, written);
     }
 
-    KnownReceipts withWritten(OpId op) {
-        return new KnownReceipts(found, soughtIn, chosen, op);
+    KnownIdempotencyRecords withWritten(OpId op) {
+        return new KnownIdempotencyRecords(found, soughtIn, chosen, op);
     }
 }

@@ -17,7 +17,7 @@ import io.kadmos.dht.register.gateway.ProposalRun.Ending;
  * the slot of the key: a tombstone whose lineage remembers that one write. Like any tombstone it is kept for
  * {@code forget-after} at least (protocol.md G1). Event loop only.
  */
-final class Receipts {
+final class IdempotencyRecords {
 
     /**
      * For how long a write is young: its retries are recognised for 10 minutes at least, and the version tells when a
@@ -30,7 +30,7 @@ final class Receipts {
     private final Deadline deadline;
 
     /** The receipts of writes of a key. */
-    Receipts(GatewayContext gateway, Key key, Deadline deadline) {
+    IdempotencyRecords(GatewayContext gateway, Key key, Deadline deadline) {
         this.gateway = gateway;
         this.key = key;
         this.deadline = deadline;
@@ -65,7 +65,7 @@ final class Receipts {
 
     /** Writes the receipt of a write, unless there is one. */
     void write(AppliedOp applied, Consumer<Answer> done) {
-        run(receipt(applied.op()), new ReceiptWrite(applied), done);
+        run(receipt(applied.op()), new IdempotencyRecordWrite(applied), done);
     }
 
     /** The key of a receipt: in the slot of the key, whose members are there for both. */

@@ -35,7 +35,7 @@ import io.kadmos.dht.register.gateway.Decision.Propose;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /** What an operation does about receipts of keyed writes (protocol.md R19). */
-class ReceiptsTest {
+class IdempotencyRecordsTest {
 
     private static final Ballot BALLOT = ballot(100);
     private static final OpId KEYED = new OpId(3, 4);
@@ -71,14 +71,14 @@ class ReceiptsTest {
     void aWriteOfUnknownAgeStaysYoung() {
         long longAgo = HybridClock.at(NOW.minus(Duration.ofDays(1)));
         Version undated = Version.undated(longAgo, -1);
-        assertThat(Receipts.isYoung(new AppliedOp(OP, undated, true), TIME)).isTrue();
-        assertThat(Receipts.isYoung(new AppliedOp(OP, new Version(longAgo, -1), true), TIME)).isFalse();
+        assertThat(IdempotencyRecords.isYoung(new AppliedOp(OP, undated, true), TIME)).isTrue();
+        assertThat(IdempotencyRecords.isYoung(new AppliedOp(OP, new Version(longAgo, -1), true), TIME)).isFalse();
     }
 
     @Test
     void aReceiptTellsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
-        StoredRecord receipt = propose(new ReceiptWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record();
+        StoredRecord receipt = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record();
         assertThat(receipt.outline().tombstone()).isTrue();
         Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
         Promises later = promises(held(record(20, "later")));
@@ -93,9 +93,9 @@ class ReceiptsTest {
     void aWriteThatWasTakenForANewOneHasANewReceipt() {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
-        ReplicaValue old = held(propose(new ReceiptWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record());
-        assertThat(propose(new ReceiptWrite(first), old).record().outline().lineage().newest()).containsExactly(first);
-        assertThat(propose(new ReceiptWrite(second), old).record().outline().lineage().find(first.op()))
+        ReplicaValue old = held(propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record());
+        assertThat(propose(new IdempotencyRecordWrite(first), old).record().outline().lineage().newest()).containsExactly(first);
+        assertThat(propose(new IdempotencyRecordWrite(second), old).record().outline().lineage().find(first.op()))
                 .contains(second);
     }
 
