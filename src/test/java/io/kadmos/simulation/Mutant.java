@@ -40,7 +40,7 @@ enum Mutant {
     /** A replica confirms what is not durable yet. */
     ANSWER_BEFORE_DURABLE(Shape.ORDINARY, "storage.AnswerBeforeDurableMutant", "storage.Rows#store"),
     /** Promises are forgotten by a restart. */
-    CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeFacts#promiseCeiling"),
+    CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeMetadata#promiseCeiling"),
     /** A damaged row counts as never written. */
     DAMAGE_READ_AS_ABSENT(Shape.ORDINARY, "storage.DamageReadAsAbsentMutant", "storage.Row#damaged"),
     /** A damaged row accepts any ballot, as if it had promised nothing. */

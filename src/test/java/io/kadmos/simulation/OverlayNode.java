@@ -19,7 +19,7 @@ import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.routing.RoutingTable;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.machine.MemoryDisk;
 
 /** The membership of one node, with all that belongs to it: joining, the routing table, its upkeep, lookups. */
@@ -38,7 +38,7 @@ final class OverlayNode {
         LookupDriver.Context calls = new LookupDriver.Context(
                 (to, request, call, done) -> plug.call(to, request, call.timeout(), done), plug::patience, loop);
         MembershipContext around = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
-                new NodeFacts(new MemoryDisk(loop, Long.MAX_VALUE / 2)), random, SimulatedNetwork.MAX_DATAGRAM_BYTES);
+                new NodeMetadata(new MemoryDisk(loop, Long.MAX_VALUE / 2)), random, SimulatedNetwork.MAX_DATAGRAM_BYTES);
         this.membership = new Membership(self, new FormingPlan(List.of(), 3, SlotSpace.DEFAULT), settings,
                 KademliaSettings.DEFAULT, around, _ -> {});
         membership.answerOn(plug::on);

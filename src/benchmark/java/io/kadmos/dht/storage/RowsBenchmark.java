@@ -25,7 +25,7 @@ public class RowsBenchmark {
     private int next;
 
     public RowsBenchmark() {
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(_ -> {});
         PromiseCeiling ceiling = new PromiseCeiling(facts, new ManualLoop());
         rows = new Rows(disk, ceiling, CACHE_BYTES, _ -> {});

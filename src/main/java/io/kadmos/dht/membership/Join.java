@@ -17,7 +17,7 @@ import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.runtime.EventLoop.Timer;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 /**
  * Finds other nodes (Kademlia §2.3; protocol.md §11). It greets the peers remembered from the last run and the
@@ -131,9 +131,9 @@ final class Join {
     }
 
     /** Remembers peers to greet at the next start. They must answer again before they count as known. */
-    private void rememberPeers(NodeFacts facts) {
+    private void rememberPeers(NodeMetadata facts) {
         List<Contact> heard = book.peers().stream().filter(peer -> !peer.isSuspect()).map(Peer::contact)
-                .limit(NodeFacts.MAX_PEERS).toList();
+                .limit(NodeMetadata.MAX_PEERS).toList();
         if (!heard.isEmpty() && !heard.equals(facts.peers())) {
             facts.rememberPeers(heard);
         }

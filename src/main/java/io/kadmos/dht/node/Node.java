@@ -33,7 +33,7 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.following.Subscription;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.EventLoop.Timer;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.dht.storage.WatchedDisk;
 
@@ -74,7 +74,7 @@ public final class Node {
         CompletableFuture<Void> started = new CompletableFuture<>();
         loop.execute(() -> {
             WatchedDisk disk = new WatchedDisk(ports.disk(), loop, settings.slots().replaceAfter());
-            NodeFacts facts = new NodeFacts(disk);
+            NodeMetadata facts = new NodeMetadata(disk);
             facts.load(problem -> unless(problem, started, () -> {
                 RunningNode node = new RunningNode(settings, ports, disk, identity, facts, events);
                 node.start(trouble -> unless(trouble, started, () -> {

@@ -27,7 +27,7 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.rollback.DiskWitnesses;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.DiskMarks;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -38,7 +38,7 @@ import io.kadmos.dht.storage.WatchedDisk;
 final class RunningNode {
 
     private final EventLoop loop;
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final WatchedDisk disk;
     private final StoredState stored;
     private final Channel channel;
@@ -50,7 +50,7 @@ final class RunningNode {
     private final NodeOperations operations;
 
     RunningNode(NodeSettings settings, NodePorts ports, WatchedDisk disk, NodeIdentity identity,
-            NodeFacts facts, Consumer<NodeEvent> events) {
+            NodeMetadata facts, Consumer<NodeEvent> events) {
         this.loop = ports.loop();
         this.facts = facts;
         this.disk = disk;

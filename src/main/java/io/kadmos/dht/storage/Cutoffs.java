@@ -17,7 +17,7 @@ import io.kadmos.dht.runtime.EventLoop;
  */
 public final class Cutoffs {
 
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final PromiseCeiling ceiling;
     private final HybridClock clock;
     private final EventLoop loop;
@@ -33,7 +33,7 @@ public final class Cutoffs {
      *
      * @param forgetAfter the age from which gateways refuse a position
      */
-    public Cutoffs(NodeFacts facts, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
+    public Cutoffs(NodeMetadata facts, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
         this.facts = facts;
         this.ceiling = ceiling;
         this.clock = clock;

@@ -95,7 +95,7 @@ public final class DiskMarks {
         for (Member member : lost) {
             marks.remove(member);
             marks.put(member, GIVEN_UP);
-            batch.add(new Edit(Layout.mark(member), Checksum.append(FactFormat.number(GIVEN_UP))));
+            batch.add(new Edit(Layout.mark(member), Checksum.append(MetadataFormat.number(GIVEN_UP))));
         }
         writtenEdits += batch.size();
         disk.write(batch, durable);
@@ -120,7 +120,7 @@ public final class DiskMarks {
         for (Member member : unwritten) {
             Long edits = marks.get(member);
             batch.add(new Edit(Layout.mark(member),
-                    edits == null ? null : Checksum.append(FactFormat.number(edits))));
+                    edits == null ? null : Checksum.append(MetadataFormat.number(edits))));
         }
         unwritten.clear();
         writtenEdits += batch.size();

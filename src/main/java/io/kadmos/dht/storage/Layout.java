@@ -165,7 +165,7 @@ final class Layout {
     static byte[] mark(Member member) {
         ByteBuffer buffer = ByteBuffer.allocate(1 + Id.BYTES + 2 * Long.BYTES).put(MARKS);
         member.node().writeTo(buffer);
-        return buffer.put(FactFormat.disk(member.disk())).array();
+        return buffer.put(MetadataFormat.disk(member.disk())).array();
     }
 
     /** The first key of the marks, and the first key behind them. */
@@ -176,7 +176,7 @@ final class Layout {
     /** The member whose disk a mark belongs to. */
     static Member memberOf(byte[] markKey) {
         ByteBuffer buffer = ByteBuffer.wrap(markKey, 1, markKey.length - 1);
-        return new Member(Id.from(buffer), FactFormat.readDisk(buffer));
+        return new Member(Id.from(buffer), MetadataFormat.readDisk(buffer));
     }
 
     /** The smallest key that is greater than this one. */

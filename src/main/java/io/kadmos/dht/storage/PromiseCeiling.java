@@ -22,7 +22,7 @@ public final class PromiseCeiling {
     /** How far ahead of the present T is set, so that it is seldom written. */
     static final Duration LEAD = Duration.ofSeconds(4);
 
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final EventLoop loop;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private long durable;
@@ -31,7 +31,7 @@ public final class PromiseCeiling {
     private record Waiting(long hlc, Runnable action) {}
 
     /** A ceiling that begins where the last start left it. The facts must be loaded. */
-    public PromiseCeiling(NodeFacts facts, EventLoop loop) {
+    public PromiseCeiling(NodeMetadata facts, EventLoop loop) {
         this.facts = facts;
         this.loop = loop;
         this.durable = facts.promiseCeiling();

@@ -41,7 +41,7 @@ public final class StoredMembers {
     private static List<Formation> formation(Scanned scanned) {
         return scanned instanceof Scanned.Entries(var entries, _)
                 ? entries.stream().flatMap(entry -> Checksum.verify(entry.value()).stream())
-                        .map(FactFormat::readFormation).toList()
+                        .map(MetadataFormat::readFormation).toList()
                 : List.of();
     }
 

@@ -24,7 +24,7 @@ import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.Patience;
 import io.kadmos.dht.runtime.FakeLoop;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 /** Nodes with one cluster name on one loop. Everything that happens follows from the seed of the random numbers. */
 public final class Town {
@@ -95,7 +95,7 @@ public final class Town {
             incarnation++;
             start = random.nextLong();
             plug = network.plug(new Contact(local().id(), home));
-            NodeFacts facts = new NodeFacts(storage);
+            NodeMetadata facts = new NodeMetadata(storage);
             facts.load(problem -> {
                 if (problem.isPresent()) {
                     throw problem.get();
@@ -138,10 +138,10 @@ public final class Town {
         }
 
         private Membership build() {
-            return build(new NodeFacts(storage));
+            return build(new NodeMetadata(storage));
         }
 
-        private Membership build(NodeFacts facts) {
+        private Membership build(NodeMetadata facts) {
             LookupDriver.Context calls = new LookupDriver.Context((to, request, call, done) -> plug.call(to, request,
                     call.timeout(), done), _ -> new Patience(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
             MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),

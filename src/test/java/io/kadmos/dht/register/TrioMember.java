@@ -42,7 +42,7 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
@@ -66,7 +66,7 @@ public final class TrioMember implements HandlerRegistry {
     TrioMember(int number, Trio trio, MemberCalls calls) {
         this.trio = trio;
         member = new Member(new Id(number, 0, 0), new DiskId(number, 0));
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(facts, trio);
         HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
         Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());

@@ -48,7 +48,7 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -79,7 +79,7 @@ public final class PlayedCluster {
     public final List<Member> successors = List.of(second, third, newcomer);
     public final Membership membership = village.membership(self);
     public final ManualDisk disk = new ManualDisk();
-    public final NodeFacts facts = new NodeFacts(disk);
+    public final NodeMetadata facts = new NodeMetadata(disk);
     public final List<NodeEvent> events = new ArrayList<>();
     public final SlotContext context;
     private final List<Asked> asked = new ArrayList<>();

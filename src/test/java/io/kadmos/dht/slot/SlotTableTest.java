@@ -30,7 +30,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -292,7 +292,7 @@ class SlotTableTest {
     }
 
     private static SlotTable tableOn(ManualDisk disk) {
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(facts, new FakeLoop());
         return new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
                 trust());

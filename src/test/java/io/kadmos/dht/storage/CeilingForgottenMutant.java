@@ -5,7 +5,7 @@ final class CeilingForgottenMutant {
 
     private CeilingForgottenMutant() {}
 
-    static long promiseCeiling(NodeFacts facts) {
+    static long promiseCeiling(NodeMetadata facts) {
         return 0;
     }
 }

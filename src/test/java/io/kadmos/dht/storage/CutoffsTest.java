@@ -111,7 +111,7 @@ class CutoffsTest {
 
     private Cutoffs start() {
         disk.sync();
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
         return new Cutoffs(facts, new PromiseCeiling(facts, loop), clock, loop, FORGET_AFTER);

@@ -112,7 +112,7 @@ class KeyIndexTest {
 
     /** A release that knows no index starts, and removes or writes a row. */
     private void changeWithoutIndex(Key key) {
-        new NodeFacts(disk).load(problem -> assertThat(problem).isEmpty());
+        new NodeMetadata(disk).load(problem -> assertThat(problem).isEmpty());
         byte[] row = counter % 2 == 0 ? null : RowFormat.write(record(1, false));
         disk.write(List.of(new Edit(Layout.row(slot(key), key), row)), () -> {});
         disk.sync();
@@ -120,7 +120,7 @@ class KeyIndexTest {
 
     private Rows start() {
         loop = new FakeLoop();
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
         Rows started = new Rows(disk, new PromiseCeiling(facts, loop), 4_000, event -> {});

@@ -251,7 +251,7 @@ class KeyOrderTest {
 
     /** As a release does that knows no index: only the number of starts rises. */
     private void restartWithoutIndex() {
-        new NodeFacts(disk).load(problem -> assertThat(problem).isEmpty());
+        new NodeMetadata(disk).load(problem -> assertThat(problem).isEmpty());
         disk.sync();
     }
 
@@ -311,7 +311,7 @@ class KeyOrderTest {
     }
 
     private Rows start(long cacheBytes) {
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
         Rows started = new Rows(disk, new PromiseCeiling(facts, loop), cacheBytes, event -> {});

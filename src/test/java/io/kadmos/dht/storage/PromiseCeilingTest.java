@@ -17,7 +17,7 @@ class PromiseCeilingTest {
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
     private final List<String> done = new ArrayList<>();
-    private PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), loop);
+    private PromiseCeiling ceiling = new PromiseCeiling(new NodeMetadata(disk), loop);
 
     @BeforeEach
     void start() {
@@ -78,7 +78,7 @@ class PromiseCeilingTest {
     }
 
     private PromiseCeiling restart() {
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
         return new PromiseCeiling(facts, loop);

@@ -63,7 +63,7 @@ abstract class RowsFixture {
     }
 
     final PromiseCeiling ceiling() {
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         return new PromiseCeiling(facts, loop);
     }

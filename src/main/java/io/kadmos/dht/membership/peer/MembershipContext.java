@@ -6,7 +6,7 @@ import io.kadmos.dht.lookup.LookupDriver;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.Seeds;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 /**
  * The things that the classes of this package share.
@@ -15,7 +15,7 @@ import io.kadmos.dht.storage.NodeFacts;
  * @param facts the durable facts of this node; they are loaded before membership starts
  * @param datagramMessageBytes the longest message that travels in one datagram, in bytes
  */
-public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeFacts facts, RandomGenerator random,
+public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata facts, RandomGenerator random,
         int datagramMessageBytes) {
 
     public Caller caller() {

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.Successors;
 import io.kadmos.dht.slot.transfer.WarmUps;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 /**
  * Retires the replicas of slots of which this node is not a member any more (protocol.md T10). A sealed replica keeps
@@ -46,7 +46,7 @@ public final class Retirement {
     private final Eraser eraser;
     /** Asked for membership only, never iterated. */
     private final Set<Slot> readingBack = new HashSet<>();
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private int toGo;
     private long valuesConfirmed;
     private long valuesMissing;
@@ -58,7 +58,7 @@ public final class Retirement {
      * @param warmUps the warm-ups of this node; rows that they fetch stay
      * @param retired called for every slot that is retired, with the number of slots that are still to go
      */
-    public Retirement(SlotContext context, NodeFacts facts, WarmUps warmUps, IntConsumer retired) {
+    public Retirement(SlotContext context, NodeMetadata facts, WarmUps warmUps, IntConsumer retired) {
         this.context = context;
         this.facts = facts;
         this.warmUps = warmUps;

@@ -7,7 +7,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.slot.ConfigurationGossip;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 /**
  * Finds out after a start whether this node is still the only member where its disk says so (protocol.md B5). It asks
@@ -23,11 +23,11 @@ public final class SoleReplicaCheck {
     private static final int MAX_ASKED = 3;
 
     private final SlotContext context;
-    private final NodeFacts facts;
+    private final NodeMetadata facts;
     private final ConfigurationGossip gossip;
     private int asked;
 
-    public SoleReplicaCheck(SlotContext context, NodeFacts facts, ConfigurationGossip gossip) {
+    public SoleReplicaCheck(SlotContext context, NodeMetadata facts, ConfigurationGossip gossip) {
         this.context = context;
         this.facts = facts;
         this.gossip = gossip;

@@ -34,7 +34,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -49,7 +49,7 @@ class OldTombstonesTest {
 
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
-    private final Rows rows = new Rows(disk, new PromiseCeiling(new NodeFacts(disk), loop), 1 << 20, event -> {});
+    private final Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
     private final SlotTable table = new SlotTable(SELF, new SlotStates(disk), rows, new DiskTrust(SELF, 0));
     private final OldTombstones tombstones = new OldTombstones(table, rows);
 
@@ -110,7 +110,7 @@ class OldTombstonesTest {
     /** As after a start, when no row is in memory. */
     @Test
     void keepsAKeyThatIsWrittenAnewWhileItsTombstoneIsLookedUp() {
-        Rows started = new Rows(disk, new PromiseCeiling(new NodeFacts(disk), loop), 1 << 20, event -> {});
+        Rows started = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
         StoredRecord anew = tombstone(2);
         started.cover(anew, () -> {});

@@ -25,7 +25,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -148,7 +148,7 @@ class ChangeAcceptorTest {
     }
 
     private SlotTable table() {
-        PromiseCeiling ceiling = new PromiseCeiling(new NodeFacts(disk), new FakeLoop());
+        PromiseCeiling ceiling = new PromiseCeiling(new NodeMetadata(disk), new FakeLoop());
         SlotTable adopted = new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
                 trust());
         adopted.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));

@@ -23,7 +23,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.runtime.Disk.Edit;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 /** Whom a node asks about its disk, whom it tells, and what it answers itself. */
 class DiskWitnessesTest {
@@ -201,7 +201,7 @@ class DiskWitnessesTest {
         node.nextQuestions();
         node.disk.sync();
 
-        NodeFacts next = new NodeFacts(node.disk);
+        NodeMetadata next = new NodeMetadata(node.disk);
         next.load(_ -> {});
         node.nextQuestions();
 

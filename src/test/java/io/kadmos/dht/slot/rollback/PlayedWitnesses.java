@@ -32,7 +32,7 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.ManualDisk;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -58,7 +58,7 @@ final class PlayedWitnesses {
 
     /** A node that has not heard of its cluster yet. */
     PlayedWitnesses() {
-        NodeFacts facts = new NodeFacts(disk);
+        NodeMetadata facts = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
         HybridClock clock = new HybridClock(0);
         Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());

@@ -20,7 +20,7 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.ConfigurationGossip;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.LoneReplica;
-import io.kadmos.dht.storage.NodeFacts;
+import io.kadmos.dht.storage.NodeMetadata;
 
 class SoleReplicaCheckTest {
 
@@ -28,7 +28,7 @@ class SoleReplicaCheckTest {
 
     private final Trio trio = new Trio();
     private final SlotContext context = trio.first.context;
-    private final NodeFacts facts = new NodeFacts(trio.first.disk);
+    private final NodeMetadata facts = new NodeMetadata(trio.first.disk);
     private final List<Consumer<CallResult>> questions = new ArrayList<>();
     private final SoleReplicaCheck solitude = new SoleReplicaCheck(context, facts,
             new ConfigurationGossip(context, List::of, (_, _, _, done) -> questions.add(done)));

@@ -27,7 +27,7 @@ import io.kadmos.dht.runtime.Disk.Scanned;
  * only. Each fact has a checksum. A damaged fact stops the start, because a node that guesses one may break a promise;
  * a damaged hint is forgotten. Event loop only.
  */
-public final class NodeFacts {
+public final class NodeMetadata {
 
     /** The most peers whose addresses are remembered. */
     public static final int MAX_PEERS = 64;
@@ -59,7 +59,7 @@ public final class NodeFacts {
     private Set<Slot> kept = Set.of();
 
     /** The facts on a disk; none are known before {@link #load}. */
-    public NodeFacts(Disk disk) {
+    public NodeMetadata(Disk disk) {
         this.disk = disk;
     }
 
@@ -79,8 +79,8 @@ public final class NodeFacts {
             if (unconfirmed == null) {
                 unconfirmed = disk.durableEdits();
             }
-            disk.write(List.of(fact(INCARNATION, FactFormat.number(incarnation)),
-                    fact(UNCONFIRMED, FactFormat.number(unconfirmed))), () -> loaded.accept(Optional.empty()));
+            disk.write(List.of(fact(INCARNATION, MetadataFormat.number(incarnation)),
+                    fact(UNCONFIRMED, MetadataFormat.number(unconfirmed))), () -> loaded.accept(Optional.empty()));
         });
     }
 
@@ -99,7 +99,7 @@ public final class NodeFacts {
      */
     public void rememberInitiator(DiskId initiatorsDisk, Runnable durable) {
         initiator = initiatorsDisk;
-        remember(INITIATOR, FactFormat.disk(initiatorsDisk), durable);
+        remember(INITIATOR, MetadataFormat.disk(initiatorsDisk), durable);
     }
 
     /** How the cluster began, if this node knows. */
@@ -110,7 +110,7 @@ public final class NodeFacts {
     /** Remembers how the cluster began, once and for ever. */
     public void rememberFormation(Formation formed, Runnable durable) {
         formation = formed;
-        remember(FORMATION, FactFormat.formation(formed), durable);
+        remember(FORMATION, MetadataFormat.formation(formed), durable);
     }
 
     /** Whether another node is known to have the same formation, so that it is final (protocol.md F4). */
@@ -121,7 +121,7 @@ public final class NodeFacts {
     /** Remembers that another node has the same formation. The caller does not wait for the write. */
     public void rememberFormationConfirmed() {
         formationConfirmed = true;
-        remember(CONFIRMED, FactFormat.number(1), () -> {});
+        remember(CONFIRMED, MetadataFormat.number(1), () -> {});
     }
 
     /** Whether the cluster has imported a backup of another cluster (protocol.md R24). */
@@ -132,7 +132,7 @@ public final class NodeFacts {
     /** Records permanently that the cluster has imported a backup of another cluster. */
     public void rememberRestored(Runnable durable) {
         restored = true;
-        remember(RESTORED, FactFormat.number(1), durable);
+        remember(RESTORED, MetadataFormat.number(1), durable);
     }
 
     /** The durable promise ceiling: no promise and no accepted record of this disk has a greater clock reading. */
@@ -161,7 +161,7 @@ public final class NodeFacts {
      * not wait for the write.
      */
     public void rememberUnconfirmed(long edits) {
-        remember(UNCONFIRMED, FactFormat.number(edits), () -> {});
+        remember(UNCONFIRMED, MetadataFormat.number(edits), () -> {});
     }
 
     /** The addresses of peers when they were last remembered. */
@@ -172,7 +172,7 @@ public final class NodeFacts {
     /** Remembers the first {@link #MAX_PEERS} of these peers. The caller does not wait for the write. */
     public void rememberPeers(List<Contact> contacts) {
         peers = List.copyOf(contacts.subList(0, Math.min(contacts.size(), MAX_PEERS)));
-        remember(PEERS, FactFormat.contacts(peers), () -> {});
+        remember(PEERS, MetadataFormat.contacts(peers), () -> {});
     }
 
     /** The slots that this node handed over, and whose rows it does not erase all the same (protocol.md T11). */
@@ -183,13 +183,13 @@ public final class NodeFacts {
     /** Remembers whose rows to keep. */
     public void rememberKept(Set<Slot> slots, Runnable durable) {
         kept = Set.copyOf(slots);
-        remember(KEPT, FactFormat.slots(kept), durable);
+        remember(KEPT, MetadataFormat.slots(kept), durable);
     }
 
     /** Raises the promise ceiling. */
     void rememberPromiseCeiling(long hlc, Runnable durable) {
         promiseCeiling = hlc;
-        remember(CEILING, FactFormat.number(hlc), durable);
+        remember(CEILING, MetadataFormat.number(hlc), durable);
     }
 
     /** The cutoff that this node inherited and could not keep; 0 if there is none. */
@@ -200,7 +200,7 @@ public final class NodeFacts {
     /** Remembers a broken cutoff. The caller does not wait for the write. */
     void rememberBrokenCutoff(long hlc) {
         brokenCutoff = hlc;
-        remember(BROKEN_CUTOFF, FactFormat.number(hlc), () -> {});
+        remember(BROKEN_CUTOFF, MetadataFormat.number(hlc), () -> {});
     }
 
     private void remember(byte[] fact, byte[] value, Runnable durable) {
@@ -246,9 +246,9 @@ public final class NodeFacts {
         if (Arrays.equals(fact, INCARNATION)) {
             incarnation = value.getLong();
         } else if (Arrays.equals(fact, INITIATOR)) {
-            initiator = FactFormat.readDisk(value);
+            initiator = MetadataFormat.readDisk(value);
         } else if (Arrays.equals(fact, FORMATION)) {
-            formation = FactFormat.readFormation(value);
+            formation = MetadataFormat.readFormation(value);
         } else if (Arrays.equals(fact, CONFIRMED)) {
             formationConfirmed = true;
         } else if (Arrays.equals(fact, RESTORED)) {
@@ -260,9 +260,9 @@ public final class NodeFacts {
         } else if (Arrays.equals(fact, UNCONFIRMED)) {
             unconfirmed = value.getLong();
         } else if (Arrays.equals(fact, KEPT)) {
-            kept = FactFormat.readSlots(value);
+            kept = MetadataFormat.readSlots(value);
         } else if (Arrays.equals(fact, PEERS)) {
-            peers = FactFormat.readContacts(value);
+            peers = MetadataFormat.readContacts(value);
         }
     }
 }

@@ -16,12 +16,12 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 
 /** The bytes of the facts, without their checksum. A reader throws what the buffer or a constructor throws. */
-final class FactFormat {
+final class MetadataFormat {
 
     private static final int DISK_BYTES = 16;
     private static final int MAX_CONTACT_BYTES = Id.BYTES + 1 + 16 + 2;
 
-    private FactFormat() {}
+    private MetadataFormat() {}
 
     static byte[] number(long value) {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
@@ -85,7 +85,7 @@ final class FactFormat {
 
     static List<Contact> readContacts(ByteBuffer buffer) {
         List<Contact> contacts = new ArrayList<>();
-        while (buffer.hasRemaining() && contacts.size() < NodeFacts.MAX_PEERS) {
+        while (buffer.hasRemaining() && contacts.size() < NodeMetadata.MAX_PEERS) {
             Id id = Id.from(buffer);
             byte[] address = new byte[buffer.get() == 4 ? 4 : 16];
             buffer.get(address);

@@ -18,7 +18,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.runtime.Disk.Edit;
 
-class NodeFactsTest {
+class NodeMetadataTest {
 
     private static final Formation FORMATION = new Formation(
             List.of(new Member(Id.ofNode("c", "a"), new DiskId(1, 2)),
@@ -29,7 +29,7 @@ class NodeFactsTest {
 
     @Test
     void aNewDiskKnowsNothing() {
-        NodeFacts facts = load();
+        NodeMetadata facts = load();
         assertThat(facts.initiator()).isEmpty();
         assertThat(facts.formation()).isEmpty();
         assertThat(facts.peers()).isEmpty();
@@ -45,7 +45,7 @@ class NodeFactsTest {
     @Test
     void whatUnconfirmedStartsWriteDoesNotCount() {
         assertThat(load().unconfirmedEdits()).isZero();
-        NodeFacts second = load();
+        NodeMetadata second = load();
         assertThat(second.unconfirmedEdits()).isZero();
         second.rememberConfirmed(() -> {});
         disk.sync();
@@ -54,14 +54,14 @@ class NodeFactsTest {
 
     @Test
     void everythingRememberedIsThereAfterARestart() {
-        NodeFacts facts = load();
+        NodeMetadata facts = load();
         List<Contact> peers = List.of(new Contact(Id.ofNode("c", "a"), Endpoint.of(new byte[]{127, 0, 0, 1}, 7400)),
                 new Contact(Id.ofNode("c", "b"), Endpoint.of(new byte[16], 65535)));
         facts.rememberInitiator(new DiskId(-1, 9), () -> {});
         facts.rememberFormation(FORMATION, () -> {});
         facts.rememberPeers(peers);
         facts.rememberKept(Set.of(new Slot(0), new Slot(0xffff)), () -> {});
-        NodeFacts restarted = load();
+        NodeMetadata restarted = load();
         assertThat(restarted.initiator()).contains(new DiskId(-1, 9));
         assertThat(restarted.formation()).contains(FORMATION);
         assertThat(restarted.peers()).isEqualTo(peers);
@@ -75,7 +75,7 @@ class NodeFactsTest {
         load().rememberFormation(FORMATION, () -> {});
         disk.damage('n');
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
-        new NodeFacts(disk).load(problem::set);
+        new NodeMetadata(disk).load(problem::set);
         assertThat(problem.get()).get().extracting(StorageException::getMessage).asString()
                 .contains("damaged", "formation", "empty the directory").doesNotContain("restore");
     }
@@ -102,12 +102,12 @@ class NodeFactsTest {
     void aFactOfAnotherFormatStopsTheStartAndIsNamed() {
         disk.write(List.of(new Edit(DurableRows.nameOfPromiseCeiling(), Checksum.append(new byte[1]))), () -> {});
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
-        new NodeFacts(disk).load(problem::set);
+        new NodeMetadata(disk).load(problem::set);
         assertThat(problem.get()).get().asString().contains("damaged", "promise-ceiling");
     }
 
-    private NodeFacts load() {
-        NodeFacts facts = new NodeFacts(disk);
+    private NodeMetadata load() {
+        NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
         return facts;
