@@ -14,7 +14,7 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.DiskMarks;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.WatchedDisk;
 
 /**
@@ -58,7 +58,7 @@ final class Participation {
     void rolledBack(Member by, long edits) {
         events.accept(new NodeEvent.DiskRolledBack());
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
-        String cause = edits == DiskMarks.GIVEN_UP
+        String cause = edits == PeerWriteWatermarks.GIVEN_UP
                 ? "node " + name(by.node()) + " says that an operator gave it up"
                 : "node " + name(by.node()) + " has seen " + edits + " writes of this disk, more than the disk holds:"
                         + " a snapshot of the disk or of the virtual machine was restored, or the log lost its end";

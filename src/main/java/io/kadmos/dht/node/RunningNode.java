@@ -26,8 +26,8 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.rollback.DiskWitnesses;
 import io.kadmos.dht.storage.Cutoffs;
-import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -62,7 +62,7 @@ final class RunningNode {
         Rows rows = new Rows(disk, ceiling, settings.registers().rowCacheBytes(), events);
         SlotTable table = new SlotTable(self.asMember(), new SlotStates(disk), rows,
                 new DiskTrust(self.asMember(), facts.unconfirmedEdits()));
-        stored = new StoredState(rows, table, new DiskMarks(disk, loop));
+        stored = new StoredState(rows, table, new PeerWriteWatermarks(disk, loop));
         Credentials credentials = new Credentials(identity.clusterName(), self.id(), identity.keyring());
         WrongSecretWatch wrongSecrets = new WrongSecretWatch(loop);
         channel = new Channel(settings.channel(), credentials, loop, ports.transport(), ports.random(), events);

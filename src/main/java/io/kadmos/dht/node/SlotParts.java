@@ -28,7 +28,7 @@ import io.kadmos.dht.slot.transfer.Takeovers;
 import io.kadmos.dht.slot.transfer.TransferProgress;
 import io.kadmos.dht.slot.transfer.TransferServer;
 import io.kadmos.dht.slot.transfer.WarmUps;
-import io.kadmos.dht.storage.DiskMarks;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.Rows;
 
 /** The wired parts of a node that see to its slots, besides those that answer for their data. Event loop only. */
@@ -45,7 +45,7 @@ final class SlotParts {
     private final Retirement retirement;
     private final ConfigurationGossip gossip;
     private final SlotLocator locator;
-    private final DiskMarks marks;
+    private final PeerWriteWatermarks marks;
     private final Rebalancing rebalancing;
     private final Releases releases;
     private final Drain drain;

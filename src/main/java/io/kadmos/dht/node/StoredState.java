@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.DiskMarks;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.StorageException;
 
 /** What a node keeps on its disk besides its facts: rows, slot states and disk marks. Event loop only. */
-record StoredState(Rows rows, SlotTable table, DiskMarks marks) {
+record StoredState(Rows rows, SlotTable table, PeerWriteWatermarks marks) {
 
     /** Reads the three parts, one after the other, and tells once whether the disk can be trusted. */
     void load(Consumer<Optional<StorageException>> loaded) {

@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.DiskMarks;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 
 /**
  * Answers the questions of a {@link Recovery} on another node: what this node knows and holds of its slots, and that it
@@ -27,9 +27,9 @@ public final class RecoveryServer {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryServer.class);
 
     private final SlotTable table;
-    private final DiskMarks marks;
+    private final PeerWriteWatermarks marks;
 
-    public RecoveryServer(SlotTable table, DiskMarks marks) {
+    public RecoveryServer(SlotTable table, PeerWriteWatermarks marks) {
         this.table = table;
         this.marks = marks;
     }

@@ -26,8 +26,8 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 
 /**
  * The witnesses of this node's disk: the members that share slots with this node (protocol.md B1–B4). After a start
@@ -80,7 +80,7 @@ public final class DiskWitnesses {
     }
 
     /** The disk of this node, the facts that it stores about itself, and its marks of other disks. */
-    public record OwnDisk(Disk disk, NodeMetadata facts, DiskMarks marks) {}
+    public record OwnDisk(Disk disk, NodeMetadata facts, PeerWriteWatermarks marks) {}
 
     /**
      * Begins to answer as a witness. The answer is {@code Busy} while the marks are not loaded, or when this node's own

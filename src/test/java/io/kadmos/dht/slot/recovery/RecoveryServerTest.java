@@ -16,13 +16,13 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.Trio;
 import io.kadmos.dht.register.TrioMember;
-import io.kadmos.dht.storage.DiskMarks;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 
 class RecoveryServerTest {
 
     private final Trio trio = new Trio();
     private final TrioMember node = trio.first;
-    private final DiskMarks marks = new DiskMarks(node.disk, trio);
+    private final PeerWriteWatermarks marks = new PeerWriteWatermarks(node.disk, trio);
 
     @BeforeEach
     void register() {

@@ -30,9 +30,9 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.Cutoffs;
-import io.kadmos.dht.storage.DiskMarks;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
+import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
@@ -67,7 +67,7 @@ final class PlayedWitnesses {
         MemberCalls calls = new MemberCalls(this::call, loop, node -> Optional.of(new Contact(node, ANYWHERE)));
         SlotContext context = new SlotContext(table, rows, cutoffs, calls, loop, new SplittableRandom(1), clock,
                 SlotSettings.DEFAULT, event -> {});
-        witnesses = new DiskWitnesses(context, new DiskWitnesses.OwnDisk(disk, facts, new DiskMarks(disk, loop)),
+        witnesses = new DiskWitnesses(context, new DiskWitnesses.OwnDisk(disk, facts, new PeerWriteWatermarks(disk, loop)),
                 node -> silent.stream().anyMatch(member -> member.node().equals(node)), contradictions::put);
         table.onChange(witnesses::changed);
     }

@@ -12,7 +12,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.runtime.FakeLoop;
 
-class DiskMarksTest {
+class PeerWriteWatermarksTest {
 
     private static final Member ONE = member(1);
 
@@ -21,7 +21,7 @@ class DiskMarksTest {
 
     @Test
     void knowsTheGreatestNumberThatItSaw() {
-        DiskMarks marks = load();
+        PeerWriteWatermarks marks = load();
         assertThat(marks.of(ONE)).isZero();
         marks.seen(ONE, 9);
         marks.seen(ONE, 4);
@@ -31,7 +31,7 @@ class DiskMarksTest {
 
     @Test
     void writesManyAtOnceAndCountsThem() {
-        DiskMarks marks = load();
+        PeerWriteWatermarks marks = load();
         marks.seen(ONE, 9);
         marks.seen(member(2), 5);
         marks.seen(ONE, 10);
@@ -44,7 +44,7 @@ class DiskMarksTest {
 
     @Test
     void writesNothingThatIsNoNews() {
-        DiskMarks marks = load();
+        PeerWriteWatermarks marks = load();
         marks.seen(ONE, 9);
         loop.fireTimers();
         marks.seen(ONE, 9);
@@ -58,17 +58,17 @@ class DiskMarksTest {
 
     @Test
     void forgetsWhomItDidNotHearOfForTheLongestTime() {
-        DiskMarks marks = load();
-        for (int i = 0; i < DiskMarks.MAX_MARKS; i++) {
+        PeerWriteWatermarks marks = load();
+        for (int i = 0; i < PeerWriteWatermarks.MAX_MARKS; i++) {
             marks.seen(member(i), 1);
         }
         loop.fireTimers();
         marks.seen(member(0), 2);
-        marks.seen(member(DiskMarks.MAX_MARKS), 1);
+        marks.seen(member(PeerWriteWatermarks.MAX_MARKS), 1);
         assertThat(marks.of(ONE)).isZero();
         assertThat(marks.of(member(0))).isEqualTo(2);
         loop.fireTimers();
-        assertThat(disk.count('m')).isEqualTo(DiskMarks.MAX_MARKS);
+        assertThat(disk.count('m')).isEqualTo(PeerWriteWatermarks.MAX_MARKS);
         assertThat(load().of(ONE)).isZero();
     }
 
@@ -78,21 +78,21 @@ class DiskMarksTest {
         loop.fireTimers();
         disk.damage('m');
         List<StorageException> problems = new ArrayList<>();
-        new DiskMarks(disk, loop).load(problem -> problem.ifPresent(problems::add));
+        new PeerWriteWatermarks(disk, loop).load(problem -> problem.ifPresent(problems::add));
         assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).hasMessageContaining("marks"));
     }
 
     @Test
     void aDiskThatIsGivenUpStaysSoAndItsMarkIsCountedLikeAnyOther() {
-        DiskMarks marks = load();
+        PeerWriteWatermarks marks = load();
         marks.giveUp(List.of(ONE), () -> {});
         disk.sync();
         assertThat(marks.writtenEdits()).isEqualTo(disk.durableEdits());
         assertThat(load().isGivenUp(ONE)).isTrue();
     }
 
-    private DiskMarks load() {
-        DiskMarks marks = new DiskMarks(disk, loop);
+    private PeerWriteWatermarks load() {
+        PeerWriteWatermarks marks = new PeerWriteWatermarks(disk, loop);
         List<Optional<StorageException>> loaded = new ArrayList<>();
         marks.load(loaded::add);
         assertThat(loaded).containsExactly(Optional.empty());

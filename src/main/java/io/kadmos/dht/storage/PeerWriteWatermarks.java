@@ -26,7 +26,7 @@ import io.kadmos.dht.runtime.EventLoop;
  * seconds after it was seen, together with others. At the bound of 1 024 marks, the one of the disk that this node has
  * not heard of for the longest time is dropped. Event loop only.
  */
-public final class DiskMarks {
+public final class PeerWriteWatermarks {
 
     /** The mark of a disk that was given up: more edits than a disk can ever have (protocol.md B7). */
     public static final long GIVEN_UP = Long.MAX_VALUE;
@@ -42,7 +42,7 @@ public final class DiskMarks {
     private long writtenEdits;
 
     /** The marks on a disk; none are known before {@link #load}. */
-    public DiskMarks(Disk disk, EventLoop loop) {
+    public PeerWriteWatermarks(Disk disk, EventLoop loop) {
         this.disk = disk;
         this.loop = loop;
     }
