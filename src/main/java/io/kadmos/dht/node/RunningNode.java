@@ -24,7 +24,7 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.slot.rollback.DiskWitnesses;
+import io.kadmos.dht.slot.rollback.RollbackDetector;
 import io.kadmos.dht.storage.Cutoffs;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
@@ -83,7 +83,7 @@ final class RunningNode {
                 new Cutoffs(facts, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
                 clock, settings.slots(), events);
         slots = new SlotParts(context, membership, rpc,
-                new DiskWitnesses.OwnDisk(disk, facts, stored.marks()), participation::rolledBack);
+                new RollbackDetector.OwnDisk(disk, facts, stored.marks()), participation::rolledBack);
         registers = new RegisterParts(context, slots,
                 new PreferredMembers(self.id(), calls, rpc, membership::isSuspect), ceiling, settings.registers(),
                 membership);

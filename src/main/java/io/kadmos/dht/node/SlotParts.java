@@ -22,7 +22,7 @@ import io.kadmos.dht.slot.departure.Releases;
 import io.kadmos.dht.slot.departure.Retirement;
 import io.kadmos.dht.slot.recovery.Recovery;
 import io.kadmos.dht.slot.recovery.RecoveryServer;
-import io.kadmos.dht.slot.rollback.DiskWitnesses;
+import io.kadmos.dht.slot.rollback.RollbackDetector;
 import io.kadmos.dht.slot.rollback.SoleReplicaCheck;
 import io.kadmos.dht.slot.transfer.Takeovers;
 import io.kadmos.dht.slot.transfer.TransferProgress;
@@ -49,7 +49,7 @@ final class SlotParts {
     private final Rebalancing rebalancing;
     private final Releases releases;
     private final Drain drain;
-    private final DiskWitnesses witnesses;
+    private final RollbackDetector witnesses;
     private final SoleReplicaCheck solitude;
     private final RecoveryServer recoveryServer;
     private final Recovery recovery;
@@ -62,7 +62,7 @@ final class SlotParts {
      * @param contradicted called with a member that has seen the disk of this node with more edits than it has now, and
      *     with that number of edits
      */
-    SlotParts(SlotContext context, Membership membership, Caller rpc, DiskWitnesses.OwnDisk storage,
+    SlotParts(SlotContext context, Membership membership, Caller rpc, RollbackDetector.OwnDisk storage,
             BiConsumer<Member, Long> contradicted) {
         this.membership = membership;
         table = context.table();
@@ -81,7 +81,7 @@ final class SlotParts {
         drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::lookSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.marks());
         recovery = new Recovery(context, membership);
-        witnesses = new DiskWitnesses(context, storage, membership::isSuspect, contradicted);
+        witnesses = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
         solitude = new SoleReplicaCheck(context, storage.facts(), gossip);
         context.table().onChange(slot -> {
             takeovers.changed(slot);

@@ -37,7 +37,7 @@ import io.kadmos.dht.storage.PeerWriteWatermarks;
  * it. Every response is checked, which detects a rollback under a running process (protocol.md B9). This node also
  * answers as a witness of other disks. Event loop only.
  */
-public final class DiskWitnesses {
+public final class RollbackDetector {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ASK_INTERVAL = Duration.ofMillis(500);
@@ -70,7 +70,7 @@ public final class DiskWitnesses {
      * @param contradicted called once, if a witness contradicts the disk, with that witness and the number of edits
      *     that it has seen
      */
-    public DiskWitnesses(SlotContext context, OwnDisk own, Predicate<Id> isSilent,
+    public RollbackDetector(SlotContext context, OwnDisk own, Predicate<Id> isSilent,
             BiConsumer<Member, Long> contradicted) {
         this.context = context;
         this.own = own;

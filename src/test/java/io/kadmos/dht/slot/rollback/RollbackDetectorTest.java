@@ -1,8 +1,8 @@
 package io.kadmos.dht.slot.rollback;
 
-import static io.kadmos.dht.slot.rollback.PlayedWitnesses.SELF;
-import static io.kadmos.dht.slot.rollback.PlayedWitnesses.STARTED_WITH;
-import static io.kadmos.dht.slot.rollback.PlayedWitnesses.member;
+import static io.kadmos.dht.slot.rollback.RollbackFixture.SELF;
+import static io.kadmos.dht.slot.rollback.RollbackFixture.STARTED_WITH;
+import static io.kadmos.dht.slot.rollback.RollbackFixture.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -26,7 +26,7 @@ import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /** Whom a node asks about its disk, whom it tells, and what it answers itself. */
-class DiskWitnessesTest {
+class RollbackDetectorTest {
 
     private static final Member ONE = member("one", 2);
     private static final Member TWO = member("two", 3);
@@ -34,7 +34,7 @@ class DiskWitnessesTest {
     private static final SlotSpace SLOTS = new SlotSpace(1);
     private static final Response SAW_NO_MORE = new Response.DiskSeen(STARTED_WITH);
 
-    private final PlayedWitnesses node = new PlayedWitnesses();
+    private final RollbackFixture node = new RollbackFixture();
 
     @Test
     void asksEachOtherMemberUntilItHasAnswered() {

@@ -38,7 +38,7 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 /** A node that asks others about its disk, and the others as a test plays them. */
-final class PlayedWitnesses {
+final class RollbackFixture {
 
     static final Member SELF = member("self", 1);
     static final long STARTED_WITH = 7;
@@ -49,7 +49,7 @@ final class PlayedWitnesses {
     final FakeLoop loop = new FakeLoop();
     final DiskTrust trust = new DiskTrust(SELF, STARTED_WITH);
     final SlotTable table;
-    final DiskWitnesses witnesses;
+    final RollbackDetector witnesses;
     final Set<Member> silent = new HashSet<>();
     /** Who saw more edits than the node has, and how many. */
     final Map<Member, Long> contradictions = new HashMap<>();
@@ -57,7 +57,7 @@ final class PlayedWitnesses {
     private List<CompareDisk> questions = new ArrayList<>();
 
     /** A node that has not heard of its cluster yet. */
-    PlayedWitnesses() {
+    RollbackFixture() {
         NodeMetadata facts = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
         HybridClock clock = new HybridClock(0);
@@ -67,7 +67,7 @@ final class PlayedWitnesses {
         MemberCalls calls = new MemberCalls(this::call, loop, node -> Optional.of(new Contact(node, ANYWHERE)));
         SlotContext context = new SlotContext(table, rows, cutoffs, calls, loop, new SplittableRandom(1), clock,
                 SlotSettings.DEFAULT, event -> {});
-        witnesses = new DiskWitnesses(context, new DiskWitnesses.OwnDisk(disk, facts, new PeerWriteWatermarks(disk, loop)),
+        witnesses = new RollbackDetector(context, new RollbackDetector.OwnDisk(disk, facts, new PeerWriteWatermarks(disk, loop)),
                 node -> silent.stream().anyMatch(member -> member.node().equals(node)), contradictions::put);
         table.onChange(witnesses::changed);
     }
