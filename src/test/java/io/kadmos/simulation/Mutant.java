@@ -76,7 +76,7 @@ enum Mutant {
     GAP_UNNOTICED(Shape.FORGOTTEN_BY_ALL_MEMBERS, "register.following.GapUnnoticedMutant",
             "register.following.Feed#told"),
     /** A replica accepts what gateways believe to have heard of. */
-    LATE_ACCEPTED(Shape.ACCEPTED_LATE, "storage.LateAcceptedMutant", "storage.Cutoffs#isTooLate"),
+    LATE_ACCEPTED(Shape.ACCEPTED_LATE, "storage.LateAcceptedMutant", "storage.ClosedTimestamps#isTooLate"),
     /** A member answers for a decree before it is durable. */
     DECREE_NOT_DURABLE(Shape.DECREE_LOST, "slot.DecreeNotDurableMutant", "slot.SlotTable#replace"),
     /** A proposer of next members ignores what may be decided already. */

@@ -25,7 +25,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.rollback.RollbackDetector;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -80,7 +80,7 @@ final class RunningNode {
         participation = new Participation(self, membership, table, events);
         MemberCalls calls = new MemberCalls(rpc, loop, membership::contactOrOwn);
         SlotContext context = new SlotContext(table, rows,
-                new Cutoffs(facts, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
+                new ClosedTimestamps(facts, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
                 clock, settings.slots(), events);
         slots = new SlotParts(context, membership, rpc,
                 new RollbackDetector.OwnDisk(disk, facts, stored.marks()), participation::rolledBack);

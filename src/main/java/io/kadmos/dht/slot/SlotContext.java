@@ -8,11 +8,11 @@ import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.runtime.EventLoop;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.Rows;
 
 /** What the classes of the slot packages share on one node. Event loop only. */
-public record SlotContext(SlotTable table, Rows rows, Cutoffs cutoffs, MemberCalls calls, EventLoop loop,
+public record SlotContext(SlotTable table, Rows rows, ClosedTimestamps cutoffs, MemberCalls calls, EventLoop loop,
         RandomGenerator random, HybridClock clock, SlotSettings settings, Consumer<NodeEvent> events) {
 
     /** This node with its disk (protocol.md C2). */

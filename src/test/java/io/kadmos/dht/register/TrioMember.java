@@ -40,7 +40,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.transfer.LoneReplica;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -69,7 +69,7 @@ public final class TrioMember implements HandlerRegistry {
         NodeMetadata facts = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(facts, trio);
         HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
-        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());
+        ClosedTimestamps cutoffs = new ClosedTimestamps(facts, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
         context = new SlotContext(table, rows, cutoffs, calls, trio, new SplittableRandom(number), clock,

@@ -46,7 +46,7 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -94,7 +94,7 @@ public final class PlayedCluster {
         EventLoop loop = village.loop();
         PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
         HybridClock clock = new HybridClock(0);
-        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, loop, TICK);
+        ClosedTimestamps cutoffs = new ClosedTimestamps(facts, ceiling, clock, loop, TICK);
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
         table.adopt(new Formation(List.of(second), 1, new SlotSpace(8)));

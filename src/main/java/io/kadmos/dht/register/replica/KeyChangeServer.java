@@ -22,7 +22,7 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.KeyChangeLog;
 import io.kadmos.dht.storage.KeyChangeLog.Told;
 
@@ -43,7 +43,7 @@ public final class KeyChangeServer {
 
     private final SlotTable table;
     private final KeyChangeLog log;
-    private final Cutoffs cutoffs;
+    private final ClosedTimestamps cutoffs;
     private final EventLoop loop;
     private final HybridClock clock;
     private final long random;

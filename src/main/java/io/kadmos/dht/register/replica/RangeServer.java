@@ -13,7 +13,7 @@ import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.KeyListing;
 import io.kadmos.dht.storage.Rows;
 
@@ -30,7 +30,7 @@ public final class RangeServer {
 
     private final SlotTable table;
     private final Rows rows;
-    private final Cutoffs cutoffs;
+    private final ClosedTimestamps cutoffs;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 

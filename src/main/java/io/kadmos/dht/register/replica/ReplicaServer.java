@@ -22,7 +22,7 @@ import io.kadmos.dht.register.replica.Acceptor.Verdict;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
@@ -37,7 +37,7 @@ public final class ReplicaServer {
     private final SlotTable table;
     private final Rows rows;
     private final PromiseCeiling ceiling;
-    private final Cutoffs cutoffs;
+    private final ClosedTimestamps cutoffs;
     private final PrepareQueue turns;
 
     /**

@@ -26,7 +26,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
 
@@ -41,7 +41,7 @@ public final class TransferServer {
 
     private final SlotTable table;
     private final Rows rows;
-    private final Cutoffs cutoffs;
+    private final ClosedTimestamps cutoffs;
     private final TransferProgress progress;
     private final Consumer<NodeEvent> events;
 

@@ -29,7 +29,7 @@ import io.kadmos.dht.slot.DiskTrust;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.storage.Cutoffs;
+import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
@@ -61,7 +61,7 @@ final class RollbackFixture {
         NodeMetadata facts = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
         HybridClock clock = new HybridClock(0);
-        Cutoffs cutoffs = new Cutoffs(facts, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());
+        ClosedTimestamps cutoffs = new ClosedTimestamps(facts, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
         table = new SlotTable(SELF, new SlotStates(disk), rows, trust);
         MemberCalls calls = new MemberCalls(this::call, loop, node -> Optional.of(new Contact(node, ANYWHERE)));

@@ -15,7 +15,7 @@ import io.kadmos.dht.runtime.EventLoop;
  * until that time has come. It notes the cutoff as broken, and followers that rely on it are shown every row. Event
  * loop only.
  */
-public final class Cutoffs {
+public final class ClosedTimestamps {
 
     private final NodeMetadata facts;
     private final PromiseCeiling ceiling;
@@ -33,7 +33,7 @@ public final class Cutoffs {
      *
      * @param forgetAfter the age from which gateways refuse a position
      */
-    public Cutoffs(NodeMetadata facts, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
+    public ClosedTimestamps(NodeMetadata facts, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
         this.facts = facts;
         this.ceiling = ceiling;
         this.clock = clock;

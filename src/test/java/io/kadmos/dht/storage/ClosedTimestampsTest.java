@@ -17,7 +17,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.gateway.Samples;
 import io.kadmos.dht.runtime.FakeLoop;
 
-class CutoffsTest {
+class ClosedTimestampsTest {
 
     private static final long NOW = HybridClock.at(FakeLoop.NOW);
     private static final long LATENESS = HybridClock.span(ChangePoint.LATENESS);
@@ -28,7 +28,7 @@ class CutoffsTest {
     private final HybridClock clock = new HybridClock(NOW);
     private final List<String> durable = new ArrayList<>();
     private final Stage loop = new Stage(1);
-    private Cutoffs cutoffs = start();
+    private ClosedTimestamps cutoffs = start();
 
     @Test
     void knowsWhatComesTooLate() {
@@ -109,12 +109,12 @@ class CutoffsTest {
         assertThat(cutoffs.handOver().broken()).isEqualTo(FAR_AHEAD);
     }
 
-    private Cutoffs start() {
+    private ClosedTimestamps start() {
         disk.sync();
         NodeMetadata facts = new NodeMetadata(disk);
         facts.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        return new Cutoffs(facts, new PromiseCeiling(facts, loop), clock, loop, FORGET_AFTER);
+        return new ClosedTimestamps(facts, new PromiseCeiling(facts, loop), clock, loop, FORGET_AFTER);
     }
 
     private static StoredRecord record(long reading) {
