@@ -17,7 +17,7 @@ final class AddressProofs {
     /** As in QUIC (RFC 9000 §8): an answer may be longer than its question, but makes no attack larger. */
     static final int FACTOR = 3;
     /** As many as there are sessions, in either table; the address heard least recently is dropped first. */
-    static final int MAX_ADDRESSES = Seal.MAX_SESSIONS;
+    static final int MAX_ADDRESSES = DatagramCipher.MAX_SESSIONS;
 
     /** Apart from the strangers, so that any number of these displaces no peer. */
     private final Map<Endpoint, Boolean> proven = new LruMap<>(MAX_ADDRESSES);

@@ -33,7 +33,7 @@ public final class Channel {
     private final EventLoop loop;
     private final Transport transport;
     private final Consumer<NodeEvent> events;
-    private final Seal seal;
+    private final DatagramCipher seal;
     private final Outboxes outboxes;
     private final OutboundMessages outbound;
     private final InboundMessages inbound;
@@ -57,8 +57,8 @@ public final class Channel {
         this.loop = loop;
         this.transport = transport;
         this.events = events;
-        this.seal = new Seal(credentials, settings.wireVersions(), random);
-        this.outboxes = new Outboxes(settings.maxDatagramBytes() - Seal.OVERHEAD_BYTES, loop, this::depart);
+        this.seal = new DatagramCipher(credentials, settings.wireVersions(), random);
+        this.outboxes = new Outboxes(settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES, loop, this::depart);
         this.outbound = new OutboundMessages(settings, outboxes, random);
         this.inbound = new InboundMessages(settings);
         this.alarm = new Alarm(loop, this::wake);
@@ -108,7 +108,7 @@ public final class Channel {
 
     /** The length of the longest message that fits into one datagram, in bytes. */
     public int smallMessageBytes() {
-        return settings.maxDatagramBytes() - Seal.OVERHEAD_BYTES - Frame.MESSAGE_OVERHEAD;
+        return settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES - Frame.MESSAGE_OVERHEAD;
     }
 
     /**
@@ -147,7 +147,7 @@ public final class Channel {
      * address that has not proven itself has had as much as came from it allows (protocol.md W15). See {@link #send}.
      */
     public Sending reply(Contact to, byte[] message) {
-        if (!proofs.allow(to.endpoint(), Seal.OVERHEAD_BYTES + Frame.MESSAGE_OVERHEAD + message.length)) {
+        if (!proofs.allow(to.endpoint(), DatagramCipher.OVERHEAD_BYTES + Frame.MESSAGE_OVERHEAD + message.length)) {
             drop(DropReason.UNPROVEN);
             return Sending.FAILED;
         }

@@ -33,7 +33,7 @@ final class OutboundMessages {
     private long nextId;
 
     OutboundMessages(ChannelSettings settings, Outboxes outboxes, RandomGenerator random) {
-        this.maxPartBytes = settings.maxDatagramBytes() - Seal.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
+        this.maxPartBytes = settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
         this.maxBytes = settings.sendingBytes();
         this.maxBytesPerPeer = Math.max(maxBytes / PEERS_AT_LEAST, Channel.MAX_MESSAGE_BYTES);
         this.idleNanos = settings.largeMessageIdle().toNanos();

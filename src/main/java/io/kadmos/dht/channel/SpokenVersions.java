@@ -13,7 +13,7 @@ import io.kadmos.dht.id.Id;
 final class SpokenVersions {
 
     /** As many as there are sessions. */
-    static final int MAX_PEERS = Seal.MAX_SESSIONS;
+    static final int MAX_PEERS = DatagramCipher.MAX_SESSIONS;
 
     private final WireVersions versions;
     private final Map<Id, Integer> newer = new LruMap<>(MAX_PEERS);

@@ -20,12 +20,12 @@ final class WrongKeyNotices {
 
     /** The notice for a well-formed datagram that failed authentication; empty if it gets none. */
     Optional<byte[]> noticeFor(byte[] datagram, Duration uptime) {
-        if (Byte.toUnsignedInt(datagram[0]) != Seal.MAGIC_UNADDRESSED || !limit.admit(uptime)) {
+        if (Byte.toUnsignedInt(datagram[0]) != DatagramCipher.MAGIC_UNADDRESSED || !limit.admit(uptime)) {
             return Optional.empty();
         }
-        byte[] notice = new byte[Seal.OVERHEAD_BYTES];
-        System.arraycopy(datagram, 0, notice, 0, Seal.HEADER_BYTES);
-        notice[0] = (byte) Seal.MAGIC_ADDRESSED;
+        byte[] notice = new byte[DatagramCipher.OVERHEAD_BYTES];
+        System.arraycopy(datagram, 0, notice, 0, DatagramCipher.HEADER_BYTES);
+        notice[0] = (byte) DatagramCipher.MAGIC_ADDRESSED;
         return Optional.of(notice);
     }
 }

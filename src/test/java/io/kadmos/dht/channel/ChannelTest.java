@@ -88,7 +88,7 @@ class ChannelTest {
     void resendsLittleOnACleanNetwork() {
         alice.channel().send(bob.contact(), message(1 << 20).array());
         stage.run(Duration.ofSeconds(5));
-        int parts = Math.ceilDiv(1 << 20, 1_200 - Seal.OVERHEAD_BYTES - Frame.PART_OVERHEAD);
+        int parts = Math.ceilDiv(1 << 20, 1_200 - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD);
         assertThat(stage.sent().size()).isLessThan(parts + parts / 4 + 5);
     }
 
@@ -169,8 +169,8 @@ class ChannelTest {
         stranger.channel().send(Contact.unidentified(bob.contact().endpoint()), message(10).array());
         stage.run(SECOND);
         assertThat(stage.sent()).hasSize(2);
-        byte[] expected = Arrays.copyOf(Arrays.copyOf(stage.sent().getFirst(), Seal.HEADER_BYTES), Seal.OVERHEAD_BYTES);
-        expected[0] = (byte) Seal.MAGIC_ADDRESSED;
+        byte[] expected = Arrays.copyOf(Arrays.copyOf(stage.sent().getFirst(), DatagramCipher.HEADER_BYTES), DatagramCipher.OVERHEAD_BYTES);
+        expected[0] = (byte) DatagramCipher.MAGIC_ADDRESSED;
         assertThat(stage.sent().getLast()).isEqualTo(expected);
         assertThat(stranger.drops()).containsExactly(DropReason.NOT_AUTHENTIC);
     }
@@ -192,7 +192,7 @@ class ChannelTest {
         byte[] junk = stage.sent().getFirst().clone();
         Endpoint stranger = Endpoint.of(new byte[]{127, 0, 9, 9}, 7400);
         for (int instance = 0; instance < 2 * StrangerLimit.MAX_PER_SECOND; instance++) {
-            ByteBuffer.wrap(junk).putLong(Seal.KEY_ID_OFFSET + Short.BYTES, instance);
+            ByteBuffer.wrap(junk).putLong(DatagramCipher.KEY_ID_OFFSET + Short.BYTES, instance);
             stage.wire(bob.contact().endpoint()).arrive(stranger, junk);
         }
         alice.channel().send(bob.contact(), message(10).array());
@@ -301,7 +301,7 @@ class ChannelTest {
     private void arriveFromAlice(Station to, Consumer<ByteBuffer> write) {
         ByteBuffer frames = ByteBuffer.allocate(1_100);
         write.accept(frames);
-        Seal seal = new Seal(new Credentials(Station.CLUSTER, alice.contact().id(), Station.KEYRING),
+        DatagramCipher seal = new DatagramCipher(new Credentials(Station.CLUSTER, alice.contact().id(), Station.KEYRING),
                 WireVersions.CURRENT, stage.random());
         byte[] datagram = seal.seal(to.contact().id(), frames.flip(), stage.uptime());
         stage.wire(to.contact().endpoint()).arrive(alice.contact().endpoint(), datagram);

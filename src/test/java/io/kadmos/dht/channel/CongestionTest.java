@@ -129,7 +129,7 @@ class CongestionTest {
 
     /** How many more parts were sent than eight of the largest values have. */
     private static double repeatedShare(Stage stage) {
-        int parts = 8 * Math.ceilDiv(LARGE, 1_200 - Seal.OVERHEAD_BYTES - Frame.PART_OVERHEAD);
+        int parts = 8 * Math.ceilDiv(LARGE, 1_200 - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD);
         return stage.sent().stream().filter(datagram -> datagram.length > 1_000).count() / (double) parts - 1;
     }
 

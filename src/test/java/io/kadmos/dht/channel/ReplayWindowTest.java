@@ -44,11 +44,11 @@ class ReplayWindowTest {
 
     /** With the greatest long as its first number the window once counted up to it, for ever. */
     @ParameterizedTest
-    @ValueSource(longs = {Seal.MAX_PACKETS, Long.MAX_VALUE - 1, Long.MAX_VALUE, Long.MIN_VALUE, -1})
+    @ValueSource(longs = {DatagramCipher.MAX_PACKETS, Long.MAX_VALUE - 1, Long.MAX_VALUE, Long.MIN_VALUE, -1})
     @Timeout(value = 10, threadMode = ThreadMode.SEPARATE_THREAD)
     void refusesNumbersThatNoSenderReaches(long number) {
         assertThat(window.accept(number)).isFalse();
-        assertThat(window.accept(Seal.MAX_PACKETS - 1)).isTrue();
+        assertThat(window.accept(DatagramCipher.MAX_PACKETS - 1)).isTrue();
         assertThat(window.accept(number)).isFalse();
     }
 

@@ -58,8 +58,8 @@ final class WireVersionsTest {
 
     @Test
     void movesUpWhenItHasHeardThatTheOtherCan() {
-        Seal alice = seal(ALICE, SECOND);
-        Seal bob = seal(BOB, SECOND);
+        DatagramCipher alice = seal(ALICE, SECOND);
+        DatagramCipher bob = seal(BOB, SECOND);
         byte[] first = send(alice, BOB);
         assertThat(first[1]).as("nothing is known yet").isEqualTo((byte) 0x11);
         assertOpens(bob, first);
@@ -72,8 +72,8 @@ final class WireVersionsTest {
 
     @Test
     void staysAtTheOldestWithAnOlderNode() {
-        Seal alice = seal(ALICE, SECOND);
-        Seal bob = seal(BOB, FIRST);
+        DatagramCipher alice = seal(ALICE, SECOND);
+        DatagramCipher bob = seal(BOB, FIRST);
         for (int i = 0; i < 3; i++) {
             byte[] down = send(alice, BOB);
             assertThat(down[1]).isEqualTo((byte) 0x11);
@@ -86,10 +86,10 @@ final class WireVersionsTest {
 
     @Test
     void goesBackWithANodeThatGoesBack() {
-        Seal alice = seal(ALICE, SECOND);
+        DatagramCipher alice = seal(ALICE, SECOND);
         assertOpens(alice, send(seal(BOB, SECOND), ALICE));
         assertThat(send(alice, BOB)[1]).isEqualTo((byte) 0x02);
-        Seal older = seal(BOB, FIRST);
+        DatagramCipher older = seal(BOB, FIRST);
         assertThat(older.open(HERE, send(alice, BOB))).isEqualTo(Opening.Rejected.UNKNOWN_WIRE_VERSION);
         assertOpens(alice, send(older, ALICE));
         assertOpens(older, send(alice, BOB));
@@ -105,7 +105,7 @@ final class WireVersionsTest {
 
     @Test
     void believesNoOtherNodeAboutWhatAPeerSpeaks() {
-        Seal alice = seal(ALICE, SECOND);
+        DatagramCipher alice = seal(ALICE, SECOND);
         byte[] forged = send(seal(BOB, SECOND), ALICE);
         forged[1] = 0x01;
         assertThat(alice.open(HERE, forged)).isEqualTo(new Opening.Rejected(DropReason.NOT_AUTHENTIC));
@@ -116,15 +116,15 @@ final class WireVersionsTest {
         assertThat(send(alice, BOB)[1]).isEqualTo((byte) 0x02);
     }
 
-    private Seal seal(Id self, WireVersions versions) {
-        return new Seal(new Credentials("c", self, Keyring.of("sixteen letters!")), versions, random);
+    private DatagramCipher seal(Id self, WireVersions versions) {
+        return new DatagramCipher(new Credentials("c", self, Keyring.of("sixteen letters!")), versions, random);
     }
 
-    private static byte[] send(Seal from, Id to) {
+    private static byte[] send(DatagramCipher from, Id to) {
         return from.seal(to, ByteBuffer.wrap(new byte[]{1, 2, 3, 4}), Duration.ZERO);
     }
 
-    private static void assertOpens(Seal at, byte[] datagram) {
+    private static void assertOpens(DatagramCipher at, byte[] datagram) {
         if (at.open(HERE, datagram) instanceof Opening.Opened opened) {
             at.admit(opened.from().id(), datagram);
         } else {

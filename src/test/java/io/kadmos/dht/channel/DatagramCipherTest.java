@@ -20,7 +20,7 @@ import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
-class SealTest {
+class DatagramCipherTest {
 
     private static final String CLUSTER = "c";
     private static final Id ALICE = Id.ofNode(CLUSTER, "alice");
@@ -30,13 +30,13 @@ class SealTest {
     private static final byte[] FRAMES = {1, 2, 3, 4};
 
     private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(11);
-    private final Seal alice = seal(CLUSTER, ALICE, KEYRING);
-    private final Seal bob = seal(CLUSTER, BOB, KEYRING);
+    private final DatagramCipher alice = seal(CLUSTER, ALICE, KEYRING);
+    private final DatagramCipher bob = seal(CLUSTER, BOB, KEYRING);
 
     @Test
     void opensWhatWasSealedForIt() {
         byte[] datagram = sealedForBob();
-        assertThat(datagram).hasSize(Seal.OVERHEAD_BYTES + FRAMES.length);
+        assertThat(datagram).hasSize(DatagramCipher.OVERHEAD_BYTES + FRAMES.length);
         assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(Opening.Opened.class, opened -> {
             assertThat(opened.from().id()).isEqualTo(ALICE);
             assertThat(opened.from().endpoint()).isEqualTo(HERE);
@@ -57,10 +57,10 @@ class SealTest {
     @Test
     void sealsTheGoldenBytes() throws IOException {
         RandomGenerator fixed = () -> 0x0102030405060708L;
-        Seal sealing = new Seal(new Credentials("golden", Id.ofNode("golden", "alice"), KEYRING),
+        DatagramCipher sealing = new DatagramCipher(new Credentials("golden", Id.ofNode("golden", "alice"), KEYRING),
                 WireVersions.CURRENT, fixed);
         byte[] datagram = sealing.seal(Id.ofNode("golden", "bob"), ByteBuffer.wrap(FRAMES), Duration.ZERO);
-        try (InputStream file = SealTest.class.getResourceAsStream("/golden/datagram.hex")) {
+        try (InputStream file = DatagramCipherTest.class.getResourceAsStream("/golden/datagram.hex")) {
             assertThat(file).isNotNull();
             String golden = new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.US_ASCII);
             assertThat(HexFormat.of().formatHex(datagram)).isEqualTo(golden.replaceAll("(?m)^#.*$|\\s", ""));
@@ -82,21 +82,21 @@ class SealTest {
 
     @Test
     void refusesAnotherClusterUnderTheSameKey() {
-        Seal stranger = seal("another", ALICE, KEYRING);
+        DatagramCipher stranger = seal("another", ALICE, KEYRING);
         byte[] datagram = stranger.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
         assertThat(reason(bob, datagram)).isEqualTo(DropReason.NOT_AUTHENTIC);
     }
 
     @Test
     void refusesAKeyItDoesNotHold() {
-        Seal stranger = seal(CLUSTER, ALICE, Keyring.of("another secret.."));
+        DatagramCipher stranger = seal(CLUSTER, ALICE, Keyring.of("another secret.."));
         byte[] datagram = stranger.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
         assertThat(reason(bob, datagram)).isEqualTo(DropReason.UNKNOWN_KEY);
     }
 
     @Test
     void opensWithADecryptOnlyKey() {
-        Seal rotated = seal(CLUSTER, BOB, Keyring.of("the next secret!", List.of("sixteen letters!")));
+        DatagramCipher rotated = seal(CLUSTER, BOB, Keyring.of("the next secret!", List.of("sixteen letters!")));
         assertThat(rotated.open(HERE, sealedForBob())).isInstanceOf(Opening.Opened.class);
     }
 
@@ -168,7 +168,7 @@ class SealTest {
         for (int length = 0; length < datagram.length; length++) {
             DropReason reason = reason(bob, Arrays.copyOf(datagram, length));
             assertThat(reason).isEqualTo(
-                    length < Seal.OVERHEAD_BYTES ? DropReason.TOO_SHORT : DropReason.NOT_AUTHENTIC);
+                    length < DatagramCipher.OVERHEAD_BYTES ? DropReason.TOO_SHORT : DropReason.NOT_AUTHENTIC);
         }
     }
 
@@ -190,8 +190,8 @@ class SealTest {
     @Test
     void takesANewInstanceAfterADay() {
         long first = instance(alice.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO));
-        long same = instance(alice.seal(BOB, ByteBuffer.wrap(FRAMES), Seal.MAX_AGE.minusNanos(1)));
-        byte[] next = alice.seal(BOB, ByteBuffer.wrap(FRAMES), Seal.MAX_AGE);
+        long same = instance(alice.seal(BOB, ByteBuffer.wrap(FRAMES), DatagramCipher.MAX_AGE.minusNanos(1)));
+        byte[] next = alice.seal(BOB, ByteBuffer.wrap(FRAMES), DatagramCipher.MAX_AGE);
         assertThat(same).isEqualTo(first);
         assertThat(instance(next)).isNotEqualTo(first);
         assertThat(bob.open(HERE, next)).isInstanceOf(Opening.Opened.class);
@@ -199,12 +199,12 @@ class SealTest {
 
     @Test
     void remembersABoundedNumberOfInstances() {
-        for (int i = 0; i < Seal.MAX_SESSIONS + 10; i++) {
+        for (int i = 0; i < DatagramCipher.MAX_SESSIONS + 10; i++) {
             byte[] datagram = seal(CLUSTER, ALICE, KEYRING).seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
             assertThat(bob.open(HERE, datagram)).isInstanceOf(Opening.Opened.class);
             bob.admit(ALICE, datagram);
         }
-        assertThat(bob.sessions()).isEqualTo(Seal.MAX_SESSIONS);
+        assertThat(bob.sessions()).isEqualTo(DatagramCipher.MAX_SESSIONS);
     }
 
     @Test
@@ -212,10 +212,10 @@ class SealTest {
         byte[] first = sealedForBob();
         assertThat(bob.open(HERE, first)).isInstanceOf(Opening.Opened.class);
         bob.admit(ALICE, first);
-        for (int i = 0; i < Seal.MAX_GUESTS + 10; i++) {
+        for (int i = 0; i < DatagramCipher.MAX_GUESTS + 10; i++) {
             bob.open(HERE, seal(CLUSTER, ALICE, KEYRING).seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO));
         }
-        assertThat(bob.sessions()).isEqualTo(1 + Seal.MAX_GUESTS);
+        assertThat(bob.sessions()).isEqualTo(1 + DatagramCipher.MAX_GUESTS);
         assertThat(bob.open(HERE, first)).isEqualTo(Opening.Rejected.REPLAYED);
     }
 
@@ -223,8 +223,8 @@ class SealTest {
         return alice.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
     }
 
-    private Seal seal(String cluster, Id self, Keyring keyring) {
-        return new Seal(new Credentials(cluster, self, keyring), WireVersions.CURRENT, random);
+    private DatagramCipher seal(String cluster, Id self, Keyring keyring) {
+        return new DatagramCipher(new Credentials(cluster, self, keyring), WireVersions.CURRENT, random);
     }
 
     private static int keyId(byte[] datagram) {
@@ -235,7 +235,7 @@ class SealTest {
         return ByteBuffer.wrap(datagram).getLong(4);
     }
 
-    private static DropReason reason(Seal seal, byte[] datagram) {
+    private static DropReason reason(DatagramCipher seal, byte[] datagram) {
         return switch (seal.open(HERE, datagram)) {
             case Opening.Rejected(var reason) -> reason;
             case Opening.Opened opened -> throw new AssertionError("opened: " + opened);

@@ -12,20 +12,20 @@ import io.kadmos.dht.id.Id;
 
 /** A datagram of 200 bytes on its way from one node to another. */
 @State(Scope.Thread)
-public class SealBenchmark {
+public class DatagramCipherBenchmark {
 
     private static final Id ALICE = Id.ofNode("c", "alice");
     private static final Id BOB = Id.ofNode("c", "bob");
     private static final Endpoint HERE = Endpoint.of(new byte[]{127, 0, 0, 1}, 7400);
     private static final int FRAME_BYTES = 200;
 
-    private final Seal alice = seal(ALICE);
-    private final Seal bob = seal(BOB);
+    private final DatagramCipher alice = seal(ALICE);
+    private final DatagramCipher bob = seal(BOB);
     private final ReplayWindow window = new ReplayWindow();
     private long packet;
 
-    private static Seal seal(Id self) {
-        return new Seal(new Credentials("c", self, Keyring.of("sixteen letters!")), WireVersions.CURRENT,
+    private static DatagramCipher seal(Id self) {
+        return new DatagramCipher(new Credentials("c", self, Keyring.of("sixteen letters!")), WireVersions.CURRENT,
                 new SplittableRandom(1));
     }
 

@@ -36,7 +36,7 @@ import io.kadmos.dht.id.Id;
  * derivation when its instance is heard again, and makes a replay of its old datagrams possible; requests are
  * idempotent, so that does no harm. Event loop only: ciphers and buffers are reused.
  */
-final class Seal {
+final class DatagramCipher {
 
     static final int HEADER_BYTES = 20;
     static final int TAG_BYTES = 16;
@@ -84,7 +84,7 @@ final class Seal {
     private long packetsSealed;
     private Duration ownSince = Duration.ZERO;
 
-    Seal(Credentials credentials, WireVersions versions, RandomGenerator random) {
+    DatagramCipher(Credentials credentials, WireVersions versions, RandomGenerator random) {
         this.credentials = credentials;
         this.versions = versions;
         this.spoken = new SpokenVersions(versions);
