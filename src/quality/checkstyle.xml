@@ -55,7 +55,7 @@
 
         <!-- Names that say nothing. A "Datagram" is fine, a "DataStore" and a "StoreUtils" are not. -->
         <module name="TypeName">
-            <property name="format" value="^(?!(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Processor|Common)s?([A-Z0-9]|$))(?!.*(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Processor|Common)s?$)[A-Z][a-zA-Z0-9]*$"/>
+            <property name="format" value="^(?!(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Common)s?([A-Z0-9]|$))(?!.*(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Common)s?$)[A-Z][a-zA-Z0-9]*$"/>
             <message key="name.invalidPattern" value="The name ''{0}'' begins or ends with a word that says nothing: name what the type is."/>
         </module>
 

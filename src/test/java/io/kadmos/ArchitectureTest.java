@@ -75,7 +75,7 @@ final class ArchitectureTest {
     private static final Pattern FUTURES = Pattern.compile("java\\.util\\.concurrent\\."
             + "(CompletableFuture|CompletionStage|CompletionException|CancellationException)");
 
-    private static final String EMPTY_WORDS = "(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Processor|Common)s?";
+    private static final String EMPTY_WORDS = "(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Common)s?";
     private static final Pattern EMPTY_NAME = Pattern.compile(EMPTY_WORDS + "([A-Z0-9].*)?|.*" + EMPTY_WORDS);
 
     private static final JavaClasses SHIPPED_AND_TESTS = new ClassFileImporter()

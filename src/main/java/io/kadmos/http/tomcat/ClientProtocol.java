@@ -42,7 +42,7 @@ public final class ClientProtocol extends Http11NioProtocol {
         if (problems == null) {
             throw new IllegalStateException("answerWith must be called before the connector starts");
         }
-        return new StrictReader(this, getAdapter(), watch, problems);
+        return new StrictHttp11Processor(this, getAdapter(), watch, problems);
     }
 
     @Override

@@ -25,9 +25,9 @@ import io.kadmos.http.problem.ProblemWriter;
  * HTTP/0.9, and answer it, and the next connection's bad request line too, with a body and without a status line. Runs
  * on the thread of the request.
  */
-final class StrictReader extends WatchedConnection {
+final class StrictHttp11Processor extends WatchedConnection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StrictReader.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StrictHttp11Processor.class);
     private static final String HTTP2 = "h2c";
     /** So much of what is there is read before the close, which would overtake the answer (RFC 9112 §9.6). */
     private static final int MAX_DRAINED_BYTES = 256 << 10;
@@ -37,7 +37,7 @@ final class StrictReader extends WatchedConnection {
     private final ProblemWriter problems;
     private final Adapter heads = new Heads();
 
-    StrictReader(ClientProtocol protocol, Adapter adapter, ConnectionWatch watch, ProblemWriter problems) {
+    StrictHttp11Processor(ClientProtocol protocol, Adapter adapter, ConnectionWatch watch, ProblemWriter problems) {
         super(protocol, adapter, watch);
         this.protocol = protocol;
         this.problems = problems;
