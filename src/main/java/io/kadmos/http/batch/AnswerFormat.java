@@ -59,12 +59,12 @@ final class AnswerFormat {
     }
 
     /** Writes the answer to an order, which the supplier waits for. A value goes out without a second copy of it. */
-    void write(long line, Order order, Supplier<SequencedMap<String, Object>> members, OutputStream out)
+    void write(long line, BatchOperation order, Supplier<SequencedMap<String, Object>> members, OutputStream out)
             throws IOException {
         try {
             json.writeValue(out, members.get());
         } catch (Problem problem) {
-            Optional<String> ifMatch = order instanceof Order.Write write ? write.ifMatch() : Optional.empty();
+            Optional<String> ifMatch = order instanceof BatchOperation.Write write ? write.ifMatch() : Optional.empty();
             out.write(refusal(line, order.method(), EntityTags.explainWeakTag(problem, ifMatch)));
         } catch (JacksonException e) {
             if (e.getCause() instanceof IOException gone) {
@@ -93,7 +93,7 @@ final class AnswerFormat {
     }
 
     /** What a write has done. @throws Problem if it has done nothing, or the cluster cannot tell */
-    SequencedMap<String, Object> members(Order.Write order, WriteOutcome outcome) {
+    SequencedMap<String, Object> members(BatchOperation.Write order, WriteOutcome outcome) {
         Written written = results.written(outcome, order.isKeyed());
         Applied applied = written.applied();
         SequencedMap<String, Object> members = new LinkedHashMap<>();

@@ -17,14 +17,14 @@ import java.util.concurrent.LinkedBlockingQueue;
  */
 final class Batch {
 
-    private final OrderReader orders;
+    private final BatchOperationReader orders;
     private final Client client;
     /** As many as there may be lines; empty behind the last one. */
     private final BlockingQueue<Optional<Reply>> replies = new LinkedBlockingQueue<>();
     private int answered;
     private boolean isFlushed = true;
 
-    Batch(OrderReader orders, Client client) {
+    Batch(BatchOperationReader orders, Client client) {
         this.orders = orders;
         this.client = client;
     }

@@ -34,12 +34,12 @@ final class Batches implements KeyHandlers.Handler {
             "Idempotency-Key");
 
     private final BatchLimits limits;
-    private final OrderReader.Parts parts;
+    private final BatchOperationReader.Parts parts;
     private final KeyAccess access;
     private final BatchListener listener;
     private final Spools spools;
 
-    Batches(BatchLimits limits, OrderReader.Parts parts, KeyAccess access, BatchListener listener, Spools spools) {
+    Batches(BatchLimits limits, BatchOperationReader.Parts parts, KeyAccess access, BatchListener listener, Spools spools) {
         this.limits = limits;
         this.parts = parts;
         this.spools = spools;
@@ -54,7 +54,7 @@ final class Batches implements KeyHandlers.Handler {
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), parts.admission(),
                 System::nanoTime);
         CountDownLatch bodyRead = new CountDownLatch(request.getContentLengthLong() > 0 ? 1 : 0);
-        Batch batch = new Batch(new OrderReader(lines, limits, parts, traced, access.of(request)),
+        Batch batch = new Batch(new BatchOperationReader(lines, limits, parts, traced, access.of(request)),
                 client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");

@@ -33,6 +33,6 @@ final class AnswerFormatTest {
         };
         SequencedMap<String, Object> answer = new LinkedHashMap<>();
         answer.put("value", new byte[valueBytes]);
-        assertThatThrownBy(() -> format.write(1, new Order.Get(Key.of("k")), () -> answer, connection)).isSameAs(gone);
+        assertThatThrownBy(() -> format.write(1, new BatchOperation.Get(Key.of("k")), () -> answer, connection)).isSameAs(gone);
     }
 }

@@ -30,7 +30,7 @@ import io.kadmos.http.kv.ValueMembers;
  * not know it refuses: a write must not go on without what its line was to say. Callable from any thread.
  */
 @Component
-final class OrderParser {
+final class BatchOperationParser {
 
     private static final String TEXT = "text/plain;charset=utf-8";
 
@@ -39,7 +39,7 @@ final class OrderParser {
     private final int maxValueBytes;
     private final OperationIds operationIds;
 
-    OrderParser(JsonMapper json, GatewaySettings settings, RandomGenerator random) {
+    BatchOperationParser(JsonMapper json, GatewaySettings settings, RandomGenerator random) {
         this.json = json;
         this.keys = new KeyPath(settings.maxKeyBytes());
         this.maxValueBytes = settings.maxValueBytes();
@@ -56,7 +56,7 @@ final class OrderParser {
      *
      * @throws io.kadmos.http.problem.Problem if it is malformed
      */
-    Order parse(InputStream line) {
+    BatchOperation parse(InputStream line) {
         LineMembers members = LineMembers.read(json, line);
         Optional<Key> get = members.text("get").map(keys::of);
         Optional<Key> put = members.text("put").map(keys::of);
@@ -65,24 +65,24 @@ final class OrderParser {
                 || (put.isPresent() && delete.isPresent())) {
             throw LineMembers.bad("one of \"get\", \"put\" and \"delete\" must name a key");
         }
-        Order order = get.<Order>map(Order.Get::new)
+        BatchOperation order = get.<BatchOperation>map(BatchOperation.Get::new)
                 .or(() -> put.map(key -> write(key, "PUT", value(members), members)))
                 .or(() -> delete.map(key -> write(key, "DELETE", new Effect.Delete(), members))).orElseThrow();
         members.requireNone();
         return order;
     }
 
-    private Order write(Key key, String kind, Effect effect, LineMembers members) {
+    private BatchOperation write(Key key, String kind, Effect effect, LineMembers members) {
         Optional<String> idempotencyKey = members.text("idempotencyKey").map(OperationIds::checked);
         Optional<String> ifMatch = members.text("ifMatch");
         Conditions conditions = EntityTags.conditions(ifMatch, members.text("ifNoneMatch"));
-        return new Order.Write(key, new Mutation(operationIds.of(idempotencyKey, kind, key), conditions, effect),
+        return new BatchOperation.Write(key, new Mutation(operationIds.of(idempotencyKey, kind, key), conditions, effect),
                 idempotencyKey.isPresent(), ifMatch);
     }
 
     private Effect value(LineMembers members) {
         Optional<Bytes> value = members.value();
-        Optional<Bytes> text = members.text("text").map(OrderParser::utf8);
+        Optional<Bytes> text = members.text("text").map(BatchOperationParser::utf8);
         if (value.isPresent() == text.isPresent()) {
             throw LineMembers.bad("either \"value\", in Base64, or \"text\" must be there");
         }

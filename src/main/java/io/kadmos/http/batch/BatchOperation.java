@@ -7,7 +7,7 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 
 /** What a line of a batch asks for. */
-sealed interface Order {
+sealed interface BatchOperation {
 
     Key key();
 
@@ -22,7 +22,7 @@ sealed interface Order {
     }
 
     /** To read a key. */
-    record Get(Key key) implements Order {
+    record Get(Key key) implements BatchOperation {
 
         @Override
         public String method() {
@@ -36,7 +36,7 @@ sealed interface Order {
      * @param isKeyed whether the client may send it again under the same idempotency key
      * @param ifMatch the condition as the client wrote it
      */
-    record Write(Key key, Mutation mutation, boolean isKeyed, Optional<String> ifMatch) implements Order {
+    record Write(Key key, Mutation mutation, boolean isKeyed, Optional<String> ifMatch) implements BatchOperation {
 
         @Override
         public String method() {

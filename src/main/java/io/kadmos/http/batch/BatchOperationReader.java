@@ -24,7 +24,7 @@ import io.kadmos.http.problem.Problem.Kind;
  * {@value #MAX_BEGUN} of the answers before it are taken, and the operation before it on the same key has ended. It
  * never waits for the client to take an answer: a client may send everything before it reads. For one thread.
  */
-final class OrderReader {
+final class BatchOperationReader {
 
     /**
      * Enough to share turns of the event loop and syncs of the disk; few enough that a batch leaves most of the places
@@ -51,9 +51,9 @@ final class OrderReader {
 
     /** What all batches of a node share. */
     @Component
-    record Parts(OrderParser parser, AnswerFormat format, Admission admission) {}
+    record Parts(BatchOperationParser parser, AnswerFormat format, Admission admission) {}
 
-    OrderReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations, KeyAccess.Client client) {
+    BatchOperationReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations, KeyAccess.Client client) {
         this.lines = lines;
         this.limits = limits;
         this.parts = parts;
@@ -79,7 +79,7 @@ final class OrderReader {
     }
 
     private @Nullable Reply read() {
-        Order order;
+        BatchOperation order;
         try {
             order = lines.next(parts.parser()::parse);
             if (order == null) {
@@ -128,7 +128,7 @@ final class OrderReader {
         }
     }
 
-    private Reply begin(Order order) {
+    private Reply begin(BatchOperation order) {
         try {
             client.require(order.method(), order.key());
         } catch (Problem problem) {
@@ -137,14 +137,14 @@ final class OrderReader {
         CompletableFuture<?> turn = CompletableFuture.allOf(taken[count % MAX_BEGUN],
                 latest.getOrDefault(order.key(), NOW));
         Reply reply = switch (order) {
-            case Order.Get get -> read(get, turn);
-            case Order.Write write -> write(write, turn);
+            case BatchOperation.Get get -> read(get, turn);
+            case BatchOperation.Write write -> write(write, turn);
         };
         latest.put(order.key(), reply.outcome());
         return reply;
     }
 
-    private Reply read(Order.Get order, CompletableFuture<?> turn) {
+    private Reply read(BatchOperation.Get order, CompletableFuture<?> turn) {
         CompletableFuture<?> next = taken[(count + MAX_BEGUN - 1) % MAX_BEGUN];
         Underway<ReadOutcome> reading = operations.begin(order.key(), parts.admission(), turn, next);
         long line = lines.number();
@@ -152,7 +152,7 @@ final class OrderReader {
         return Reply.to(reading, out -> format.write(line, order, () -> format.members(reading.await()), out));
     }
 
-    private Reply write(Order.Write order, CompletableFuture<?> turn) {
+    private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
         Underway<WriteOutcome> writing = operations.begin(order.key(), order.mutation(), parts.admission(), turn);
         long line = lines.number();
         AnswerFormat format = parts.format();

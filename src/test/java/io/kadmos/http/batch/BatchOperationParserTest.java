@@ -24,15 +24,15 @@ import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.kv.OperationIds;
 import io.kadmos.http.problem.Problem;
 
-final class OrderParserTest {
+final class BatchOperationParserTest {
 
-    private final OrderParser parser = new OrderParser(new JsonMapper(),
+    private final BatchOperationParser parser = new BatchOperationParser(new JsonMapper(),
             new GatewaySettings(Duration.ofSeconds(1), 1, 0, 10, 8), new Random(1));
 
     @Test
     void readsWhatARequestOfItsOwnWouldSay() {
-        assertThat(parse("{\"get\":\"a/b\"}")).isEqualTo(new Order.Get(Key.of("a/b")));
-        Order.Write put = write("{\"ttl\":5,\"contentType\":\"a/b\",\"contentEncoding\":\"gzip\",\"value\":\"AAE=\","
+        assertThat(parse("{\"get\":\"a/b\"}")).isEqualTo(new BatchOperation.Get(Key.of("a/b")));
+        BatchOperation.Write put = write("{\"ttl\":5,\"contentType\":\"a/b\",\"contentEncoding\":\"gzip\",\"value\":\"AAE=\","
                 + "\"ifMatch\":\"*\",\"idempotencyKey\":\"i\",\"put\":\"k\"}");
         assertThat(put.key()).isEqualTo(Key.of("k"));
         assertThat(put.method()).isEqualTo("PUT");
@@ -41,7 +41,7 @@ final class OrderParserTest {
         assertThat(put.mutation().conditions()).isEqualTo(new Conditions(new Tags.Any(), null));
         assertThat(put.mutation().effect()).isEqualTo(new Effect.Put(
                 new Body("a/b", "gzip", Bytes.wrap(new byte[]{0, 1})), Duration.ofSeconds(5)));
-        Order.Write delete = write("{\"delete\":\"k\"}");
+        BatchOperation.Write delete = write("{\"delete\":\"k\"}");
         assertThat(delete.method()).isEqualTo("DELETE");
         assertThat(delete.isKeyed()).isFalse();
         assertThat(delete.mutation().conditions()).isEqualTo(Conditions.NONE);
@@ -79,11 +79,11 @@ final class OrderParserTest {
                 .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(413));
     }
 
-    private Order.Write write(String line) {
-        return (Order.Write) parse(line);
+    private BatchOperation.Write write(String line) {
+        return (BatchOperation.Write) parse(line);
     }
 
-    private Order parse(String line) {
+    private BatchOperation parse(String line) {
         return parser.parse(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
     }
 }
