@@ -28,7 +28,7 @@ final class ChangeStories {
     /** The members that answered that a newcomer is in forget it in a crash, before it was durable. */
     static Ending decreeLost(long seed) {
         int newcomer = 3;
-        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
             List<Integer> present = story.nearest().stream().filter(machine -> machine != newcomer).toList();
             int other = present.get(0);
             int staying = present.get(1);
@@ -52,7 +52,7 @@ final class ChangeStories {
 
     /** Two members take each other for lost and see different newcomers; the third one accepts what both decide. */
     static Ending twoWills(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), story -> {
             story.cut((from, to) -> !isPair(from, to, 0, 1) && !isPair(from, to, 1, 2) && !isPair(from, to, 0, 3)
                     && !isPair(from, to, 2, 4));
             story.pass(SimulatedNodes.SLOTS.replaceAfter().plusSeconds(5));
@@ -69,7 +69,7 @@ final class ChangeStories {
     /** Two of three members cannot take over for a while, and the third one has reason for another change. */
     static Ending changeBeforeTheTakeover(long seed) {
         int newcomer = 3;
-        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), List.of(newcomer, 2), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), List.of(newcomer, 2), story -> {
             int late = story.nearest().stream().filter(machine -> machine < newcomer).findFirst().orElseThrow();
             RowName row = new RowName(DurableRows.nameOf(story.slot(), Key.of(story.key())));
             story.put(0, "hello");
@@ -93,7 +93,7 @@ final class ChangeStories {
 
     /** A newcomer warmed up, was cut off, and comes back when the key has been deleted and forgotten. */
     static Ending warmUpKept(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 1).withSpares(2, 1), List.of(2, 1, 0), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 1).withSpares(2, 1), List.of(2, 1, 0), story -> {
             story.put(0, "hello");
             story.boot(2);
             story.within(Duration.ofSeconds(20), holds(2));
@@ -102,7 +102,7 @@ final class ChangeStories {
             story.restart(0);
             story.boot(1);
             story.within(Duration.ofSeconds(20), isActive(1, 2));
-            story.pass(Story.UNTIL_FORGOTTEN);
+            story.pass(ScriptedScenario.UNTIL_FORGOTTEN);
             story.heal(alone);
             story.within(Duration.ofSeconds(30), isActive(2, 3));
             story.mayOnlyRead(2, "nothing");
@@ -111,7 +111,7 @@ final class ChangeStories {
 
     /** A member misses a delete of the present epoch, just before those of the epoch before are forgotten. */
     static Ending presentForgotten(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
             List<Integer> members = story.nearest().subList(0, COPIES);
             int gateway = members.get(0);
             int missing = members.get(2);
@@ -134,7 +134,7 @@ final class ChangeStories {
      */
     static Ending goneBeforeAChange(long seed) {
         int newcomer = 3;
-        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
             List<Integer> present = story.nearest().stream().filter(machine -> machine != newcomer).toList();
             int gone = present.get(0);
             int gateway = present.get(1);
@@ -156,7 +156,7 @@ final class ChangeStories {
      */
     static Ending newcomerLost(long seed) {
         int newcomer = 2;
-        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1), story -> {
             story.put(0, "hello");
             story.boot(newcomer);
             story.within(Duration.ofSeconds(30), hasBegun(2));
@@ -173,7 +173,7 @@ final class ChangeStories {
      */
     static Ending newcomerGone(long seed) {
         int newcomer = 2;
-        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1), story -> {
             story.put(0, "hello");
             story.boot(newcomer);
             story.slowDisk(0, SLOW_SYNC);
@@ -198,7 +198,7 @@ final class ChangeStories {
      */
     static Ending newcomerUntold(long seed) {
         int newcomer = 2;
-        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(1, 2), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), story -> {
             story.put(0, "hello");
             story.drain(1);
             story.within(Duration.ofSeconds(30), hasLeft(1));
@@ -222,7 +222,7 @@ final class ChangeStories {
 
     /** Of two members that are cut off from each other, only one may go on with the newcomer that it sees. */
     static Ending twoHalves(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(2, 2), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(2, 2), story -> {
             int senior = story.nearest().stream().filter(machine -> machine < 2).findFirst().orElseThrow();
             int other = 1 - senior;
             story.put(0, "old");

@@ -33,7 +33,7 @@ final class ClockStories {
 
     /** One message of a process with the secret claims that it is so much later. */
     static Ending readingFromTheFuture(long seed, Duration later) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(0, "before");
             story.insider().ping(story.machine(1), HybridClock.at(story.wallTime(1).plus(later)));
             story.pass(Duration.ofSeconds(5));
@@ -49,7 +49,7 @@ final class ClockStories {
 
     /** All clocks were years ahead and have been set right; then nodes with empty disks come. */
     static Ending clusterSetBack(long seed) {
-        return Story.tellFromTheForming(SimulationOptions.calm(seed, 3).withSpares(2, 3), story -> {
+        return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, 3).withSpares(2, 3), story -> {
             for (int node = 0; node < 3; node++) {
                 story.machine(node).clock().step(YEARS);
             }
@@ -80,7 +80,7 @@ final class ClockStories {
 
     /** A node is started again with a clock that is off, and clients write through it at once. */
     static Ending nodeWithAnotherClock(long seed, Duration ahead) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
             story.crash(1);
             story.machine(1).clock().step(ahead);
@@ -97,7 +97,7 @@ final class ClockStories {
 
     /** The clock of a node steps while it runs, and clients write through it at once. */
     static Ending clockStepsWhileRunning(long seed, Duration ahead) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
             story.machine(1).clock().step(ahead);
             mustPutNear(story, 1, "at once");
@@ -116,7 +116,7 @@ final class ClockStories {
 
     /** A node starts while all times of day are years ahead, which the others do not count on. Then they are right. */
     static Ending startWhileAllAreAhead(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
             story.crash(1);
             stepAll(story, YEARS);
@@ -133,7 +133,7 @@ final class ClockStories {
 
     /** A node whose clock is years ahead starts again and again, and takes a write before it can tell the time. */
     static Ending startsAgainWhileYearsAhead(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
             story.slowNetwork(SLOW);
             story.machine(1).clock().step(YEARS);
@@ -150,7 +150,7 @@ final class ClockStories {
 
     /** A node has promised to wait for a time that is years ahead. It says so, until it has a new disk. */
     static Ending promiseYearsAhead(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
             story.crash(1);
             story.machine(1).disk().put(new RowName(DurableRows.nameOfPromiseCeiling()),
@@ -168,7 +168,7 @@ final class ClockStories {
 
     /** All nodes start with clocks that are years apart; then the clocks are set right. */
     static Ending allClocksDiffer(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 4), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 4), story -> {
             story.put(0, "before");
             story.slowNetwork(SLOW);
             for (int node = 0; node < 4; node++) {
@@ -199,18 +199,18 @@ final class ClockStories {
         });
     }
 
-    private static void stepAll(Story story, Duration by) {
+    private static void stepAll(ScriptedScenario story, Duration by) {
         for (int node = 0; node < 3; node++) {
             story.machine(node).clock().step(by);
         }
     }
 
-    private static void mustPutNear(Story story, int through, String value) {
+    private static void mustPutNear(ScriptedScenario story, int through, String value) {
         mustPutNear(story, through, value, Duration.ZERO);
     }
 
     /** Writes at once, under a version of the time that the nodes count on while all times of day are ahead. */
-    private static void mustPutNear(Story story, int through, String value, Duration ahead) {
+    private static void mustPutNear(ScriptedScenario story, int through, String value, Duration ahead) {
         Version version = story.mustPut(through, value, Duration.ofSeconds(10));
         Instant now = story.wallTime(0).minus(ahead);
         if (Duration.between(now, version.time()).abs().compareTo(NEARLY) > 0) {

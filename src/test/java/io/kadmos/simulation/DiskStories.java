@@ -21,7 +21,7 @@ final class DiskStories {
 
     /** A member comes back with an empty disk before another node has taken its place: it must not count. */
     static Ending newDisk(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             Partition without = story.isolate(2);
             story.put(0, "hello");
             story.loseDisk(1);
@@ -35,7 +35,7 @@ final class DiskStories {
 
     /** A member's disk is put back to before a write that only one of the others has. */
     static Ending putBackToBeforeAWrite(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             story.put(0, "old");
             story.pass(Duration.ofSeconds(1));
             story.takeSnapshot(1);
@@ -57,14 +57,14 @@ final class DiskStories {
      * on one side and the copy on the other: one client at most may create the key.
      */
     static Ending copiedWhileItRuns(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             story.startCopy(0, 2);
             story.pass(Duration.ofMillis(500));
             story.cut((from, to) -> (from == 2) != (to == 2));
             story.pass(Duration.ofSeconds(10));
             Conditions absent = new Conditions(null, new Conditions.Tags.Any());
-            Story.Writing one = story.beginPut(0, "one", absent, Duration.ofSeconds(5));
-            Story.Writing other = story.beginPut(2, "other", absent, Duration.ofSeconds(5));
+            ScriptedScenario.Writing one = story.beginPut(0, "one", absent, Duration.ofSeconds(5));
+            ScriptedScenario.Writing other = story.beginPut(2, "other", absent, Duration.ofSeconds(5));
             story.answer(one.outcome());
             story.answer(other.outcome());
             if (one.isAcknowledged().and(other.isAcknowledged()).isTrueIn(story)) {
@@ -79,7 +79,7 @@ final class DiskStories {
      * answered from what it had.
      */
     static Ending replacedByACopyWhileCutOff(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             story.put(0, "old");
             story.pass(Duration.ofSeconds(5));
             Partition alone = story.isolate(0);
@@ -103,7 +103,7 @@ final class DiskStories {
      * and the node does not reach them in the first moment.
      */
     static Ending putBackToWhenItWasAlone(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             story.put(0, "old");
             story.drain(1);
             story.within(LONGEST_MOVE, hasLeft(1));

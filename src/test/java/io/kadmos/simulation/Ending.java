@@ -1,7 +1,7 @@
 package io.kadmos.simulation;
 
 /**
- * How a {@link Story} or the run of a random seed ends. It travels between class loaders as its text.
+ * How a {@link ScriptedScenario} or the run of a random seed ends. It travels between class loaders as its text.
  *
  * @param what what is wrong, or which step did not come about; empty if the protocol held
  */

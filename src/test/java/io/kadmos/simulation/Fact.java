@@ -2,10 +2,10 @@ package io.kadmos.simulation;
 
 import java.util.function.Predicate;
 
-/** Something that may hold in a {@link Story}, and the sentence that says it. */
-record Fact(String sentence, Predicate<Story> holds) {
+/** Something that may hold in a {@link ScriptedScenario}, and the sentence that says it. */
+record Fact(String sentence, Predicate<ScriptedScenario> holds) {
 
-    boolean isTrueIn(Story story) {
+    boolean isTrueIn(ScriptedScenario story) {
         return holds.test(story);
     }
 

@@ -120,15 +120,15 @@ final class Facts {
         });
     }
 
-    private static Optional<SlotState> state(Story story, int machine) {
+    private static Optional<SlotState> state(ScriptedScenario story, int machine) {
         return story.cluster().state(story.machine(machine), story.slot());
     }
 
-    private static Optional<StoredRecord> durable(Story story, int machine) {
+    private static Optional<StoredRecord> durable(ScriptedScenario story, int machine) {
         return story.cluster().durable(story.machine(machine), Key.of(story.key()));
     }
 
-    private static RowName row(Story story) {
+    private static RowName row(ScriptedScenario story) {
         return new RowName(DurableRows.nameOf(story.slot(), Key.of(story.key())));
     }
 

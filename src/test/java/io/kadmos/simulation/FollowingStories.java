@@ -10,7 +10,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Followed;
 import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.RangePage.Found;
-import io.kadmos.simulation.Story.Writing;
+import io.kadmos.simulation.ScriptedScenario.Writing;
 
 /** Stories of clients that follow keys while those who could tell them forget. */
 final class FollowingStories {
@@ -26,7 +26,7 @@ final class FollowingStories {
      * it comes again, it must hear of the write.
      */
     static Ending acceptedLate(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             RecordingFollower first = new RecordingFollower();
             Following following = follow(story, 0, Following.NOW, first);
             story.slowNetwork(SLOW);
@@ -54,7 +54,7 @@ final class FollowingStories {
      * another value, so that write never was.
      */
     static Ending toldByOneMember(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 5), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
             int alone = story.nearest().get(2);
             int through = story.nearest().get(3);
             RecordingFollower follower = new RecordingFollower();
@@ -76,7 +76,7 @@ final class FollowingStories {
         });
     }
 
-    private static Following follow(Story story, int through, long since, RecordingFollower follower) {
+    private static Following follow(ScriptedScenario story, int through, long since, RecordingFollower follower) {
         Following following = story.machine(through).node().orElseThrow().follow(
                 new Followed.Many(new KeyRanges(List.of(KeyRange.of("", "")))), since, follower);
         story.within(LONG, new Fact("the follower is live", _ -> follower.isLive()));
@@ -85,7 +85,7 @@ final class FollowingStories {
 
     /** A gateway is cut off for a few seconds. All members of a key accept a write meanwhile, and start anew. */
     static Ending forgottenByAllMembers(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 5), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
             int through = story.nearest().getLast();
             RecordingFollower follower = new RecordingFollower();
             follow(story, through, Following.NOW, follower);

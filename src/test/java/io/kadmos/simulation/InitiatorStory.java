@@ -21,12 +21,12 @@ final class InitiatorStory {
     private static final RowName BEGINNING = new RowName(DurableRows.nameOfFormation());
     private static final RowName INITIATOR = new RowName(DurableRows.nameOfInitiator());
 
-    private final Story story;
+    private final ScriptedScenario story;
     private final int initiator;
     private final int prompt;
     private final int late;
 
-    private InitiatorStory(Story story) {
+    private InitiatorStory(ScriptedScenario story) {
         this.story = story;
         List<Integer> bySmallestId = IntStream.range(0, MACHINES).boxed()
                 .sorted(Comparator.comparing(machine -> Cluster.idOf(story.machine(machine).identity()))).toList();
@@ -37,7 +37,7 @@ final class InitiatorStory {
 
     /** An offer of the first forming arrives when the second is under way. */
     static Ending lateOffer(long seed) {
-        return Story.tellFromTheForming(SimulationOptions.calm(seed, MACHINES),
+        return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, MACHINES),
                 story -> new InitiatorStory(story).tellOfALateOffer());
     }
 

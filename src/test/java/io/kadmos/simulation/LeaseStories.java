@@ -31,7 +31,7 @@ final class LeaseStories {
 
     /** One clock of three steps by three hours, and no client asks its node for anything. */
     static Ending sweptByAWrongClock(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.lease(story.nearest().getLast(), "held", HOURS);
             story.machine(story.nearest().getFirst()).clock().step(Duration.ofHours(3));
             story.pass(SWEPT);
@@ -41,7 +41,7 @@ final class LeaseStories {
 
     /** A node whose clock is three hours behind is asked for a lease of a minute. */
     static Ending leasedByAWrongClock(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.machine(0).clock().step(Duration.ofHours(-3));
             story.pass(SOON);
             if (story.tryLease(0, "held", Duration.ofMinutes(1))) {
@@ -58,7 +58,7 @@ final class LeaseStories {
     /** Clocks step while their nodes run; before they step and behind it, leases end when their time is over. */
     static Ending clocksStep(SimulationOptions options, List<Integer> stepping, Duration by) {
         int machines = options.machines();
-        return Story.tell(options, story -> {
+        return ScriptedScenario.run(options, story -> {
             story.lease(machines - 1, "held", HOURS);
             stepping.forEach(machine -> story.machine(machine).clock().step(by));
             all(machines).forEach(machine -> mustNotTake(story, machine));
@@ -71,7 +71,7 @@ final class LeaseStories {
 
     /** A node starts with a clock that is off, and is asked for the key as soon as it takes requests. */
     static Ending startsWithAWrongClock(int machines, Duration by) {
-        return Story.tell(SimulationOptions.calm(1, machines), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(1, machines), story -> {
             story.lease(machines - 1, "held", HOURS);
             story.crash(0);
             story.machine(0).clock().step(by);
@@ -87,7 +87,7 @@ final class LeaseStories {
 
     /** Two of five nodes start with one wrong time, and hear each other before they hear the others. */
     static Ending twoStartWithOneWrongTime(Duration by) {
-        return Story.tell(SimulationOptions.calm(1, 5), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(1, 5), story -> {
             story.lease(4, "held", HOURS);
             story.crash(0, 1);
             story.machine(0).clock().step(by);
@@ -105,7 +105,7 @@ final class LeaseStories {
     }
 
     /** A lease of seconds is there at first and gone in the end, through whichever node a client asks. */
-    private static void endsInTime(Story story, int machines) {
+    private static void endsInTime(ScriptedScenario story, int machines) {
         story.lease(machines - 1, "short", SECONDS);
         story.pass(SECONDS.dividedBy(2));
         all(machines).forEach(machine -> story.mustRead(machine, "short"));
@@ -114,17 +114,17 @@ final class LeaseStories {
     }
 
     /** No read, listing or write that wants nothing to be there ends or hides a lease that has hours to live. */
-    private static void mustNotTake(Story story, int through) {
+    private static void mustNotTake(ScriptedScenario story, int through) {
         story.mayOnlyRead(through, "held");
         mustNotHide(story, through);
-        Story.Writing thief = story.beginPut(through, "stolen", new Conditions(null, new Tags.Any()), SOON);
+        ScriptedScenario.Writing thief = story.beginPut(through, "stolen", new Conditions(null, new Tags.Any()), SOON);
         if (story.answer(thief.outcome()) instanceof Written) {
             story.contradict("node-" + through + " lets a client take a lease that another one holds");
         }
     }
 
     /** An export lists the keys of each slot, and reads them as clients do. */
-    private static void mustNotHide(Story story, int through) {
+    private static void mustNotHide(ScriptedScenario story, int through) {
         Node node = story.machine(through).node().orElseThrow();
         Key key = Key.of(story.key());
         story.mayOnlyAnswer(node.get(key, Consistency.LOCAL, Call.within(Scenario.TIMEOUT)), "held");

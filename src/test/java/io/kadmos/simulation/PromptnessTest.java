@@ -179,7 +179,7 @@ class PromptnessTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aRoundWaitsForASlowDiskWhileANewcomerRefuses(long seed) {
-        Story story = new Story(SimulationOptions.calm(seed, 3).withSpares(1, 3), List.of(3, 0, 1, 2));
+        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(seed, 3).withSpares(1, 3), List.of(3, 0, 1, 2));
         story.put(0, "old");
         story.boot(3);
         story.within(Duration.ofSeconds(40), Facts.hasBegun(2));
@@ -201,7 +201,7 @@ class PromptnessTest {
 
     @Test
     void aGatewayThatMissedAMoveFindsTheNewMemberWhenTheOldOneIsGone() {
-        Story story = new Story(SimulationOptions.calm(3, 2).withSpares(1, 1), List.of(2, 0, 1));
+        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(3, 2).withSpares(1, 1), List.of(2, 0, 1));
         story.put(1, "old");
         story.boot(2);
         story.untilReady();
@@ -209,7 +209,7 @@ class PromptnessTest {
         story.within(Duration.ofSeconds(40), Facts.isActive(2, 2));
         story.crash(0);
         story.heal(alone);
-        Story.Writing writing = story.beginPut(1, "new");
+        ScriptedScenario.Writing writing = story.beginPut(1, "new");
         story.within(Duration.ofSeconds(1), writing.isAcknowledged());
     }
 

@@ -21,7 +21,7 @@ final class RecoveryStories {
 
     /** Of those that accepted a write only one survives; most survivors have never heard of it. */
     static Ending keptByOneSurvivor(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, MACHINES).withSpares(0, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES).withSpares(0, MACHINES), story -> {
             int holder = 3;
             story.put(0, "old");
             story.pass(Duration.ofSeconds(2));
@@ -40,7 +40,7 @@ final class RecoveryStories {
         });
     }
 
-    private static void recover(Story story, int through, Set<Member> lost) {
+    private static void recover(ScriptedScenario story, int through, Set<Member> lost) {
         CompletableFuture<RecoveryOutcome> recovery = story.machine(through).node().orElseThrow()
                 .recover(new RecoveryOrder(lost, Intent.ACT));
         story.within(BOUND, new Fact("the slots have begun anew",

@@ -27,14 +27,14 @@ final class RetryStories {
         int replica = 0;
         int newcomer = 1;
         int gateway = 2;
-        return Story.tell(SimulationOptions.calm(seed, 1).withSpares(2, 1), List.of(newcomer, replica, gateway),
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 1).withSpares(2, 1), List.of(newcomer, replica, gateway),
                 story -> {
                     story.boot(gateway);
                     story.within(Duration.ofSeconds(60), isReady(gateway));
                     story.pass(Duration.ofSeconds(5));
                     story.slowDisk(replica, SLOW_SYNC);
                     story.slowNetwork(SLOW_DATAGRAMS);
-                    Story.Writing writing = story.beginPut(gateway, "hello");
+                    ScriptedScenario.Writing writing = story.beginPut(gateway, "hello");
                     story.within(Duration.ofSeconds(5), hasWritten(replica));
                     story.cut((from, to) -> from == replica && to == gateway);
                     story.freeze(gateway);
@@ -43,7 +43,7 @@ final class RetryStories {
                     story.delete(replica);
                     story.boot(newcomer);
                     story.within(Duration.ofSeconds(20), isActive(newcomer, 2));
-                    story.pass(Story.UNTIL_FORGOTTEN);
+                    story.pass(ScriptedScenario.UNTIL_FORGOTTEN);
                     story.calm();
                     story.wake(gateway);
                     story.within(Duration.ofSeconds(20), writing.isAnswered());
@@ -52,13 +52,13 @@ final class RetryStories {
     }
 
     /** A write that the replica has accepted, and what keeps the gateway from hearing of it. */
-    private record Unheard(Story.Writing writing, Partition silence) {}
+    private record Unheard(ScriptedScenario.Writing writing, Partition silence) {}
 
-    private static Unheard beginUnheard(Story story, int gateway, int replica) {
+    private static Unheard beginUnheard(ScriptedScenario story, int gateway, int replica) {
         story.put(gateway, "old");
         story.slowDisk(replica, SLOW_SYNC);
         story.slowNetwork(SLOW_DATAGRAMS);
-        Story.Writing writing = story.beginPut(gateway, "hello");
+        ScriptedScenario.Writing writing = story.beginPut(gateway, "hello");
         story.within(Duration.ofSeconds(5), hasWritten(replica, "hello"));
         Partition silence = story.cut((from, to) -> from == replica && to == gateway);
         story.goodDisk(replica);
@@ -70,7 +70,7 @@ final class RetryStories {
     static Ending retryBehindOthers(long seed) {
         int replica = 0;
         int gateway = 1;
-        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
             Unheard write = beginUnheard(story, gateway, replica);
             for (int i = 0; i <= WriteHistory.REMEMBERED; i++) {
                 story.put(replica, "later-" + i);
@@ -89,10 +89,10 @@ final class RetryStories {
     static Ending seenBeforeItCame(long seed) {
         int replica = 0;
         int gateway = 1;
-        return Story.tell(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
             Unheard first = beginUnheard(story, gateway, replica);
             Conditions ifSecond = new Conditions(new Tags.OneOf(Set.of(story.put(replica, "second"))), null);
-            Story.Writing third = story.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
+            ScriptedScenario.Writing third = story.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
             story.pass(Duration.ofMillis(10));
             story.heal(first.silence);
             story.within(Duration.ofSeconds(20), first.writing.isAnswered());
@@ -105,14 +105,14 @@ final class RetryStories {
 
     /** A node is started again, and its clock shows the very moment of an earlier write. */
     static Ending clockSetBack(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 1), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 1), story -> {
             Instant moment = story.wallTime(0);
             story.put(0, "one");
             story.restart(0);
             story.pass(Duration.ofSeconds(1));
             story.machine(0).clock().step(Duration.between(story.wallTime(0), moment));
-            Story.Writing writing = story.beginPut(0, "two");
-            story.within(Story.LONG, writing.isAcknowledged());
+            ScriptedScenario.Writing writing = story.beginPut(0, "two");
+            story.within(ScriptedScenario.LONG, writing.isAcknowledged());
             story.mayOnlyRead(0, "two");
         });
     }

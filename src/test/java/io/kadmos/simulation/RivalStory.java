@@ -23,14 +23,14 @@ final class RivalStory {
     /** Until the third replica has confirmed the disk of the one that was restarted. */
     private static final Duration UNTIL_BELIEVED = Duration.ofMillis(600);
 
-    private final Story story;
+    private final ScriptedScenario story;
     private final int promiser;
     private final int second;
     private final int third;
     private final int first;
 
     /** The nearest three machines keep the key; the first gateway is the fourth. */
-    private RivalStory(Story story) {
+    private RivalStory(ScriptedScenario story) {
         this.story = story;
         promiser = story.nearest().get(0);
         second = story.nearest().get(1);
@@ -40,7 +40,7 @@ final class RivalStory {
 
     /** The promise is forgotten in a restart, in the second epoch. */
     static Ending forgottenInARestart(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 3).withSpares(1, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(1, 3), story -> {
             RivalStory rivals = new RivalStory(story);
             story.boot(3);
             story.within(Duration.ofSeconds(40), areActive(story.nearest().subList(0, 3), 2));
@@ -51,7 +51,7 @@ final class RivalStory {
 
     /** The promise is forgotten because the row is damaged, after it has left the memory. */
     static Ending forgottenWithADamagedRow(long seed) {
-        return Story.tell(SimulationOptions.calm(seed, 4).withSpares(0, 3).withTinyCache(), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 4).withSpares(0, 3).withTinyCache(), story -> {
             RivalStory rivals = new RivalStory(story);
             Version old = story.put(rivals.first, "old");
             story.pass(Duration.ofSeconds(1));
@@ -66,10 +66,10 @@ final class RivalStory {
     private void write(Conditions condition, Runnable forget) {
         Partition thirdHearsNothing = story.cut((from, to) -> to == third && (from == first || from == second));
         story.slowNetwork(SLOW_DATAGRAMS);
-        Story.Writing firstWriting = story.beginPut(first, "first", condition, Story.LONG);
+        ScriptedScenario.Writing firstWriting = story.beginPut(first, "first", condition, ScriptedScenario.LONG);
         story.pass(QUESTION);
         story.freeze(first);
-        Story.Writing secondWriting = story.beginPut(second, "second", condition, Story.LONG);
+        ScriptedScenario.Writing secondWriting = story.beginPut(second, "second", condition, ScriptedScenario.LONG);
         story.pass(QUESTION);
         Partition secondIsUnheard = story.cut((from, to) -> from == second);
         story.within(Duration.ofSeconds(1), hasWritten(second, "second"));
@@ -86,7 +86,7 @@ final class RivalStory {
         onlyOneMayBeApplied(firstWriting, secondWriting);
     }
 
-    private void onlyOneMayBeApplied(Story.Writing firstWriting, Story.Writing secondWriting) {
+    private void onlyOneMayBeApplied(ScriptedScenario.Writing firstWriting, ScriptedScenario.Writing secondWriting) {
         boolean isFirst = firstWriting.isAcknowledged().isTrueIn(story);
         boolean isSecond = secondWriting.isAcknowledged().isTrueIn(story);
         String read = story.read(third);

@@ -139,7 +139,7 @@ class ScenarioTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aLargeValueIsReadWhileADamagedCopyCannotBeMended(int nth) {
-        Story story = new Story(SimulationOptions.calm(nth, 4).withSpares(0, 3), List.of());
+        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(nth, 4).withSpares(0, 3), List.of());
         List<Integer> members = story.nearest().subList(0, 3);
         int gateway = story.nearest().getLast();
         int damaged = members.get(nth);

@@ -21,7 +21,7 @@ final class StragglerStory {
     private static final int COPIES = 5;
     private static final Duration SLOW_DATAGRAMS = Duration.ofMillis(20);
 
-    private final Story story;
+    private final ScriptedScenario story;
     /** The majority that comes to hold the straggler, without the bridge. */
     private final List<Integer> with;
     /** The majority that does not, without the bridge. */
@@ -29,7 +29,7 @@ final class StragglerStory {
     /** The replica that both majorities have. */
     private final int bridge;
 
-    private StragglerStory(Story story) {
+    private StragglerStory(ScriptedScenario story) {
         this.story = story;
         with = story.nearest().subList(0, 2);
         bridge = story.nearest().get(2);
@@ -37,7 +37,7 @@ final class StragglerStory {
     }
 
     private static Ending tell(long seed, Consumer<StragglerStory> tale) {
-        return Story.tell(SimulationOptions.calm(seed, COPIES).withSpares(0, COPIES),
+        return ScriptedScenario.run(SimulationOptions.calm(seed, COPIES).withSpares(0, COPIES),
                 story -> tale.accept(new StragglerStory(story)));
     }
 
@@ -65,7 +65,7 @@ final class StragglerStory {
         story.pass(SimulatedNodes.SLOTS.forgetAfter().minusSeconds(10));
         int writer = with.getFirst();
         story.slowNetwork(SLOW_DATAGRAMS);
-        Story.Writing writing = story.beginPut(writer, "straggler", Conditions.NONE, Scenario.TIMEOUT);
+        ScriptedScenario.Writing writing = story.beginPut(writer, "straggler", Conditions.NONE, Scenario.TIMEOUT);
         story.pass(Duration.ofMillis(4));
         story.cut((from, to) -> from == writer);
         story.answer(writing.outcome());

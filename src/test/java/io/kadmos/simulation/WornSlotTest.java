@@ -26,8 +26,8 @@ class WornSlotTest {
         goesOn(members, worn, story -> story.drain(members - 1));
     }
 
-    private static void goesOn(int members, int worn, Consumer<Story> change) {
-        Story story = new Story(SimulationOptions.calm(3, members).withSpares(0, members), List.of());
+    private static void goesOn(int members, int worn, Consumer<ScriptedScenario> change) {
+        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(3, members).withSpares(0, members), List.of());
         story.put(0, "hello");
         story.otherKeys(3).forEach(key -> story.put(0, key, "other"));
         story.pass(SimulatedNodes.SLOTS.forgetAfter());

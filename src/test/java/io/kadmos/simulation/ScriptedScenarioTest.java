@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.simulation.Ending.Result;
 
 /** The three ends of a story. */
-class StoryTest {
+class ScriptedScenarioTest {
 
     private static final Fact NEVER = new Fact("never", _ -> false);
 
@@ -76,7 +76,7 @@ class StoryTest {
         assertThat(Ending.parse(Ending.HELD.toString())).isEqualTo(Ending.HELD);
     }
 
-    private static Ending told(Consumer<Story> tale) {
-        return Story.tell(SimulationOptions.calm(1, 3), tale);
+    private static Ending told(Consumer<ScriptedScenario> tale) {
+        return ScriptedScenario.run(SimulationOptions.calm(1, 3), tale);
     }
 }

@@ -28,7 +28,7 @@ import io.kadmos.dht.register.Written;
  * waits. A step that does not come about ends the story, for what follows it would prove nothing; so does anything that
  * the invariants find to be wrong. At its end a story says what a client may see.
  */
-final class Story {
+final class ScriptedScenario {
 
     /** What a patient client gives its gateway: longer than tombstones are kept. */
     static final Duration LONG = Duration.ofSeconds(90);
@@ -44,34 +44,34 @@ final class Story {
         return new Insider(scenario.world());
     }
 
-    private Story(Scenario scenario, Neighbourhood neighbourhood) {
+    private ScriptedScenario(Scenario scenario, Neighbourhood neighbourhood) {
         this.scenario = scenario;
         this.neighbourhood = neighbourhood;
     }
 
     /** A cluster that is ready, and a key for which some of the machines are near in this order. */
-    Story(SimulationOptions options, List<Integer> leastOrder) {
+    ScriptedScenario(SimulationOptions options, List<Integer> leastOrder) {
         this(new Scenario(options), Neighbourhood.of(options, leastOrder));
     }
 
     /** Tells a story of a cluster that is ready. */
-    static Ending tell(SimulationOptions options, Consumer<Story> tale) {
-        return tell(options, List.of(), tale);
+    static Ending run(SimulationOptions options, Consumer<ScriptedScenario> tale) {
+        return run(options, List.of(), tale);
     }
 
     /** Tells a story of a cluster that is ready, and of a key for which some machines are near in this order. */
-    static Ending tell(SimulationOptions options, List<Integer> leastOrder, Consumer<Story> tale) {
-        return ending(() -> new Story(options, leastOrder), tale);
+    static Ending run(SimulationOptions options, List<Integer> leastOrder, Consumer<ScriptedScenario> tale) {
+        return ending(() -> new ScriptedScenario(options, leastOrder), tale);
     }
 
     /** Tells a story of machines that have not been booted yet. */
-    static Ending tellFromTheForming(SimulationOptions options, Consumer<Story> tale) {
-        return ending(() -> new Story(Scenario.beforeForming(options), Neighbourhood.of(options, List.of())), tale);
+    static Ending runFromBootstrap(SimulationOptions options, Consumer<ScriptedScenario> tale) {
+        return ending(() -> new ScriptedScenario(Scenario.beforeForming(options), Neighbourhood.of(options, List.of())), tale);
     }
 
-    private static Ending ending(Supplier<Story> beginning, Consumer<Story> tale) {
+    private static Ending ending(Supplier<ScriptedScenario> beginning, Consumer<ScriptedScenario> tale) {
         try {
-            Story story = beginning.get();
+            ScriptedScenario story = beginning.get();
             tale.accept(story);
             story.checkFindings();
             return Ending.HELD;
