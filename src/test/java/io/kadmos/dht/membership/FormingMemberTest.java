@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.Town.Resident;
+import io.kadmos.dht.membership.MembershipFixture.Resident;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
@@ -28,10 +28,10 @@ class FormingMemberTest {
     private static final List<String> NAMES = List.of("ada", "bob");
     private static final DiskId OLD_DISK = new DiskId(1, 1);
     private static final DiskId NEW_DISK = new DiskId(2, 2);
-    private static final Endpoint INITIATORS_HOME = Town.endpoint(1);
+    private static final Endpoint INITIATORS_HOME = MembershipFixture.endpoint(1);
     private static final Duration SOON = Duration.ofMillis(300);
 
-    private final Town town = new Town(1);
+    private final MembershipFixture town = new MembershipFixture(1);
     private final String initiatorsName = nodeId("ada").compareTo(nodeId("bob")) < 0 ? "ada" : "bob";
     private final Resident member = town.settle(initiatorsName.equals("ada") ? "bob" : "ada", 2, NAMES, List.of());
     private final LossyNetwork.Plug initiator = town.network.plug(new Contact(nodeId(initiatorsName), INITIATORS_HOME));
@@ -142,7 +142,7 @@ class FormingMemberTest {
     void doesNotGoAlongWithAnotherListOrAnotherInitiator() {
         assertThat(ask(propose(OLD_DISK, List.of("ada", "bob", "cyd")))).isInstanceOf(Response.Disagrees.class);
         assertThat(member.membership().status().disagreement()).isPresent();
-        LossyNetwork.Plug stranger = town.network.plug(new Contact(nodeId("zoe"), Town.endpoint(9)));
+        LossyNetwork.Plug stranger = town.network.plug(new Contact(nodeId("zoe"), MembershipFixture.endpoint(9)));
         stranger.connect();
         assertThat(ask(stranger, propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
     }
@@ -174,7 +174,7 @@ class FormingMemberTest {
 
     private List<Response> call(LossyNetwork.Plug asker, Request request) {
         List<Response> answers = new ArrayList<>();
-        Contact to = new Contact(member.local().id(), Town.endpoint(2));
+        Contact to = new Contact(member.local().id(), MembershipFixture.endpoint(2));
         asker.call(to, request, Duration.ofSeconds(1), result -> {
             if (result instanceof CallResult.Answered(Response response, Duration _)) {
                 answers.add(response);
@@ -199,6 +199,6 @@ class FormingMemberTest {
     }
 
     private static Id nodeId(String name) {
-        return Id.ofNode(Town.CLUSTER, name);
+        return Id.ofNode(MembershipFixture.CLUSTER, name);
     }
 }

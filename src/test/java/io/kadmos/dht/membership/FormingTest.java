@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Endpoint;
-import io.kadmos.dht.membership.Town.Resident;
+import io.kadmos.dht.membership.MembershipFixture.Resident;
 import io.kadmos.dht.record.Formation;
 
 /** A cluster is formed: the membership of whole nodes over a network in memory, in virtual time. */
 class FormingTest {
 
     private static final List<String> NAMES = List.of("ada", "bob", "cyd", "dot", "eve");
-    private static final List<Endpoint> SEEDS = IntStream.range(0, 5).mapToObj(Town::endpoint).toList();
+    private static final List<Endpoint> SEEDS = IntStream.range(0, 5).mapToObj(MembershipFixture::endpoint).toList();
     private static final int RUNS = 60;
     private static final Duration LONG = Duration.ofSeconds(60);
 
     @Test
     void aNodeAloneFormsWithoutANetwork() {
-        Town town = new Town(1);
+        MembershipFixture town = new MembershipFixture(1);
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
         ada.start();
         town.loop.run(Duration.ofMillis(100));
@@ -36,7 +36,7 @@ class FormingTest {
     @Test
     void allMembersFormOneClusterInAnyOrderAndUnderLoss() {
         for (long seed = 0; seed < RUNS; seed++) {
-            Town town = new Town(seed);
+            MembershipFixture town = new MembershipFixture(seed);
             town.network.lose(town.random.nextDouble(0.3));
             List<Resident> residents = residents(town);
             residents.forEach(resident -> town.loop.schedule(randomUpTo(town, 20), resident::start));
@@ -48,7 +48,7 @@ class FormingTest {
     @Test
     void anInitiatorThatLosesItsDiskNeverLeavesTwoFormations() {
         for (long seed = 0; seed < 5 * RUNS; seed++) {
-            Town town = new Town(seed);
+            MembershipFixture town = new MembershipFixture(seed);
             town.network.lose(town.random.nextDouble(0.4));
             town.network.delayUpTo(Duration.ofMillis(1 + town.random.nextInt(1_500)));
             List<Resident> residents = residents(town);
@@ -69,7 +69,7 @@ class FormingTest {
     @Test
     void crashesWhileFormingNeverLeaveTwoFormations() {
         for (long seed = 0; seed < RUNS; seed++) {
-            Town town = new Town(seed);
+            MembershipFixture town = new MembershipFixture(seed);
             town.network.lose(town.random.nextDouble(0.3));
             List<Resident> residents = residents(town);
             residents.forEach(Resident::start);
@@ -86,7 +86,7 @@ class FormingTest {
 
     @Test
     void anInitiatorWhoseFormationIsConfirmedStartsAgainAlone() {
-        Town town = new Town(5);
+        MembershipFixture town = new MembershipFixture(5);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(LONG);
@@ -101,7 +101,7 @@ class FormingTest {
 
     @Test
     void waitsForEveryMemberAndNamesTheMissing() {
-        Town town = new Town(7);
+        MembershipFixture town = new MembershipFixture(7);
         List<Resident> residents = residents(town);
         Resident late = residents.stream().filter(resident -> resident != initiator(residents)).findFirst()
                 .orElseThrow();
@@ -119,7 +119,7 @@ class FormingTest {
 
     @Test
     void differentListsAreReportedByName() {
-        Town town = new Town(3);
+        MembershipFixture town = new MembershipFixture(3);
         List<Resident> residents = residents(town);
         Resident initiator = initiator(residents);
         int odd = residents.getFirst() == initiator ? 1 : 0;
@@ -135,7 +135,7 @@ class FormingTest {
 
     @Test
     void aNewcomerLearnsTheClusterButIsNoMember() {
-        Town town = new Town(4);
+        MembershipFixture town = new MembershipFixture(4);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(Duration.ofSeconds(20));
@@ -150,7 +150,7 @@ class FormingTest {
 
     @Test
     void aMemberWithANewDiskDoesNotTakeTheOldOnesPlace() {
-        Town town = new Town(5);
+        MembershipFixture town = new MembershipFixture(5);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(Duration.ofSeconds(20));
@@ -167,7 +167,7 @@ class FormingTest {
 
     @Test
     void remembersTheClusterAfterARestartOfAllNodes() {
-        Town town = new Town(6);
+        MembershipFixture town = new MembershipFixture(6);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(Duration.ofSeconds(20));
@@ -180,9 +180,9 @@ class FormingTest {
 
     @Test
     void twoClustersOfOneNameAreAFatalConflict() {
-        Town town = new Town(8);
+        MembershipFixture town = new MembershipFixture(8);
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
-        Resident bob = town.settle("bob", 1, List.of("bob"), List.of(Town.endpoint(0)));
+        Resident bob = town.settle("bob", 1, List.of("bob"), List.of(MembershipFixture.endpoint(0)));
         ada.start();
         bob.start();
         town.loop.run(Duration.ofSeconds(10));
@@ -190,7 +190,7 @@ class FormingTest {
         assertThat(bob.conflicts).isNotEmpty();
     }
 
-    private static List<Resident> residents(Town town) {
+    private static List<Resident> residents(MembershipFixture town) {
         return IntStream.range(0, NAMES.size()).mapToObj(i -> town.settle(NAMES.get(i), i, NAMES, SEEDS)).toList();
     }
 
@@ -198,7 +198,7 @@ class FormingTest {
         return residents.stream().min(Comparator.comparing(resident -> resident.local().id())).orElseThrow();
     }
 
-    private static Duration randomUpTo(Town town, int seconds) {
+    private static Duration randomUpTo(MembershipFixture town, int seconds) {
         return Duration.ofMillis(town.random.nextInt(seconds * 1_000));
     }
 

@@ -9,6 +9,6 @@ public final class Hermit {
 
     /** The membership of a node that knows nobody and is never started. */
     public static Membership membership() {
-        return new Town(1).settle("hermit", 1, List.of("hermit"), List.of()).membership();
+        return new MembershipFixture(1).settle("hermit", 1, List.of("hermit"), List.of()).membership();
     }
 }

@@ -19,7 +19,7 @@ import io.kadmos.dht.lookup.LookupResult;
 import io.kadmos.dht.lookup.LookupTrace;
 import io.kadmos.dht.lookup.LookupTrace.Asked;
 import io.kadmos.dht.lookup.LookupTrace.Outcome;
-import io.kadmos.dht.membership.Town.Resident;
+import io.kadmos.dht.membership.MembershipFixture.Resident;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.record.NodeState;
@@ -29,7 +29,7 @@ class MembershipTest {
 
     private static final Duration SETTLED = Duration.ofSeconds(30);
 
-    private final Town town = new Town(11);
+    private final MembershipFixture town = new MembershipFixture(11);
 
     @Test
     void allNodesComeToKnowEachOtherThroughOneSeed() {
@@ -104,7 +104,7 @@ class MembershipTest {
         town.loop.run(Duration.ofSeconds(15));
         assertThat(residents).filteredOn(resident -> resident != mover).allSatisfy(resident -> assertThat(
                 resident.membership().contact(mover.local().id())).contains(
-                        new Contact(mover.local().id(), Town.endpoint(77))));
+                        new Contact(mover.local().id(), MembershipFixture.endpoint(77))));
     }
 
     @Test
@@ -115,8 +115,8 @@ class MembershipTest {
         town.loop.run(Duration.ofSeconds(5));
         assertThat(residents).filteredOn(resident -> resident != mover).allSatisfy(resident -> assertThat(
                 resident.membership().contact(mover.local().id())).contains(
-                        new Contact(mover.local().id(), Town.endpoint(77))));
-        assertThat(mover.membership().introduction().advertised()).isEqualTo(Town.endpoint(77));
+                        new Contact(mover.local().id(), MembershipFixture.endpoint(77))));
+        assertThat(mover.membership().introduction().advertised()).isEqualTo(MembershipFixture.endpoint(77));
     }
 
     @Test
@@ -134,7 +134,7 @@ class MembershipTest {
     void aSecondNodeOfALivingNameStaysOut() {
         List<Resident> residents = startedResidents(4);
         Resident first = residents.get(2);
-        Resident second = town.settle(first.name, 88, List.of(), List.of(Town.endpoint(0)));
+        Resident second = town.settle(first.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
         second.start();
         town.loop.run(SETTLED);
         assertThat(second.membership().status().nameTaken()).isPresent();
@@ -158,7 +158,7 @@ class MembershipTest {
     void aCopyDoesNotTakeThePlaceOfANodeThatWasSilentForAMoment() {
         List<Resident> residents = startedResidents(4);
         Resident original = residents.get(2);
-        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
+        Resident copy = town.settle(original.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
         copy.copyDisk(original);
         town.network.cutOff(original.local().contact().endpoint(), true);
         for (int i = 0; i < 10; i++) {
@@ -182,7 +182,7 @@ class MembershipTest {
         Resident original = startedResidents(2).getLast();
         original.crash();
         original.moveTo(house);
-        town.network.lose((to, request) -> to.equals(Town.endpoint(house))
+        town.network.lose((to, request) -> to.equals(MembershipFixture.endpoint(house))
                 && request instanceof Request.Hello hello && hello.rival() == null);
         original.start();
         town.loop.run(Duration.ofSeconds(8));
@@ -209,7 +209,7 @@ class MembershipTest {
         Resident node = residents.getLast();
         node.crash();
         node.moveTo(77);
-        town.network.lose((to, _) -> to.equals(Town.endpoint(77)));
+        town.network.lose((to, _) -> to.equals(MembershipFixture.endpoint(77)));
         node.start();
         town.loop.run(Duration.ofSeconds(secondsElsewhere));
         node.crash();
@@ -235,7 +235,7 @@ class MembershipTest {
 
     private Resident backAfterACopyHasEnded(Duration away) {
         Resident original = startedResidents(2).getLast();
-        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
+        Resident copy = town.settle(original.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
         copy.copyDisk(original);
         town.network.cutOff(original.local().contact().endpoint(), true);
         copy.start();
@@ -247,7 +247,7 @@ class MembershipTest {
     }
 
     private void assertThatACopyStaysOut(Resident original) {
-        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
+        Resident copy = town.settle(original.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
         copy.copyDisk(original);
         copy.start();
         town.loop.run(SETTLED);
@@ -260,7 +260,7 @@ class MembershipTest {
     void whoLostItsPlaceToACopyDoesNotComeBackWhenTheCopyIsSilent() {
         List<Resident> residents = startedResidents(4);
         Resident original = residents.get(2);
-        Resident copy = town.settle(original.name, 88, List.of(), List.of(Town.endpoint(0)));
+        Resident copy = town.settle(original.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
         copy.copyDisk(original);
         town.network.cutOff(original.local().contact().endpoint(), true);
         copy.start();
@@ -378,6 +378,6 @@ class MembershipTest {
     /** Nodes that all have the first one as their seed, that one included. */
     private List<Resident> residents(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> town.settle("node-" + i, i, List.of(), List.of(Town.endpoint(0)))).toList();
+                .mapToObj(i -> town.settle("node-" + i, i, List.of(), List.of(MembershipFixture.endpoint(0)))).toList();
     }
 }

@@ -16,15 +16,15 @@ import io.kadmos.dht.runtime.EventLoop;
 /** The real memberships of a few nodes that have formed a cluster, for tests of parts that watch other nodes. */
 public final class Village {
 
-    private final Town town = new Town(1);
-    private final List<Town.Resident> residents = new ArrayList<>();
+    private final MembershipFixture town = new MembershipFixture(1);
+    private final List<MembershipFixture.Resident> residents = new ArrayList<>();
 
     /** Nodes that know each other, and are all still joining. */
     public Village(String... names) {
         for (String name : names) {
-            residents.add(town.settle(name, residents.size(), List.of(names), List.of(Town.endpoint(0))));
+            residents.add(town.settle(name, residents.size(), List.of(names), List.of(MembershipFixture.endpoint(0))));
         }
-        residents.forEach(Town.Resident::start);
+        residents.forEach(MembershipFixture.Resident::start);
         pass(ofSeconds(10));
     }
 
@@ -37,7 +37,7 @@ public final class Village {
     }
 
     public Member member(String name) {
-        return resident(Id.ofNode(Town.CLUSTER, name)).local().asMember();
+        return resident(Id.ofNode(MembershipFixture.CLUSTER, name)).local().asMember();
     }
 
     public Membership membership(Member member) {
@@ -62,7 +62,7 @@ public final class Village {
         resident(member.node()).start();
     }
 
-    private Town.Resident resident(Id node) {
+    private MembershipFixture.Resident resident(Id node) {
         return residents.stream().filter(each -> each.local().id().equals(node)).findFirst().orElseThrow();
     }
 }

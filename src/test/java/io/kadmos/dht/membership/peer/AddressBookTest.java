@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.Town;
+import io.kadmos.dht.membership.MembershipFixture;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
@@ -18,8 +18,8 @@ class AddressBookTest {
 
     private static final DiskId DISK = new DiskId(1, 1);
     private static final DiskId OTHER_DISK = new DiskId(2, 2);
-    private static final Endpoint HOME = Town.endpoint(1);
-    private static final Endpoint ELSEWHERE = Town.endpoint(2);
+    private static final Endpoint HOME = MembershipFixture.endpoint(1);
+    private static final Endpoint ELSEWHERE = MembershipFixture.endpoint(2);
     private static final Id ADA = new Id(1, 0, 0);
 
     private final AddressBook book = new AddressBook(2);

@@ -27,7 +27,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /** Nodes with one cluster name on one loop. Everything that happens follows from the seed of the random numbers. */
-public final class Town {
+public final class MembershipFixture {
 
     static final String CLUSTER = "town";
     private static final KademliaSettings KADEMLIA = KademliaSettings.DEFAULT;
@@ -36,7 +36,7 @@ public final class Town {
     final RandomGenerator random;
     final LossyNetwork network;
 
-    Town(long seed) {
+    MembershipFixture(long seed) {
         random = new SplittableRandom(seed);
         network = new LossyNetwork(loop, random);
     }
