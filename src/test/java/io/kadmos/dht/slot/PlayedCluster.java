@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.FormedClusterFixture;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.Village;
 import io.kadmos.dht.message.ChangeVerdict;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.AcceptChange;
@@ -54,7 +54,7 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 /**
- * The slots and rows of one node of a {@link Village}, in virtual time. All answers about slots are played, its own
+ * The slots and rows of one node of a {@link FormedClusterFixture}, in virtual time. All answers about slots are played, its own
  * too: unless a test says otherwise, every node is warm, grants everything, is active and has no rows.
  */
 public final class PlayedCluster {
@@ -69,7 +69,7 @@ public final class PlayedCluster {
     public static final Slot SLOT = new Slot(0);
     private static final Duration SYNC = ofMillis(5);
 
-    public final Village village = new Village("self", "second", "third", "newcomer");
+    public final FormedClusterFixture village = new FormedClusterFixture("self", "second", "third", "newcomer");
     public final Member self = village.member("self");
     public final Member second = village.member("second");
     public final Member third = village.member("third");

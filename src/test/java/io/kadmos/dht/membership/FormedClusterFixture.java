@@ -14,13 +14,13 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.EventLoop;
 
 /** The real memberships of a few nodes that have formed a cluster, for tests of parts that watch other nodes. */
-public final class Village {
+public final class FormedClusterFixture {
 
     private final MembershipFixture town = new MembershipFixture(1);
     private final List<MembershipFixture.Resident> residents = new ArrayList<>();
 
     /** Nodes that know each other, and are all still joining. */
-    public Village(String... names) {
+    public FormedClusterFixture(String... names) {
         for (String name : names) {
             residents.add(town.settle(name, residents.size(), List.of(names), List.of(MembershipFixture.endpoint(0))));
         }
