@@ -9,7 +9,7 @@ import io.kadmos.dht.channel.Credentials;
 import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.Hermit;
+import io.kadmos.dht.membership.IdleMembership;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.gateway.PreferredMembers;
 import io.kadmos.dht.register.gateway.RegisterClient;
@@ -31,7 +31,7 @@ public final class WiredGateway {
         Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), aside,
                 aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});
-        return new RegisterClient(node, new SlotLocator(node.table(), Hermit.membership()),
+        return new RegisterClient(node, new SlotLocator(node.table(), IdleMembership.membership()),
                 new PreferredMembers(self, node.calls(), rpc, suspected), settings, time, () -> false);
     }
 }

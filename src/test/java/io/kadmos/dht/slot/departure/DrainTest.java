@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import io.kadmos.dht.membership.Hermit;
+import io.kadmos.dht.membership.IdleMembership;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Response;
@@ -98,7 +98,7 @@ class DrainTest {
 
     @Test
     void neitherEndsNorFailsBeforeTheNodeKnowsItsCluster() {
-        Drain early = drainOf(Hermit.membership());
+        Drain early = drainOf(IdleMembership.membership());
         early.begin();
         cluster.pass(BEYOND_PATIENCE);
         assertThat(early.status().state()).isEqualTo(DrainStatus.State.DRAINING);

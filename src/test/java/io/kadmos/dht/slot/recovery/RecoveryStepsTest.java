@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.Hermit;
+import io.kadmos.dht.membership.IdleMembership;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.AcceptChange;
 import io.kadmos.dht.message.Request.GiveUpDisks;
@@ -89,7 +89,7 @@ class RecoveryStepsTest {
 
     @Test
     void aNodeWithoutAClusterRefuses() {
-        new Recovery(cluster.context, Hermit.membership()).run(ORDER, outcomes::add);
+        new Recovery(cluster.context, IdleMembership.membership()).run(ORDER, outcomes::add);
         assertThat(refusal()).contains("does not belong to a cluster");
     }
 

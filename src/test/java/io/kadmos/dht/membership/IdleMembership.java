@@ -3,9 +3,9 @@ package io.kadmos.dht.membership;
 import java.util.List;
 
 /** For tests of parts that need a membership and do not use it. */
-public final class Hermit {
+public final class IdleMembership {
 
-    private Hermit() {}
+    private IdleMembership() {}
 
     /** The membership of a node that knows nobody and is never started. */
     public static Membership membership() {
