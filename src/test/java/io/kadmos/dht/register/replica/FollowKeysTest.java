@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.replica;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -24,8 +24,8 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.OpenSlots;
 
 /** When a replica answers the gateways that follow keys, and what it vouches for (protocol.md R22). */
@@ -35,8 +35,8 @@ class FollowKeysTest {
     private static final Duration MOMENT = ofMillis(10);
     private static final int MOST_GATEWAYS = 1_024;
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
     private final OpenSlots served = node.context.table().open();
     private final FollowKeys firstQuestion = new FollowKeys(ChangePoint.NONE, FOLLOWED, served.digest());
     private final FollowKeys nextQuestion = new FollowKeys(told(node.ask(firstQuestion)).upTo(), FOLLOWED,

@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.replica;
 
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.OTHER_KEY;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,16 +14,16 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.OpenSlots;
 
 class RangeServerTest {
 
     private static final KeyRange ALL = KeyRange.of("", "");
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
     private final OpenSlots served = node.context.table().open();
     private final ListKeys question = new ListKeys(ALL, 10, served.digest(), 0);
 

@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.replica;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,13 +20,13 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 
 class ReplicaServerTest {
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
     private final ReplicaServer server = new ReplicaServer(node.replica, trio, _ -> Duration.ZERO);
 
     @Test

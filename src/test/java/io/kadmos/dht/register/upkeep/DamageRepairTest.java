@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.upkeep;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,13 +13,13 @@ import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 
 class DamageRepairTest {
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
     private final StoredRecord value = trio.value(1);
 
     @BeforeEach

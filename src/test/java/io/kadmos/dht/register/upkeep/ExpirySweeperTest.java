@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.upkeep;
 
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.OTHER_KEY;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,8 +15,8 @@ import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.RegisterSettings;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.WiredGateway;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
@@ -24,7 +24,7 @@ class ExpirySweeperTest {
 
     private static final Duration INTERVAL = ofSeconds(5);
 
-    private final Trio trio = new Trio();
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
 
     @Test
     void oneSweepFollowsAnother() {
@@ -78,14 +78,14 @@ class ExpirySweeperTest {
 
     @Test
     void whileKeysAreFollowedAValueEndsPromptlyEvenBehindManyOthers() {
-        Trio.keys(70).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
+        ThreeReplicaFixture.keys(70).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
         trio.allHold(Key.of("lock"), trio.expiringIn(ofSeconds(2)));
         trio.first.ask(new FollowKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));
         sweep(trio.first);
         assertThat(buriedAfter(ofMillis(2_500))).isEqualTo(71);
     }
 
-    private void sweep(TrioMember node, TrioMember... suspected) {
+    private void sweep(ReplicaFixture node, ReplicaFixture... suspected) {
         new ExpirySweeper(node.replica, node.gateway(suspected), trio, INTERVAL).start();
     }
 

@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.upkeep;
 
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.OTHER_KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.OTHER_KEY;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +14,8 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.CompareSlots;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
 /** With whom a replica compares itself, and when. There are more slots than fit into one question. */
@@ -25,8 +25,8 @@ class RepairTest {
     private static final Key IN_UPPER_HALF = Stream.iterate(0, i -> i + 1).map(i -> Key.of("upper-" + i))
             .filter(key -> key.id().high() < 0).findFirst().orElseThrow();
 
-    private final Trio trio = new Trio(new SlotSpace(10));
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture(new SlotSpace(10));
+    private final ReplicaFixture node = trio.first;
     private final RegisterClient registers = node.gateway();
     private final Repair repair = new Repair(node.replica, registers.gateway().members(), registers, trio,
             node.context.random(), INTERVAL);
@@ -70,7 +70,7 @@ class RepairTest {
 
     @Test
     void slotsThatAlwaysDifferDoNotUseUpEveryComparison() {
-        Trio.keys(80).forEach(key -> node.hold(key, trio.value(1)));
+        ThreeReplicaFixture.keys(80).forEach(key -> node.hold(key, trio.value(1)));
         trio.second.hold(IN_UPPER_HALF, trio.value(1));
         for (int i = 0; i < 5; i++) {
             secondEnters(NodeState.ACTIVE);

@@ -1,9 +1,9 @@
 package io.kadmos.dht.register.upkeep;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.OTHER_KEY;
-import static io.kadmos.dht.register.Trio.SECOND_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.OTHER_KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SECOND_EPOCH;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,22 +20,22 @@ import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
 /** What a replica makes of each way in which another member differs (protocol.md R16). Every pull ends, once. */
 class SlotPullTest {
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
-    private final TrioMember source = trio.second;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
+    private final ReplicaFixture source = trio.second;
 
     @Test
     void newerRecordsComeAtTheirOwnBallotsHoweverManyThereAre() {
         node.hold(KEY, trio.value(1));
         StoredRecord newer = trio.value(1);
-        List<Key> keys = Trio.keys(Response.Rows.MAX_ROWS + 1);
+        List<Key> keys = ThreeReplicaFixture.keys(Response.Rows.MAX_ROWS + 1);
         keys.forEach(key -> source.hold(key, newer));
         pull(FIRST_EPOCH);
         assertThat(keys).extracting(node::held).containsOnly(Optional.of(newer));
@@ -102,7 +102,7 @@ class SlotPullTest {
         trio.beginSecondEpoch();
         pull(SECOND_EPOCH);
         assertAllAgreeIn(2);
-        assertThat(node.events).containsOnlyOnce(new NodeEvent.ValueDiscarded(Trio.SLOT.index(), Discard.ROUND));
+        assertThat(node.events).containsOnlyOnce(new NodeEvent.ValueDiscarded(ThreeReplicaFixture.SLOT.index(), Discard.ROUND));
     }
 
     @Test
@@ -113,7 +113,7 @@ class SlotPullTest {
         trio.beginSecondEpoch();
         pull(SECOND_EPOCH);
         assertThat(List.of(source.held(KEY), trio.third.held(KEY))).containsOnly(Optional.of(value));
-        assertThat(node.events).containsExactly(new NodeEvent.RowMissing(Trio.SLOT.index()));
+        assertThat(node.events).containsExactly(new NodeEvent.RowMissing(ThreeReplicaFixture.SLOT.index()));
     }
 
     @Test

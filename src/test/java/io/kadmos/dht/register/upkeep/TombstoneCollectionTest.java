@@ -1,7 +1,7 @@
 package io.kadmos.dht.register.upkeep;
 
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.SlotSettings;
 
 /** When tombstones go (protocol.md G1, G4). */
@@ -22,8 +22,8 @@ class TombstoneCollectionTest {
     private static final Duration FORGET_AFTER = SlotSettings.DEFAULT.forgetAfter();
     private static final Duration WHILE = ofMinutes(1);
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
     private final TombstoneCollection collection = new TombstoneCollection(node.context);
 
     @BeforeEach
@@ -57,7 +57,7 @@ class TombstoneCollectionTest {
     void moreTombstonesThanTheLimitCallForANewEpoch() {
         collection.start();
         trio.pass(FORGET_AFTER);
-        List<Key> keys = Trio.keys(SlotSettings.DEFAULT.tombstoneLimit() + 1);
+        List<Key> keys = ThreeReplicaFixture.keys(SlotSettings.DEFAULT.tombstoneLimit() + 1);
         keys.stream().skip(1).forEach(key -> node.hold(key, trio.tombstone(2)));
         assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
         node.hold(keys.getFirst(), trio.tombstone(2));

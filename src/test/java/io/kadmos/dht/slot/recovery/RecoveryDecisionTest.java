@@ -1,7 +1,7 @@
 package io.kadmos.dht.slot.recovery;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,17 +20,17 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.change.ChangeAcceptor;
 import io.kadmos.dht.slot.recovery.RecoveryDecision.Ended;
 
 /** Two nodes are left to decide about two slots. By the plan the first one goes on with both. */
 class RecoveryDecisionTest {
 
-    private final Trio trio = new Trio();
-    private final TrioMember proposer = trio.first;
-    private final TrioMember other = trio.second;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture proposer = trio.first;
+    private final ReplicaFixture other = trio.second;
     private final Configuration present = proposer.context.table().configuration(SLOT).orElseThrow();
     private final List<Member> planned = List.of(proposer.member);
     private final List<Member> rival = List.of(other.member);

@@ -1,6 +1,6 @@
 package io.kadmos.dht.slot.recovery;
 
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -14,14 +14,14 @@ import io.kadmos.dht.message.SlotSurvey;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
 
 class RecoveryServerTest {
 
-    private final Trio trio = new Trio();
-    private final TrioMember node = trio.first;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture node = trio.first;
     private final PeerWriteWatermarks marks = new PeerWriteWatermarks(node.disk, trio);
 
     @BeforeEach

@@ -15,7 +15,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.NodeState;
-import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.ConfigurationGossip;
 import io.kadmos.dht.slot.SlotContext;
@@ -26,7 +26,7 @@ class SoleReplicaCheckTest {
 
     private static final Contact PEER = LoneReplica.OTHER_CONTACT;
 
-    private final Trio trio = new Trio();
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final SlotContext context = trio.first.context;
     private final NodeMetadata facts = new NodeMetadata(trio.first.disk);
     private final List<Consumer<CallResult>> questions = new ArrayList<>();

@@ -21,7 +21,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
 /**
@@ -35,7 +35,7 @@ class CoveredRowsTest {
     private static final List<Key> KEYS = IntStream.range(0, 16).mapToObj(i -> Key.of("key-" + i)).toList();
 
     private final Handover handover = new Handover(new SlotSpace(2));
-    private final TrioMember newcomer = handover.newcomer;
+    private final ReplicaFixture newcomer = handover.newcomer;
     private long reading = newcomer.context.clock().latest();
 
     static LongStream seeds() {

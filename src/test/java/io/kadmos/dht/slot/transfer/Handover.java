@@ -16,24 +16,24 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
-/** Two nodes of a {@link Trio}: the giver is the only member of all slots, and hands their rows to a newcomer. */
+/** Two nodes of a {@link ThreeReplicaFixture}: the giver is the only member of all slots, and hands their rows to a newcomer. */
 final class Handover {
 
-    final Trio trio;
-    final TrioMember giver;
-    final TrioMember newcomer;
+    final ThreeReplicaFixture trio;
+    final ReplicaFixture giver;
+    final ReplicaFixture newcomer;
     final List<Slot> slots;
 
     Handover(SlotSpace space) {
-        trio = new Trio(space);
+        trio = new ThreeReplicaFixture(space);
         giver = trio.first;
         newcomer = trio.second;
         slots = IntStream.range(0, space.count()).mapToObj(Slot::new).toList();
-        for (TrioMember each : List.of(giver, newcomer)) {
+        for (ReplicaFixture each : List.of(giver, newcomer)) {
             each.context.table().adopt(new Formation(List.of(giver.member), 1, space));
             each.context.table().trust().believeAlone();
             new TransferServer(each.context, new TransferProgress()).register(each);
@@ -61,7 +61,7 @@ final class Handover {
     }
 
     /** Lets time pass until a giver is asked for records; its answer has not arrived then. */
-    static void untilAskedForRecords(Trio trio, TrioMember giver) {
+    static void untilAskedForRecords(ThreeReplicaFixture trio, ReplicaFixture giver) {
         for (int i = 0; i < 100 && giver.asked.stream().noneMatch(FetchRecords.class::isInstance); i++) {
             trio.pass(ofMillis(1));
         }

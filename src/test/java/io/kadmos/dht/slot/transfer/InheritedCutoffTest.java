@@ -1,8 +1,8 @@
 package io.kadmos.dht.slot.transfer;
 
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.SECOND_EPOCH;
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SECOND_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -22,14 +22,14 @@ import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
 /** A follower has its position from the giver of a slot, and goes on when a newcomer serves it (protocol.md R22). */
 class InheritedCutoffTest {
 
     private final Handover handover = new Handover(new SlotSpace(1));
-    private final TrioMember newcomer = handover.newcomer;
+    private final ReplicaFixture newcomer = handover.newcomer;
     private final long now = newcomer.context.clock().latest();
 
     @Test

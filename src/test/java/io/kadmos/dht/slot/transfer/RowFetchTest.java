@@ -1,8 +1,8 @@
 package io.kadmos.dht.slot.transfer;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,13 +20,13 @@ import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TransferStatus;
-import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
 
 class RowFetchTest {
 
-    private final Trio trio = new Trio();
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final TransferProgress sent = new TransferProgress();
     private final TransferProgress received = new TransferProgress();
     private final List<StoredRecord> stored = new ArrayList<>();

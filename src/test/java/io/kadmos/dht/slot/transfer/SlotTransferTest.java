@@ -1,9 +1,9 @@
 package io.kadmos.dht.slot.transfer;
 
-import static io.kadmos.dht.register.Trio.FIRST_EPOCH;
-import static io.kadmos.dht.register.Trio.KEY;
-import static io.kadmos.dht.register.Trio.OTHER_KEY;
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.FIRST_EPOCH;
+import static io.kadmos.dht.register.ThreeReplicaFixture.KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.OTHER_KEY;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,15 +24,15 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.Trio;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 
 class SlotTransferTest {
 
-    private final Trio trio = new Trio();
-    private final TrioMember giver = trio.first;
-    private final TrioMember taker = trio.third;
+    private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
+    private final ReplicaFixture giver = trio.first;
+    private final ReplicaFixture taker = trio.third;
     private final Configuration withoutTaker = new Configuration(1, List.of(giver.member));
     private final Configuration withTaker = new Configuration(1, List.of(giver.member, taker.member));
     private final StoredRecord older = trio.value(1);
@@ -48,7 +48,7 @@ class SlotTransferTest {
     /** One page of the giver spans several of the taker. */
     @Test
     void overManyPagesOnlyWhatIsMissingIsFetchedAndOnlyWhatTheGiverLacksIsObsolete() {
-        List<Key> keys = Trio.keys(4 * Response.Rows.MAX_ROWS);
+        List<Key> keys = ThreeReplicaFixture.keys(4 * Response.Rows.MAX_ROWS);
         List<Key> given = IntStream.range(0, keys.size()).filter(i -> i % 3 == 0).mapToObj(keys::get).toList();
         List<Key> missing = List.of(given.getFirst(), given.getLast());
         given.forEach(key -> giver.hold(key, older));

@@ -1,6 +1,6 @@
 package io.kadmos.dht.slot.transfer;
 
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.event.NodeEvent.SlotActivated;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.register.TrioMember;
+import io.kadmos.dht.register.ReplicaFixture;
 
 class TakeoversTest {
 
     private static final Duration LESS_THAN_A_PAUSE = ofMillis(50);
 
     private final Handover handover = new Handover(new SlotSpace(6));
-    private final TrioMember newcomer = handover.newcomer;
+    private final ReplicaFixture newcomer = handover.newcomer;
     private final Takeovers takeovers = new Takeovers(newcomer.context, new TransferProgress(), _ -> {});
 
     @BeforeEach

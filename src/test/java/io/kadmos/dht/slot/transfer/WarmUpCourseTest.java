@@ -1,6 +1,6 @@
 package io.kadmos.dht.slot.transfer;
 
-import static io.kadmos.dht.register.Trio.SLOT;
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,13 +15,13 @@ import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.register.Trio;
+import io.kadmos.dht.register.ThreeReplicaFixture;
 
 /** How warm-ups go on in time, with a member that has rows. */
 class WarmUpCourseTest {
 
     private final Handover handover = new Handover(new SlotSpace(2));
-    private final Trio trio = handover.trio;
+    private final ThreeReplicaFixture trio = handover.trio;
     private final TransferProgress progress = new TransferProgress();
     private final WarmUps warmUps = new WarmUps(handover.newcomer.context, progress);
 

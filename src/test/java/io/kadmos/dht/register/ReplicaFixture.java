@@ -48,8 +48,8 @@ import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
-/** A member of a {@link Trio}: its disk, its rows and the servers that answer for them. */
-public final class TrioMember implements HandlerRegistry {
+/** A member of a {@link ThreeReplicaFixture}: its disk, its rows and the servers that answer for them. */
+public final class ReplicaFixture implements HandlerRegistry {
 
     public final ManualDisk disk = new ManualDisk();
     /** All requests that have reached it. */
@@ -60,10 +60,10 @@ public final class TrioMember implements HandlerRegistry {
     public final Member member;
     public final SlotContext context;
     public final ReplicaContext replica;
-    private final Trio trio;
+    private final ThreeReplicaFixture trio;
     private final Map<Class<?>, RequestHandler<Request>> handlers = new HashMap<>();
 
-    TrioMember(int number, Trio trio, MemberCalls calls) {
+    ReplicaFixture(int number, ThreeReplicaFixture trio, MemberCalls calls) {
         this.trio = trio;
         member = new Member(new Id(number, 0, 0), new DiskId(number, 0));
         NodeMetadata facts = new NodeMetadata(disk);
@@ -87,7 +87,7 @@ public final class TrioMember implements HandlerRegistry {
     }
 
     /** A gateway on this node. */
-    public RegisterClient gateway(TrioMember... suspected) {
+    public RegisterClient gateway(ReplicaFixture... suspected) {
         return WiredGateway.of(context, RegisterSettings.DEFAULT,
                 id -> Stream.of(suspected).anyMatch(each -> each.member.node().equals(id)),
                 () -> TrustedTime.of(trio.wallTime(), trio.uptime()));

@@ -36,7 +36,7 @@ import io.kadmos.dht.slot.transfer.LoneReplica;
  * The three members of all slots, in this order, on one loop in virtual time. They answer like nodes, and do nothing
  * of their own accord. What a task writes is durable at its end.
  */
-public final class Trio extends FakeLoop {
+public final class ThreeReplicaFixture extends FakeLoop {
 
     public static final Slot SLOT = new Slot(0);
     public static final SlotEpoch FIRST_EPOCH = new SlotEpoch(SLOT, 1);
@@ -45,23 +45,23 @@ public final class Trio extends FakeLoop {
     public static final Key OTHER_KEY = keys(2).getLast();
     private static final Duration ONE_WAY = ofMillis(1);
 
-    public final TrioMember first;
-    public final TrioMember second;
-    public final TrioMember third;
-    public final List<TrioMember> members;
+    public final ReplicaFixture first;
+    public final ReplicaFixture second;
+    public final ReplicaFixture third;
+    public final List<ReplicaFixture> members;
     private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
 
     /** A cluster of two slots. */
-    public Trio() {
+    public ThreeReplicaFixture() {
         this(new SlotSpace(1));
     }
 
-    public Trio(SlotSpace slots) {
+    public ThreeReplicaFixture(SlotSpace slots) {
         MemberCalls calls = new MemberCalls((to, request, _, done) -> carry(to.id(), request, done), this,
                 id -> Optional.of(new Contact(id, LoneReplica.OTHER_CONTACT.endpoint())));
-        first = new TrioMember(1, this, calls);
-        second = new TrioMember(2, this, calls);
-        third = new TrioMember(3, this, calls);
+        first = new ReplicaFixture(1, this, calls);
+        second = new ReplicaFixture(2, this, calls);
+        third = new ReplicaFixture(3, this, calls);
         members = List.of(first, second, third);
         Formation formation = new Formation(members.stream().map(each -> each.member).toList(), 3, slots);
         members.forEach(each -> each.adopt(formation));
@@ -102,7 +102,7 @@ public final class Trio extends FakeLoop {
     public void beginSecondEpoch() {
         Configuration before = first.context.table().configuration(SLOT).orElseThrow();
         ConfigurationTransition next = new ConfigurationTransition(before, new Configuration(2, before.members()));
-        for (TrioMember each : members) {
+        for (ReplicaFixture each : members) {
             each.context.table().learn(SLOT, next);
             each.context.table().activate(SLOT, next, Set.of(), () -> {});
         }
@@ -127,7 +127,7 @@ public final class Trio extends FakeLoop {
     }
 
     private void carry(Id to, Request request, Consumer<CallResult> done) {
-        TrioMember asked = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElseThrow();
+        ReplicaFixture asked = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElseThrow();
         schedule(ONE_WAY, () -> asked.handle(request, LoneReplica.OTHER_CONTACT, answer -> schedule(ONE_WAY,
                 () -> done.accept(new CallResult.Answered(answer, ONE_WAY.multipliedBy(2))))));
     }
