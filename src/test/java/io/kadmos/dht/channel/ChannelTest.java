@@ -22,7 +22,7 @@ class ChannelTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final Stage stage = new Stage(42);
+    private final FakeNetwork stage = new FakeNetwork(42);
     private final Station alice = new Station(stage, 1);
     private final Station bob = new Station(stage, 2);
 
@@ -73,7 +73,7 @@ class ChannelTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void movesTheLargestMessageThroughEveryFault(long seed) {
-        Stage rough = new Stage(seed).lossRate(0.2).duplicationRate(0.1).flipRate(0.01)
+        FakeNetwork rough = new FakeNetwork(seed).lossRate(0.2).duplicationRate(0.1).flipRate(0.01)
                 .latency(Duration.ofMillis(1), Duration.ofMillis(5));
         Station sender = new Station(rough, 1);
         Station receiver = new Station(rough, 2);

@@ -28,7 +28,7 @@ class CongestionTest {
     @ParameterizedTest
     @CsvSource({"1000, 100, 65536", "100, 1000, 65536", "100, 1000, 16384", "10, 10000, 65536"})
     void fillsALinkAndRepeatsLittle(double megabitsPerSecond, int latencyMicros, int queueBytes) {
-        Stage stage = new Stage(1).latency(Duration.ofNanos(latencyMicros * 1_000L), Duration.ZERO)
+        FakeNetwork stage = new FakeNetwork(1).latency(Duration.ofNanos(latencyMicros * 1_000L), Duration.ZERO)
                 .links(() -> new Link(megabitsPerSecond, queueBytes));
         assertThat(megabitsPerSecond(stage)).isGreaterThan(0.8 * megabitsPerSecond);
         assertThat(repeatedShare(stage)).isLessThan(0.05);
@@ -45,7 +45,7 @@ class CongestionTest {
     @ParameterizedTest
     @ValueSource(ints = {500, 2_000})
     void isNotSlowedDownByReordering(int spreadMicros) {
-        Stage stage = narrow(1).latency(LATENCY, Duration.ofNanos(spreadMicros * 1_000L));
+        FakeNetwork stage = narrow(1).latency(LATENCY, Duration.ofNanos(spreadMicros * 1_000L));
         assertThat(megabitsPerSecond(stage)).isGreaterThan(0.8 * MEGABITS_PER_SECOND);
         assertThat(repeatedShare(stage)).isLessThan(0.05);
     }
@@ -54,7 +54,7 @@ class CongestionTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void sharesALinkWithASenderOfOneMessageAtATime(long seed) {
-        Stage stage = narrow(seed).latency(LATENCY, STEP);
+        FakeNetwork stage = narrow(seed).latency(LATENCY, STEP);
         Station receiver = new Station(stage, 1);
         Station many = new Station(stage, 2);
         Station one = new Station(stage, 3);
@@ -75,7 +75,7 @@ class CongestionTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void leavesRoomForSmallMessages(long seed) {
-        Stage stage = narrow(seed);
+        FakeNetwork stage = narrow(seed);
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);
         for (int i = 0; i < 12; i++) {
@@ -90,7 +90,7 @@ class CongestionTest {
 
     @Test
     void beginsWithAFullWindowWhereItSentBefore() {
-        Stage stage = new Stage(1).latency(LATENCY, Duration.ZERO);
+        FakeNetwork stage = new FakeNetwork(1).latency(LATENCY, Duration.ZERO);
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);
         Duration first = delivery(stage, sender, receiver);
@@ -98,12 +98,12 @@ class CongestionTest {
         assertThat(delivery(stage, sender, receiver)).isLessThan(first);
     }
 
-    private static Stage narrow(long seed) {
-        return new Stage(seed).latency(LATENCY, Duration.ZERO).links(() -> new Link(MEGABITS_PER_SECOND, QUEUE_BYTES));
+    private static FakeNetwork narrow(long seed) {
+        return new FakeNetwork(seed).latency(LATENCY, Duration.ZERO).links(() -> new Link(MEGABITS_PER_SECOND, QUEUE_BYTES));
     }
 
     /** The rate at which eight of the largest values travel to one peer. */
-    private static double megabitsPerSecond(Stage stage) {
+    private static double megabitsPerSecond(FakeNetwork stage) {
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);
         for (int i = 0; i < 8; i++) {
@@ -113,14 +113,14 @@ class CongestionTest {
         return 8.0 * 8 * LARGE / stage.uptime().toNanos() * 1_000;
     }
 
-    private static Duration delivery(Stage stage, Station sender, Station receiver) {
+    private static Duration delivery(FakeNetwork stage, Station sender, Station receiver) {
         Duration start = stage.uptime();
         Sending sending = sender.channel().send(receiver.contact(), new byte[LARGE / 16]);
         runUntil(stage, () -> sending.state() == Sending.State.DELIVERED);
         return stage.uptime().minus(start);
     }
 
-    private static void runUntil(Stage stage, BooleanSupplier done) {
+    private static void runUntil(FakeNetwork stage, BooleanSupplier done) {
         while (!done.getAsBoolean()) {
             assertThat(stage.uptime()).isLessThan(Duration.ofMinutes(2));
             stage.run(STEP);
@@ -128,7 +128,7 @@ class CongestionTest {
     }
 
     /** How many more parts were sent than eight of the largest values have. */
-    private static double repeatedShare(Stage stage) {
+    private static double repeatedShare(FakeNetwork stage) {
         int parts = 8 * Math.ceilDiv(LARGE, 1_200 - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD);
         return stage.sent().stream().filter(datagram -> datagram.length > 1_000).count() / (double) parts - 1;
     }

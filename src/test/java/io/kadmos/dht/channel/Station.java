@@ -22,11 +22,11 @@ final class Station implements AutoCloseable {
     private final Contact contact;
     private final Channel channel;
 
-    Station(Stage stage, int number) {
+    Station(FakeNetwork stage, int number) {
         this(stage, number, ChannelSettings.DEFAULT, CLUSTER, KEYRING);
     }
 
-    Station(Stage stage, int number, ChannelSettings settings, String cluster, Keyring keyring) {
+    Station(FakeNetwork stage, int number, ChannelSettings settings, String cluster, Keyring keyring) {
         contact = new Contact(Id.ofNode(cluster, "node-" + number),
                 Endpoint.of(new byte[]{127, 0, 0, (byte) number}, 7400));
         Credentials credentials = new Credentials(cluster, contact.id(), keyring);

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.channel.WrongKey;
 import io.kadmos.dht.id.Endpoint;
 
@@ -15,7 +15,7 @@ final class WrongSecretWatchTest {
 
     private static final Endpoint NODE = Endpoint.of(new byte[]{10, 0, 0, 1}, 7400);
 
-    private final Stage time = new Stage(1);
+    private final FakeNetwork time = new FakeNetwork(1);
     private final WrongSecretWatch watch = new WrongSecretWatch(time);
 
     @Test

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import io.kadmos.dht.channel.Channel;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Credentials;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.channel.Keyring;
-import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.IdleMembership;
 import io.kadmos.dht.record.TrustedTime;
@@ -27,7 +27,7 @@ public final class WiredGateway {
     public static RegisterClient of(SlotContext node, RegisterSettings settings, Predicate<Id> suspected,
             Supplier<TrustedTime> time) {
         Id self = node.self().node();
-        Stage aside = new Stage(1);
+        FakeNetwork aside = new FakeNetwork(1);
         Channel idle = new Channel(ChannelSettings.DEFAULT, new Credentials("c", self, Keyring.insecure("c")), aside,
                 aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});

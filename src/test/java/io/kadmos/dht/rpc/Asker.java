@@ -8,8 +8,8 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.channel.Channel;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Credentials;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.channel.Keyring;
-import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
@@ -29,7 +29,7 @@ final class Asker {
     private final Channel channel;
     private final Rpc rpc;
 
-    Asker(Stage stage, int number) {
+    Asker(FakeNetwork stage, int number) {
         contact = new Contact(Id.ofNode(CLUSTER, "node-" + number),
                 Endpoint.of(new byte[]{127, 0, 0, (byte) number}, 7400));
         clock = new HybridClock(number);

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
@@ -23,7 +23,7 @@ class ClockReadingTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final long FAR = HybridClock.span(HybridClock.MAX_LEAD) * 2;
 
-    private final Stage stage = new Stage(42);
+    private final FakeNetwork stage = new FakeNetwork(42);
     private final Asker alice = new Asker(stage, 1);
     private final Asker bob = new Asker(stage, 2);
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request;
@@ -31,13 +31,13 @@ class LargeCallTest {
     private static final SlotEpoch WHERE = new SlotEpoch(new Slot(1), 1);
     private static final Key KEY = Key.of("key");
 
-    private final Stage stage = new Stage(42);
+    private final FakeNetwork stage = new FakeNetwork(42);
     private final Asker alice = new Asker(stage, 1);
     private final Asker bob = new Asker(stage, 2);
 
     @Test
     void movesLargeRequestsAndAnswersOverALossyNetwork() {
-        Stage rough = new Stage(5).lossRate(0.2).latency(Duration.ofMillis(1), Duration.ofMillis(3));
+        FakeNetwork rough = new FakeNetwork(5).lossRate(0.2).latency(Duration.ofMillis(1), Duration.ofMillis(3));
         Asker asker = new Asker(rough, 1);
         Asker asked = new Asker(rough, 2);
         List<StoredRecord> stored = new ArrayList<>();

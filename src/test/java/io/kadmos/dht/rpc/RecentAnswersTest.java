@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.channel.Sending;
-import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.Bytes;
 
@@ -15,7 +15,7 @@ class RecentAnswersTest {
     private static final Id PEER = new Id(1, 2, 3);
 
     private final RecentAnswers answers = new RecentAnswers();
-    private final Stage stage = new Stage(1);
+    private final FakeNetwork stage = new FakeNetwork(1);
     private final Asker asker = new Asker(stage, 1);
     private final Sending sent = asker.channel().send(asker.contact(), new byte[1]);
 

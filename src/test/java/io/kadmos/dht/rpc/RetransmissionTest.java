@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
@@ -19,7 +19,7 @@ class RetransmissionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Request.Ping PING = new Request.Ping(1);
 
-    private final Stage stage = new Stage(42);
+    private final FakeNetwork stage = new FakeNetwork(42);
     private final Asker alice = new Asker(stage, 1);
     private final Asker bob = new Asker(stage, 2);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.call.Call;
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.id.Contact;
@@ -35,7 +35,7 @@ class RpcTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Request.Ping PING = new Request.Ping(1);
 
-    private final Stage stage = new Stage(42);
+    private final FakeNetwork stage = new FakeNetwork(42);
     private final Asker alice = new Asker(stage, 1);
     private final Asker bob = new Asker(stage, 2);
     private final List<Request> served = new ArrayList<>();
@@ -174,7 +174,7 @@ class RpcTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void endsEveryCallOnceThroughEveryFault(long seed) {
-        Stage rough = new Stage(seed).lossRate(0.25).latency(Duration.ofMillis(1), Duration.ofMillis(30));
+        FakeNetwork rough = new FakeNetwork(seed).lossRate(0.25).latency(Duration.ofMillis(1), Duration.ofMillis(30));
         Asker asker = new Asker(rough, 1);
         Asker asked = new Asker(rough, 2);
         asked.rpc().on(Request.Ping.class, (ping, _, answer) -> answer.accept(new Response.Pong(ping.wallMillis())));

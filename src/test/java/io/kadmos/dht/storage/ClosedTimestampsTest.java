@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Cutoff;
@@ -27,7 +27,7 @@ class ClosedTimestampsTest {
     private final ManualDisk disk = new ManualDisk();
     private final HybridClock clock = new HybridClock(NOW);
     private final List<String> durable = new ArrayList<>();
-    private final Stage loop = new Stage(1);
+    private final FakeNetwork loop = new FakeNetwork(1);
     private ClosedTimestamps cutoffs = start();
 
     @Test

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request;
@@ -55,7 +55,7 @@ final class FollowedCluster {
     final PlayedMember newcomer = new PlayedMember(4);
     final List<PlayedMember> members = List.of(first, second, third);
     final Followers followers;
-    private final Stage stage = new Stage(1);
+    private final FakeNetwork stage = new FakeNetwork(1);
     private final HybridClock clock = new HybridClock(0);
     private final SlotTable table;
     private final List<Request> asked = new ArrayList<>();

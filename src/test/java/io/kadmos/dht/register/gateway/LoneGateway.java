@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.kadmos.dht.channel.Stage;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
@@ -29,7 +29,7 @@ public final class LoneGateway {
     public final RegisterClient registers;
 
     /** It has not heard of its cluster yet. */
-    public LoneGateway(Stage stage, HybridClock clock, Caller others, RegisterSettings settings, TrustedTime time) {
+    public LoneGateway(FakeNetwork stage, HybridClock clock, Caller others, RegisterSettings settings, TrustedTime time) {
         SlotContext node = new LoneReplica(_ -> new NotActive()).context;
         Endpoint anywhere = LoneReplica.OTHER_CONTACT.endpoint();
         MemberCalls calls = new MemberCalls(others, stage, id -> Optional.of(new Contact(id, anywhere)));

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.channel.RoundTripEstimator;
-import io.kadmos.dht.channel.Stage;
 import io.kadmos.dht.event.NodeEvent.RoundEnded;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
@@ -61,7 +61,7 @@ final class ScriptedGateway {
     final List<Slot> sought = new ArrayList<>();
     /** The members that were asked for newer configurations. */
     final List<Member> compared = new ArrayList<>();
-    private final Stage stage = new Stage(1);
+    private final FakeNetwork stage = new FakeNetwork(1);
     private final List<Question> asked = new ArrayList<>();
     private final List<Question> open = new ArrayList<>();
     private final LoneGateway node;

@@ -17,7 +17,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.runtime.Transport;
 
 /** A small event loop and network: time jumps from task to task, and one seed decides every fault. */
-public final class Stage extends FakeLoop {
+public final class FakeNetwork extends FakeLoop {
 
     private static final Instant START = Instant.ofEpochSecond(1_700_000_000);
 
@@ -31,7 +31,7 @@ public final class Stage extends FakeLoop {
     private Duration jitter = Duration.ZERO;
     private Supplier<Link> links = Link::wide;
 
-    public Stage(long seed) {
+    public FakeNetwork(long seed) {
         super(START);
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
@@ -40,29 +40,29 @@ public final class Stage extends FakeLoop {
         return random;
     }
 
-    public Stage lossRate(double share) {
+    public FakeNetwork lossRate(double share) {
         lossRate = share;
         return this;
     }
 
-    Stage duplicationRate(double share) {
+    FakeNetwork duplicationRate(double share) {
         duplicationRate = share;
         return this;
     }
 
-    Stage flipRate(double share) {
+    FakeNetwork flipRate(double share) {
         flipRate = share;
         return this;
     }
 
-    public Stage latency(Duration least, Duration spread) {
+    public FakeNetwork latency(Duration least, Duration spread) {
         latency = least;
         jitter = spread;
         return this;
     }
 
     /** Lets datagrams reach each endpoint over a link of its own; for endpoints that are not used yet. */
-    Stage links(Supplier<Link> each) {
+    FakeNetwork links(Supplier<Link> each) {
         links = each;
         return this;
     }
