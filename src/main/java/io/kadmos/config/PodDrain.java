@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
-import io.kadmos.config.DrainPatience.Verdict;
+import io.kadmos.config.DrainTimeout.Verdict;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.kubernetes.PodTerminationKind;
@@ -19,7 +19,7 @@ import io.kadmos.kubernetes.PodTerminationKind;
  * Drains a node whose pod goes for good before the process ends. A node whose pod comes back stops at once and moves
  * nothing. This bean is the first to stop, so the gateway and the node go on serving meanwhile. In doubt the node hands
  * nothing over, because the volume of a pod outlives the pod. Blocks the thread that stops the process for as long as
- * {@link DrainPatience} says.
+ * {@link DrainTimeout} says.
  */
 final class PodDrain implements SmartLifecycle {
 
@@ -81,7 +81,7 @@ final class PodDrain implements SmartLifecycle {
 
     /** A failed drain does not end the wait: the node resumes it as soon as it can. */
     private void leave() {
-        DrainPatience patience = new DrainPatience(timeout);
+        DrainTimeout patience = new DrainTimeout(timeout);
         try {
             for (int look = 0;; look++) {
                 DrainStatus status = answer(node.drain());

@@ -7,17 +7,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import io.kadmos.config.DrainPatience.Verdict;
+import io.kadmos.config.DrainTimeout.Verdict;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.DrainStatus.ReadBack;
 import io.kadmos.dht.record.DrainStatus.State;
 
-final class DrainPatienceTest {
+final class DrainTimeoutTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Duration ALMOST = TIMEOUT.minusMillis(1);
 
-    private final DrainPatience patience = new DrainPatience(TIMEOUT);
+    private final DrainTimeout patience = new DrainTimeout(TIMEOUT);
     private Duration now = Duration.ofDays(-3);
 
     @ParameterizedTest

@@ -12,7 +12,7 @@ import io.kadmos.dht.record.DrainStatus.State;
  * take them over, or a member has yet to release this node, so that of several pods each goes only when the rest can do
  * without it. The end of all waiting is the grace period, which Kubernetes enforces. For one thread.
  */
-final class DrainPatience {
+final class DrainTimeout {
 
     /** What the pod does next. */
     enum Verdict {
@@ -33,7 +33,7 @@ final class DrainPatience {
     private @Nullable Progress last;
     private Duration lastAt = Duration.ZERO;
 
-    DrainPatience(Duration timeout) {
+    DrainTimeout(Duration timeout) {
         this.timeout = timeout;
     }
 
