@@ -33,7 +33,7 @@ final class EdgeValve extends ValveBase {
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
         String rawPath = request.getRequestURI();
-        AnswerHeaders.set(rawPath, response);
+        ResponseHeaders.set(rawPath, response);
         if (!response.isError() && RequestRefusal.isMalformed(request)) {
             response.sendError(Response.SC_BAD_REQUEST); // the valves behind this one let it pass
         }

@@ -76,7 +76,7 @@ final class StrictHttp11Processor extends WatchedConnection {
         String path = request.requestURI().toStringType();
         byte[] body = problems.body(problem, request.getMethod(), path);
         String head = "HTTP/1.1 " + problem.status() + " \r\nContent-Type: " + ProblemWriter.CONTENT_TYPE
-                + "\r\nContent-Length: " + body.length + AnswerHeaders.lines(path)
+                + "\r\nContent-Length: " + body.length + ResponseHeaders.lines(path)
                 + "\r\nCache-Control: no-store\r\nDate: " + FastHttpDateFormat.getCurrentDate()
                 + "\r\nConnection: close\r\n\r\n";
         SocketWrapperBase<?> connection = getSocketWrapper();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * is, gives none to a page of another origin unasked, and runs nothing of it: a value may be a page that a stranger
  * wrote, and would otherwise act as a page of this node. The console has a policy of its own. Stateless.
  */
-final class AnswerHeaders {
+final class ResponseHeaders {
 
     private static final String POLICY = "Content-Security-Policy";
     private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
@@ -19,7 +19,7 @@ final class AnswerHeaders {
     private static final Map<String, String> OF_KEYS = of("sandbox; " + NOTHING);
     private static final Map<String, String> OF_OTHERS = of(NOTHING);
 
-    private AnswerHeaders() {}
+    private ResponseHeaders() {}
 
     private static Map<String, String> of(String policy) {
         return new TreeMap<>(Map.of(POLICY, policy, "X-Content-Type-Options", "nosniff",
