@@ -51,7 +51,7 @@ final class BatchOperationReader {
 
     /** What all batches of a node share. */
     @Component
-    record Parts(BatchOperationParser parser, AnswerFormat format, Admission admission) {}
+    record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission) {}
 
     BatchOperationReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations, KeyAccess.Client client) {
         this.lines = lines;
@@ -148,14 +148,14 @@ final class BatchOperationReader {
         CompletableFuture<?> next = taken[(count + MAX_BEGUN - 1) % MAX_BEGUN];
         Underway<ReadOutcome> reading = operations.begin(order.key(), parts.admission(), turn, next);
         long line = lines.number();
-        AnswerFormat format = parts.format();
+        BatchResultFormat format = parts.format();
         return Reply.to(reading, out -> format.write(line, order, () -> format.members(reading.await()), out));
     }
 
     private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
         Underway<WriteOutcome> writing = operations.begin(order.key(), order.mutation(), parts.admission(), turn);
         long line = lines.number();
-        AnswerFormat format = parts.format();
+        BatchResultFormat format = parts.format();
         return Reply.to(writing, out -> format.write(line, order, () -> format.members(order, writing.await()), out));
     }
 

@@ -41,7 +41,7 @@ import io.kadmos.http.problem.ProblemWriter;
  * problem. They say what the answer to a request of its own says in its status and headers. Callable from any thread.
  */
 @Component
-final class AnswerFormat {
+final class BatchResultFormat {
 
     private static final int OK = 200;
     private static final int CREATED = 201;
@@ -51,7 +51,7 @@ final class AnswerFormat {
     private final ProblemWriter problems;
     private final Results results;
 
-    AnswerFormat(JsonMapper json, ProblemWriter problems, GatewaySettings settings) {
+    BatchResultFormat(JsonMapper json, ProblemWriter problems, GatewaySettings settings) {
         this.json = json.writer().withoutFeatures(StreamWriteFeature.AUTO_CLOSE_TARGET,
                 StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
         this.problems = problems;

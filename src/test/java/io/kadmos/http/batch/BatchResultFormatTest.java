@@ -15,14 +15,14 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.problem.ProblemWriter;
 
-final class AnswerFormatTest {
+final class BatchResultFormatTest {
 
     /** The container knows what to do then; anything else is a fault of this node, and told to its operator. */
     @ParameterizedTest
     @ValueSource(ints = {10, 100_000})
     void tellsThatTheClientHasGone(int valueBytes) {
         JsonMapper json = new JsonMapper();
-        AnswerFormat format = new AnswerFormat(json, new ProblemWriter(json),
+        BatchResultFormat format = new BatchResultFormat(json, new ProblemWriter(json),
                 new GatewaySettings(Duration.ofSeconds(1), 1, 0, valueBytes, 8));
         IOException gone = new IOException("Broken pipe");
         OutputStream connection = new OutputStream() {
