@@ -54,7 +54,7 @@ final class RpcServer {
     private final MessageCodec codec = new MessageCodec();
     private final Map<Class<? extends Request>, RequestHandler<Request>> handlers = new HashMap<>();
     private final Map<ExchangeId, Exchange> working = new LinkedHashMap<>();
-    private final RecentAnswers recent = new RecentAnswers();
+    private final ResponseCache recent = new ResponseCache();
 
     /** A server without handlers. */
     RpcServer(Channel channel, EventLoop loop, HybridClock clock, Consumer<NodeEvent> events) {
@@ -153,12 +153,12 @@ final class RpcServer {
 
     private boolean repeatAnswer(Contact caller, ExchangeId id, long nowNanos) {
         return switch (recent.find(id, nowNanos)) {
-            case RecentAnswers.Found.Repeat(var answer) -> {
+            case ResponseCache.Found.Repeat(var answer) -> {
                 channel.reply(caller, answer.array());
                 yield true;
             }
-            case RecentAnswers.Found.OnItsWay() -> true;
-            case RecentAnswers.Found.Unknown() -> false;
+            case ResponseCache.Found.OnItsWay() -> true;
+            case ResponseCache.Found.Unknown() -> false;
         };
     }
 

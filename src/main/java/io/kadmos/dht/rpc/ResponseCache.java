@@ -13,7 +13,7 @@ import io.kadmos.dht.record.Bytes;
  * Of a large one only the sending is kept: the channel sends it until it has arrived. Times are uptime in nanoseconds.
  * Event loop only.
  */
-final class RecentAnswers {
+final class ResponseCache {
 
     /** Longer than a retransmission of a request may be late. */
     static final Duration KEPT_FOR = Duration.ofSeconds(10);
