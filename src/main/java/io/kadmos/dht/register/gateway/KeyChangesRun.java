@@ -13,8 +13,8 @@ import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.gateway.KeysToRead.Answer;
 import io.kadmos.dht.register.gateway.ListedKey.Verdict;
-import io.kadmos.dht.register.gateway.RangeAnswers.Candidate;
-import io.kadmos.dht.register.gateway.RangeAnswers.Merged;
+import io.kadmos.dht.register.gateway.RangeResponses.Candidate;
+import io.kadmos.dht.register.gateway.RangeResponses.Merged;
 
 /**
  * Finds what has become of the keys at the beginning of a range that changed since a clock reading: a listing that has

@@ -18,8 +18,8 @@ import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Folder;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.gateway.KeysToRead.Answer;
-import io.kadmos.dht.register.gateway.RangeAnswers.Candidate;
-import io.kadmos.dht.register.gateway.RangeAnswers.Merged;
+import io.kadmos.dht.register.gateway.RangeResponses.Candidate;
+import io.kadmos.dht.register.gateway.RangeResponses.Merged;
 
 /**
  * Lists the beginning of some ranges, one after the other: asks all nodes, reads the keys on which their answers do not

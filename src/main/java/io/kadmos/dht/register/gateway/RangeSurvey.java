@@ -34,7 +34,7 @@ final class RangeSurvey {
     private final int most;
     private final long since;
     private final Deadline deadline;
-    private final RangeAnswers answers;
+    private final RangeResponses answers;
     private final Backoff backoff;
     private Reason obstacle = Reason.NO_QUORUM;
 
@@ -51,12 +51,12 @@ final class RangeSurvey {
         this.most = most;
         this.since = since;
         this.deadline = deadline;
-        this.answers = new RangeAnswers(gateway.table(), range, since > 0);
+        this.answers = new RangeResponses(gateway.table(), range, since > 0);
         this.backoff = new Backoff(gateway.random());
     }
 
     /** Tells the answers; nothing if the deadline passes before all slots are heard. */
-    void start(Consumer<Optional<RangeAnswers>> heard) {
+    void start(Consumer<Optional<RangeResponses>> heard) {
         new Round(gateway.table().roster().duties(), missing -> ended(missing, heard)).start();
     }
 
@@ -65,7 +65,7 @@ final class RangeSurvey {
         return obstacle;
     }
 
-    private void ended(List<Slot> missing, Consumer<Optional<RangeAnswers>> heard) {
+    private void ended(List<Slot> missing, Consumer<Optional<RangeResponses>> heard) {
         if (missing.isEmpty()) {
             heard.accept(Optional.of(answers));
             return;
@@ -80,7 +80,7 @@ final class RangeSurvey {
         });
     }
 
-    private void askAgain(List<Slot> missing, Consumer<Optional<RangeAnswers>> heard) {
+    private void askAgain(List<Slot> missing, Consumer<Optional<RangeResponses>> heard) {
         if (missing.isEmpty()) { // since this node learned newer configurations
             heard.accept(Optional.of(answers));
             return;

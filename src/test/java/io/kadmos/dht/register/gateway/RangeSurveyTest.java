@@ -30,7 +30,7 @@ class RangeSurveyTest {
     private static final Slot SLOT = new Slot(1);
 
     private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Optional<RangeAnswers>> told = new ArrayList<>();
+    private final List<Optional<RangeResponses>> told = new ArrayList<>();
 
     @Test
     void aTrustedNodeIsAwaitedUntilItsAnswerIsOverdue() {

@@ -34,7 +34,7 @@ import io.kadmos.dht.slot.SlotTable;
  * epochs; so while slots move, answers of different moments of one listing add up. Pure but for the configurations that
  * the table knows. Event loop only.
  */
-final class RangeAnswers {
+final class RangeResponses {
 
     /** A node that is asked again may speak for other slots than before. */
     private static final int KEPT_OF_A_NODE = 3;
@@ -83,7 +83,7 @@ final class RangeAnswers {
     }
 
     /** @param tellsGone whether keys that have no value any more are candidates, too */
-    RangeAnswers(SlotTable table, KeyRange range, boolean tellsGone) {
+    RangeResponses(SlotTable table, KeyRange range, boolean tellsGone) {
         this.table = table;
         this.range = range;
         this.tellsGone = tellsGone;

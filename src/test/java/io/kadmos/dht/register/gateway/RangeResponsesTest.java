@@ -24,16 +24,16 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.RangeAnswers.Candidate;
-import io.kadmos.dht.register.gateway.RangeAnswers.Merged;
+import io.kadmos.dht.register.gateway.RangeResponses.Candidate;
+import io.kadmos.dht.register.gateway.RangeResponses.Merged;
 import io.kadmos.dht.slot.SlotTable;
 
-class RangeAnswersTest {
+class RangeResponsesTest {
 
     private static final StoredRecord VALUE = record(1, "v");
 
     private final SlotTable table = ScriptedGateway.formed().context.table();
-    private final RangeAnswers answers = new RangeAnswers(table, KeyRange.of("", "/"), false);
+    private final RangeResponses answers = new RangeResponses(table, KeyRange.of("", "/"), false);
 
     @Test
     void anAnswerCountsOnlyForTheSlotsThatItsNodeServedInTheKnownEpoch() {
