@@ -16,7 +16,7 @@ final class WrongKeyNotices {
     /** Enough for many nodes that start at once, and only a few kilobytes a second for forged source addresses. */
     static final int MAX_PER_SECOND = 100;
 
-    private final StrangerLimit limit = new StrangerLimit(MAX_PER_SECOND);
+    private final UnauthenticatedRateLimit limit = new UnauthenticatedRateLimit(MAX_PER_SECOND);
 
     /** The notice for a well-formed datagram that failed authentication; empty if it gets none. */
     Optional<byte[]> noticeFor(byte[] datagram, Duration uptime) {

@@ -191,14 +191,14 @@ class ChannelTest {
         stage.run(SECOND);
         byte[] junk = stage.sent().getFirst().clone();
         Endpoint stranger = Endpoint.of(new byte[]{127, 0, 9, 9}, 7400);
-        for (int instance = 0; instance < 2 * StrangerLimit.MAX_PER_SECOND; instance++) {
+        for (int instance = 0; instance < 2 * UnauthenticatedRateLimit.MAX_PER_SECOND; instance++) {
             ByteBuffer.wrap(junk).putLong(DatagramCipher.KEY_ID_OFFSET + Short.BYTES, instance);
             stage.wire(bob.contact().endpoint()).arrive(stranger, junk);
         }
         alice.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);
-        assertThat(bob.drops()).filteredOn(DropReason.NOT_AUTHENTIC::equals).hasSize(StrangerLimit.MAX_PER_SECOND);
-        assertThat(bob.drops()).filteredOn(DropReason.OVERLOAD::equals).hasSize(StrangerLimit.MAX_PER_SECOND);
+        assertThat(bob.drops()).filteredOn(DropReason.NOT_AUTHENTIC::equals).hasSize(UnauthenticatedRateLimit.MAX_PER_SECOND);
+        assertThat(bob.drops()).filteredOn(DropReason.OVERLOAD::equals).hasSize(UnauthenticatedRateLimit.MAX_PER_SECOND);
         assertThat(bob.messages()).hasSize(2);
     }
 

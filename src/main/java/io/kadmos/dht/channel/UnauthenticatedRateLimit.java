@@ -7,7 +7,7 @@ import java.time.Duration;
  * times as much to open as later ones, because its key must be derived, and a stranger can make up as many instances as
  * it likes. Event loop only.
  */
-final class StrangerLimit {
+final class UnauthenticatedRateLimit {
 
     /** More than nodes start in a second anywhere; a small part of a slow processor. */
     static final int MAX_PER_SECOND = 1_000;
@@ -16,7 +16,7 @@ final class StrangerLimit {
     private long second = -1;
     private int tried;
 
-    StrangerLimit(int perSecond) {
+    UnauthenticatedRateLimit(int perSecond) {
         this.perSecond = perSecond;
     }
 
