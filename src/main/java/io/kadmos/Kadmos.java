@@ -7,9 +7,9 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.config.CommandLine;
 import io.kadmos.config.LocalCluster;
-import io.kadmos.machine.FatalErrorHandler;
-import io.kadmos.machine.NativeHeap;
-import io.kadmos.machine.PrivateFiles;
+import io.kadmos.platform.FatalErrorHandler;
+import io.kadmos.platform.NativeHeap;
+import io.kadmos.platform.PrivateFiles;
 
 /**
  * Starts a node and its gateway. With {@code --local-cluster} the process runs five nodes, for trials. Spring scans

@@ -41,7 +41,7 @@ final class ArchitectureTest {
 
     private static final String ROOT = "io.kadmos";
     private static final String DHT = "io.kadmos.dht..";
-    private static final String MACHINE = "io.kadmos.machine..";
+    private static final String MACHINE = "io.kadmos.platform..";
 
     /** Who may import whom, as architecture.md says it: the table there is the rule. */
     private static final List<Row> TABLE = Row.read(Path.of("src/main/docs/architecture.md"));

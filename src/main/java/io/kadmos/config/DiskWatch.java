@@ -3,8 +3,8 @@ package io.kadmos.config;
 import java.time.Duration;
 
 import io.kadmos.dht.storage.StorageException;
-import io.kadmos.machine.DiskListener;
 import io.kadmos.observability.NodeMeters;
+import io.kadmos.platform.DiskListener;
 
 /** Measures the writes of a disk, and ends the process when the disk fails. Called on the threads of the disk. */
 record DiskWatch(NodeMeters meters) implements DiskListener {

@@ -14,7 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness;
-import io.kadmos.machine.OwnSecret;
+import io.kadmos.platform.OwnSecret;
 
 /**
  * Runs five nodes in one process for trials, each with its own Spring context, ports and data directory. They do the

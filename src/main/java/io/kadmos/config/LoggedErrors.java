@@ -7,7 +7,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.machine.FatalErrorHandler;
+import io.kadmos.platform.FatalErrorHandler;
 
 /**
  * Sees every exception that is logged, and ends the process if a {@link VirtualMachineError} is behind it. Libraries

@@ -33,12 +33,12 @@ import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.http.following.FollowListener;
 import io.kadmos.http.tomcat.RequestListener;
-import io.kadmos.machine.DnsSeeds;
-import io.kadmos.machine.SeedAddress;
-import io.kadmos.machine.UdpTransport;
-import io.kadmos.machine.VertxEventLoop;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestTimers;
+import io.kadmos.platform.DnsSeeds;
+import io.kadmos.platform.SeedAddress;
+import io.kadmos.platform.UdpTransport;
+import io.kadmos.platform.VertxEventLoop;
 
 /** Wires a node. Spring closes these beans in reverse: node, socket, storage, event loop. */
 @Configuration(proxyBeanMethods = false)

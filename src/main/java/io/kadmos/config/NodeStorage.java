@@ -15,12 +15,12 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.dht.storage.StoredMembers;
-import io.kadmos.machine.DiskListener;
-import io.kadmos.machine.MemoryDisk;
-import io.kadmos.machine.OwnSecret;
-import io.kadmos.machine.RocksDisk;
-import io.kadmos.machine.RocksLibrary;
-import io.kadmos.machine.StorageDirectory;
+import io.kadmos.platform.DiskListener;
+import io.kadmos.platform.MemoryDisk;
+import io.kadmos.platform.OwnSecret;
+import io.kadmos.platform.RocksDisk;
+import io.kadmos.platform.RocksLibrary;
+import io.kadmos.platform.StorageDirectory;
 
 /**
  * The disk of a node, and the name of the node, which depends on what the disk's directory stores.

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.machine.FatalErrorHandler;
+import io.kadmos.platform.FatalErrorHandler;
 
 /**
  * Reads files again every three seconds, on a thread of its own. It polls, because events of the file system get lost

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.machine.SeedAddress;
+import io.kadmos.platform.SeedAddress;
 
 /** Checks of single settings; each failure names the key, the value and what is allowed. */
 final class Setting {

@@ -23,7 +23,7 @@ import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.reader.ReaderException;
 
 import io.kadmos.dht.storage.StorageException;
-import io.kadmos.machine.PortUnavailableException;
+import io.kadmos.platform.PortUnavailableException;
 
 /** Describes in one line why the node does not start, for failures that an operator can correct. */
 @Order(Ordered.HIGHEST_PRECEDENCE)

@@ -10,10 +10,10 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.StorageException;
-import io.kadmos.machine.DiskListener;
-import io.kadmos.machine.FatalErrorHandler;
-import io.kadmos.machine.RocksDisk;
-import io.kadmos.machine.VertxEventLoop;
+import io.kadmos.platform.DiskListener;
+import io.kadmos.platform.FatalErrorHandler;
+import io.kadmos.platform.RocksDisk;
+import io.kadmos.platform.VertxEventLoop;
 
 /** A process that uses up its heap or its stack on a thread of some kind, and would then go on for ever. */
 final class ExhaustedProcess {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.machine.FatalErrorHandler;
+import io.kadmos.platform.FatalErrorHandler;
 
 final class FatalErrorHandlerTest {
 

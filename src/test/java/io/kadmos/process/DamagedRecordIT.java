@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.machine.StoredRows;
+import io.kadmos.platform.StoredRows;
 
 /** A node alone with one damaged row: no other copy can mend it, so an operator decides. */
 final class DamagedRecordIT {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.machine.TestVolume;
+import io.kadmos.platform.TestVolume;
 
 /** A node alone whose device fails for a while: a write reaches the page cache, and its fsync ends with EIO. */
 final class FailingDiskIT {

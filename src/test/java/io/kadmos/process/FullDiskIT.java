@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.machine.TestVolume;
+import io.kadmos.platform.TestVolume;
 
 /** A node alone on a small volume, which first a neighbour fills, and then its clients with the largest values. */
 final class FullDiskIT {

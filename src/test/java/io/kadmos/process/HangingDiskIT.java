@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.machine.TestVolume;
+import io.kadmos.platform.TestVolume;
 
 /** A node alone whose volume stops: on a frozen file system a write neither ends nor fails. */
 final class HangingDiskIT {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.machine.TestVolume;
+import io.kadmos.platform.TestVolume;
 
 /** Where a node unpacks the native library of RocksDB. A node's temporary directory contains its data directory. */
 final class NativeLibraryIT {

@@ -20,7 +20,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.routing.RoutingTable;
 import io.kadmos.dht.storage.NodeMetadata;
-import io.kadmos.machine.MemoryDisk;
+import io.kadmos.platform.MemoryDisk;
 
 /** The membership of one node, with all that belongs to it: joining, the routing table, its upkeep, lookups. */
 final class OverlayNode {

@@ -5,7 +5,7 @@ import java.util.StringJoiner;
 
 /**
  * A UDP address in numbers: the 4 bytes of an IPv4 or the 16 bytes of an IPv6 address, and a port from 1 to 65535. It
- * never resolves a name: {@code machine} resolves names and passes endpoints to the core.
+ * never resolves a name: {@code platform} resolves names and passes endpoints to the core.
  *
  * @param high the first 8 bytes of an IPv6 address; 0 for IPv4
  * @param low the last 8 bytes of an IPv6 address, or the 4 bytes of an IPv4 address

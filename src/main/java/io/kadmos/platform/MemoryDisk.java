@@ -1,0 +1,85 @@
+package io.kadmos.platform;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * A disk in memory, empty at every start, for trials. It is full when its entries take the bytes that they may: no
+ * write of a client makes it grow then. What peers hand over may exceed that a little, up to a quarter, above which the
+ * disk is behind. On the event loop alone, but for {@link #bytes}.
+ */
+public final class MemoryDisk implements Disk {
+
+    private final NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
+    /** What an entry takes besides its key and its value: two arrays' heads, and its place in the tree. */
+    private static final int ENTRY_BYTES = 96;
+
+    private final EventLoop loop;
+    private final long maxBytes;
+    private long edits;
+    /** Written on the loop alone. */
+    private volatile long bytes;
+
+    /** An empty disk that is full at so many bytes. */
+    public MemoryDisk(EventLoop loop, long maxBytes) {
+        this.loop = loop;
+        this.maxBytes = maxBytes;
+    }
+
+    @Override
+    public void write(List<Edit> batch, Runnable durable) {
+        long sum = bytes;
+        for (Edit edit : batch) {
+            byte @Nullable [] before = edit.value() == null
+                    ? entries.remove(edit.key())
+                    : entries.put(edit.key(), edit.value());
+            sum += size(edit.key(), edit.value()) - size(edit.key(), before);
+        }
+        bytes = sum;
+        edits += batch.size();
+        loop.execute(durable);
+    }
+
+    @Override
+    public void get(byte[] key, Consumer<Reading> answer) {
+        byte[] value = entries.get(key);
+        answer.accept(value == null ? new Reading.Absent() : new Reading.Found(value));
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+        answer.accept(Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
+                .map(each -> new Entry(each.getKey(), each.getValue())).iterator()));
+    }
+
+    @Override
+    public boolean isFull() {
+        return bytes > maxBytes;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return bytes > maxBytes + maxBytes / 4;
+    }
+
+    @Override
+    public long durableEdits() {
+        return edits;
+    }
+
+    /** How many bytes it keeps; callable from any thread. */
+    public long bytes() {
+        return bytes;
+    }
+
+    private static long size(byte[] key, byte @Nullable [] value) {
+        return value == null ? 0 : ENTRY_BYTES + key.length + value.length;
+    }
+}

@@ -1,0 +1,196 @@
+package io.kadmos.platform;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.storage.StorageException;
+
+/**
+ * A disk over RocksDB with group commit.
+ *
+ * <p>A batch goes to the one {@link DiskWriter}, which writes all batches that wait with one synchronisation. Until a
+ * batch is durable its edits also stand in an overlay on the loop, where a get finds them. A get that neither the
+ * overlay nor RocksDB's memory can answer goes to a reading thread: it need not wait for a synchronisation, because
+ * what is on its way to the disk was in the overlay. A scan queues behind the batches instead of being merged with
+ * them: scans are rare, and no read or write of a key waits for one.
+ *
+ * <p>All methods are called on the loop but {@link #open}, {@link #bytes} and {@link #close}. The queue has a
+ * bound in bytes, above which the disk is behind: a disk may take batches more slowly than peers and clients send them.
+ */
+public final class RocksDisk implements Disk, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
+    /** Threads for reads that miss the memory: enough to keep a disk busy, few enough for a small container. */
+    private static final int READERS = 2;
+    /** Bounds the values that wait for a busy loop: two for each reading thread. */
+    private static final int MAX_HANDED_OVER = 2 * READERS;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final EventLoop loop;
+    private final RocksStore store;
+    private final DiskWriter writer;
+    private final ExecutorService readers;
+    private final ExecutorService upkeep;
+    private final FreeSpaceMonitor room;
+    private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
+    /** Values that were read and that the loop has not taken yet. */
+    private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
+    private final long queueBytes;
+    private long pendingBytes;
+
+    private RocksDisk(EventLoop loop, RocksStore store, DiskWriter writer, Path database, Settings settings) {
+        this.loop = loop;
+        this.store = store;
+        this.writer = writer;
+        this.queueBytes = settings.queueBytes();
+        this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
+        this.upkeep = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("disk-upkeep").factory());
+        this.room = new FreeSpaceMonitor(database, settings.highWatermark(), store, upkeep);
+    }
+
+    /**
+     * How a node uses a disk.
+     *
+     * @param sync whether a batch is synchronised before it is reported durable; otherwise the operating system writes
+     *        it later
+     * @param highWatermark the share of the volume, 0 to 1, above which it counts as full
+     * @param queueBytes how many bytes may wait for the disk before it counts as behind
+     * @param cacheBytes of memory, beside Java's heap, for what was read lately
+     */
+    public record Settings(boolean sync, double highWatermark, long queueBytes, long cacheBytes) {}
+
+    /**
+     * Opens the database of a directory.
+     *
+     * @param listener receives a failure; after it no further batch is reported durable
+     * @throws StorageException if the database cannot be trusted
+     */
+    public static RocksDisk open(Path database, Settings settings, EventLoop loop, DiskListener listener) {
+        RocksStore store = RocksStore.open(database, settings.sync(), settings.cacheBytes());
+        return new RocksDisk(loop, store, DiskWriter.start(store, loop, listener), database, settings);
+    }
+
+    @Override
+    public void write(List<Edit> batch, Runnable durable) {
+        int bytes = bytes(batch);
+        pendingBytes += bytes;
+        room.written(bytes);
+        batch.forEach(edit -> pending.put(edit.key(), edit));
+        writer.write(batch, () -> {
+            pendingBytes -= bytes;
+            batch.forEach(this::forget);
+            durable.run();
+        });
+    }
+
+    @Override
+    public void get(byte[] key, Consumer<Reading> answer) {
+        Edit edit = pending.get(key);
+        if (edit != null) {
+            answer.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
+            return;
+        }
+        store.readFromMemory(key).ifPresentOrElse(answer, () -> readers.execute(() -> {
+            handedOver.acquireUninterruptibly();
+            Reading reading = store.read(key);
+            loop.execute(() -> {
+                handedOver.release();
+                answer.accept(reading);
+            });
+        }));
+    }
+
+    @Override
+    public void getAll(List<byte[]> keys, Consumer<List<Reading>> answer) {
+        Map<Integer, Reading> known = new HashMap<>();
+        for (int i = 0; i < keys.size() && !pending.isEmpty(); i++) {
+            Edit edit = pending.get(keys.get(i));
+            if (edit != null) {
+                known.put(i, edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
+            }
+        }
+        readers.execute(() -> {
+            List<Reading> readings = store.readAll(keys);
+            known.forEach(readings::set);
+            loop.execute(() -> answer.accept(readings));
+        });
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+        writer.inOrder(() -> {
+            Scanned scanned = store.scan(from, to, bounds);
+            loop.execute(() -> answer.accept(scanned));
+        });
+    }
+
+    @Override
+    public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+        writer.inOrder(() -> {
+            Scanned salvaged = store.salvage(from, to, bounds);
+            loop.execute(() -> answer.accept(salvaged));
+        });
+    }
+
+    @Override
+    public boolean isFull() {
+        return room.isShort() || writer.isOutOfSpace();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return pendingBytes > queueBytes;
+    }
+
+    @Override
+    public long durableEdits() {
+        return store.durableEdits();
+    }
+
+    /**
+     * Roughly how many bytes the database takes, as of a few seconds before the last write; callable from any thread.
+     */
+    public long bytes() {
+        return store.bytes();
+    }
+
+    /** Finishes the queued batches, then closes the database. Not to be called on the loop. */
+    @Override
+    public void close() {
+        readers.close();
+        upkeep.close();
+        if (writer.close(CLOSE_TIMEOUT)) {
+            store.close();
+        } else {
+            LOG.warn("the disk is still writing after {}: the database is left as after a crash", CLOSE_TIMEOUT);
+        }
+    }
+
+    private static int bytes(List<Edit> batch) {
+        int bytes = 0;
+        for (Edit edit : batch) {
+            bytes += edit.value() == null ? 0 : edit.value().length;
+        }
+        return bytes;
+    }
+
+    /** Drops an edit that is in the database now; a newer one of the same key stays, even if it sets the same value. */
+    @SuppressWarnings("ReferenceEquality")
+    private void forget(Edit edit) {
+        pending.computeIfPresent(edit.key(), (_, newest) -> newest == edit ? null : newest);
+    }
+}

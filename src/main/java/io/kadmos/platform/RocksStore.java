@@ -1,0 +1,341 @@
+package io.kadmos.platform;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.Holder;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.kadmos.dht.runtime.Disk.Bounds;
+import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.runtime.Disk.Reading;
+import io.kadmos.dht.runtime.Disk.Scanned;
+import io.kadmos.dht.storage.StorageException;
+
+/**
+ * A RocksDB database and the native objects that belong to it, which takes some 48 MiB of native memory beside its
+ * cache. Callable from several threads, but no longer after {@link #close}. Blocks.
+ *
+ * <p>A crash can leave an incomplete record at the end of the log. That record was never acknowledged and is dropped.
+ * {@link LogCheck} refuses any other corruption of the log. A corrupt table is never taken for absence.
+ */
+final class RocksStore implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
+    /** One table in memory that takes writes, one on its way to the disk. */
+    private static final long MEMTABLE_BYTES = 8 << 20;
+    private static final int MEMTABLES = 2;
+    /** Of a table in memory, for a filter that spares most reads the search in it. */
+    private static final double MEMTABLE_FILTER_SHARE = 0.01;
+    /** About one needless read of a table in a hundred lookups of absent keys. */
+    private static final double FILTER_BITS_PER_KEY = 10;
+    /** Bounds the memory for open tables; far above what the sizes above lead to before tables are merged. */
+    private static final int MAX_OPEN_FILES = 256;
+    private static final long LOG_FILE_BYTES = 1 << 20;
+    private static final int LOG_FILES = 2;
+    /** The log of the tables in memory, and one of them on its way to the disk. */
+    private static final long LOG_BYTES = (MEMTABLES + 1) * MEMTABLE_BYTES;
+    /** A small volume has small tables, so that little place is enough to merge them. */
+    private static final long TABLES_OF_A_VOLUME = 64;
+    private static final long MIN_TABLE_BYTES = 2 << 20;
+    private static final long MAX_TABLE_BYTES = 64 << 20;
+    /** A table and what it overlaps in the next level, which is ten times as large. */
+    private static final long MERGED_TABLES = 12;
+    private static final long MAX_RECLAIMED_BYTES = 1 << 30;
+    private static final String TROUBLE = "; the data may be sound: see that the volume works, is writable and has"
+            + " room, then start the node again";
+    /** An operator creates this file to start once with a log that has lost acknowledged writes. */
+    private static final String LOSS_CONSENT = "ACCEPT-DATA-LOSS";
+    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(5);
+
+    /** Recently read blocks, with the indexes and filters of the tables, so that those are bounded as well. */
+    private final LRUCache blockCache;
+    private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
+    private final Options options;
+    private final WriteOptions writing;
+    private final ReadOptions fromMemory = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
+    private final ReadOptions fromDisk = new ReadOptions();
+    private final RocksDB database;
+    private final SyncedPosition synced;
+    /** RocksDB gives every edit a number, and keeps the last one. */
+    private volatile long durableEdits;
+    private volatile long bytes;
+    private long measuredNanos;
+    /** The size of a table that was merged. */
+    private final long tableBytes;
+    private final DamagedTables damage;
+
+    private RocksStore(Path path, boolean sync, long cacheBytes) throws RocksDBException, IOException {
+        Files.createDirectories(path);
+        tableBytes = Math.clamp(Files.getFileStore(path).getTotalSpace() / TABLES_OF_A_VOLUME, MIN_TABLE_BYTES,
+                MAX_TABLE_BYTES);
+        blockCache = new LRUCache(cacheBytes);
+        damage = new DamagedTables(path);
+        options = options().setDisableAutoCompactions(damage.check());
+        writing = new WriteOptions().setSync(sync);
+        Path consent = path.toAbsolutePath().normalize().resolve(LOSS_CONSENT);
+        new LogCheck(path, options).findLoss().ifPresent(loss -> refuseWithoutConsent(path, loss, consent));
+        database = RocksDB.open(options, path.toString());
+        durableEdits = database.getLatestSequenceNumber();
+        synced = SyncedPosition.open(path, durableEdits);
+        Files.deleteIfExists(consent);
+        measure();
+    }
+
+    private static void refuseWithoutConsent(Path path, String loss, Path consent) {
+        if (!Files.exists(consent)) {
+            throw new StorageException(cannotOpen(path, loss) + "; if other nodes hold the data and are ready, empty"
+                    + " the data directory and start this node again; if this is the only node, restore a backup, or"
+                    + " create the empty file " + consent + " to start without the lost writes");
+        }
+        LOG.error("starting without acknowledged writes because {} exists: {}", consent, loss);
+    }
+
+    /** Opens the database, which is created if there is none. @throws StorageException if it cannot be trusted */
+    static RocksStore open(Path path, boolean sync, long cacheBytes) {
+        RocksDB.loadLibrary();
+        try {
+            return new RocksStore(path, sync, cacheBytes);
+        } catch (RocksDBException e) {
+            throw new StorageException(
+                    cannotOpen(path, describe(e)) + (isDamage(e) ? StorageException.WHEN_DAMAGED : TROUBLE));
+        } catch (IOException e) {
+            throw new StorageException(cannotOpen(path, e.toString()) + TROUBLE);
+        }
+    }
+
+    private static String cannotOpen(Path path, String why) {
+        return "the database in " + path.toAbsolutePath().normalize() + " cannot be opened: " + why;
+    }
+
+    /** Whether the files are wrong, and not the volume that they are on. */
+    private static boolean isDamage(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+    }
+
+    /** Whether a write failed only because the volume has no space. RocksDB goes on by itself when there is some. */
+    static boolean isOutOfSpace(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
+    }
+
+    /** Applies batches in their order, all in one write; once it returns they are as durable as the settings ask. */
+    void commit(List<List<Edit>> batches) throws RocksDBException {
+        try (WriteBatch all = new WriteBatch()) {
+            for (List<Edit> batch : batches) {
+                for (Edit edit : batch) {
+                    add(all, edit);
+                }
+            }
+            database.write(writing, all);
+        } catch (RocksDBException e) {
+            if (isDamage(e)) {
+                damage.mark();
+            }
+            throw e;
+        }
+        durableEdits = database.getLatestSequenceNumber();
+        if (writing.sync()) {
+            synced.advance(durableEdits);
+        }
+        if (System.nanoTime() - measuredNanos > MEASURE_INTERVAL.toNanos()) {
+            measure();
+        }
+    }
+
+    /** How many edits were made since the database was empty. */
+    long durableEdits() {
+        return durableEdits;
+    }
+
+    /** Roughly how many bytes the tables take, those in memory included. */
+    long bytes() {
+        return bytes;
+    }
+
+    /**
+     * How many bytes must be free for the database to work: for its log and its tables on their way from memory, and
+     * for merging tables, which needs the place of the new ones beside that of the old ones.
+     */
+    long workingBytes() {
+        return LOG_BYTES + Math.min(bytes, MERGED_TABLES * tableBytes + LOG_BYTES);
+    }
+
+    /**
+     * Merges all tables, so that deleted and replaced values give their place back at once. A large database does
+     * nothing here: it merges tables all the time. Nor does one with {@link DamagedTables}.
+     */
+    void reclaim() {
+        if (bytes > MAX_RECLAIMED_BYTES || options.disableAutoCompactions()) {
+            return;
+        }
+        try {
+            database.compactRange();
+        } catch (RocksDBException e) {
+            LOG.warn("cannot give back the place of deleted values yet: {}", describe(e));
+        }
+    }
+
+    private void measure() throws RocksDBException {
+        bytes = database.getLongProperty("rocksdb.total-sst-files-size")
+                + database.getLongProperty("rocksdb.cur-size-all-mem-tables");
+        measuredNanos = System.nanoTime();
+    }
+
+    /**
+     * What memory alone holds about a key; empty if the disk must be read. To say so, RocksDB's get throws, which takes
+     * longer than to look. Its keyMayExist does not, but it takes a damaged block for absence, of which get decides,
+     * and an index that is not in memory for an empty value, of which the disk does.
+     */
+    Optional<Reading> readFromMemory(byte[] key) {
+        Holder<byte[]> value = new Holder<>();
+        if (database.keyMayExist(fromMemory, key, value)) {
+            return Optional.ofNullable(value.getValue()).filter(bytes -> bytes.length > 0).map(Reading.Found::new);
+        }
+        try {
+            return Optional.of(reading(database.get(fromMemory, key)));
+        } catch (RocksDBException e) {
+            return isIncomplete(e) ? Optional.empty() : Optional.of(new Reading.Unreadable(describe(e)));
+        }
+    }
+
+    /** Reads a value, from the disk if need be. */
+    Reading read(byte[] key) {
+        try {
+            return reading(database.get(fromDisk, key));
+        } catch (RocksDBException e) {
+            return new Reading.Unreadable(describe(e));
+        }
+    }
+
+    /**
+     * Reads some values, which the caller may replace in the list. RocksDB's multiGet for Java takes a damaged block
+     * for absence, so what it does not find is read again by itself.
+     */
+    List<Reading> readAll(List<byte[]> keys) {
+        List<byte[]> values = multiGet(keys);
+        List<Reading> readings = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            byte[] value = values.isEmpty() ? null : values.get(i);
+            readings.add(value == null ? read(keys.get(i)) : new Reading.Found(value));
+        }
+        return readings;
+    }
+
+    /** Null for each value that is absent or unreadable; no values at all if that is not known. */
+    private List<byte[]> multiGet(List<byte[]> keys) {
+        try {
+            return keys.isEmpty() ? List.of() : database.multiGetAsList(fromDisk, keys);
+        } catch (RocksDBException _) { // it does not say which of them
+            return List.of();
+        }
+    }
+
+    /** Reads the entries of a range in order. Without its end, RocksDB would step over all deleted keys behind it. */
+    Scanned scan(byte[] from, byte[] to, Bounds bounds) {
+        try (Slice end = new Slice(to);
+                ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end);
+                RocksIterator iterator = database.newIterator(upToTheEnd)) {
+            iterator.seek(from);
+            Scanned scanned = Scanned.Entries.within(bounds, new RocksRange(iterator));
+            iterator.status();
+            return scanned;
+        } catch (RocksDBException e) {
+            return new Scanned.Unreadable(describe(e));
+        }
+    }
+
+    /** Reads what can still be read of a range with damaged blocks; see {@link SalvagedRange}. */
+    Scanned salvage(byte[] from, byte[] to, Bounds bounds) {
+        try (SalvagedRange range = new SalvagedRange(database, from, to)) {
+            return Scanned.Entries.within(bounds, range);
+        }
+    }
+
+    @Override
+    public void close() {
+        database.close();
+        synced.close();
+        fromDisk.close();
+        fromMemory.close();
+        writing.close();
+        options.close();
+        filter.close();
+        blockCache.close();
+    }
+
+    /** One line that says what RocksDB found. */
+    static String describe(RocksDBException e) {
+        String kind = e.getStatus() == null ? "" : e.getStatus().getCode() + ": ";
+        return kind + String.valueOf(e.getMessage()).replace('\n', ' ');
+    }
+
+    /**
+     * The index and the filter of a table are cut into blocks as the table is. In one piece each, those of a table with
+     * some hundred thousand rows exceed a shard of the cache, which then never holds them: every read would read them.
+     */
+    private Options options() {
+        var tables = new BlockBasedTableConfig()
+                .setBlockCache(blockCache)
+                .setCacheIndexAndFilterBlocks(true)
+                .setPinL0FilterAndIndexBlocksInCache(true)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setFilterPolicy(filter);
+        return new Options()
+                .setCreateIfMissing(true)
+                .setParanoidChecks(true)
+                .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+                .setWriteBufferSize(MEMTABLE_BYTES)
+                .setMaxWriteBufferNumber(MEMTABLES)
+                .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
+                .setMemtableWholeKeyFiltering(true)
+                .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(LOG_FILE_BYTES)
+                .setKeepLogFileNum(LOG_FILES)
+                .setTargetFileSizeBase(tableBytes)
+                .setMaxBytesForLevelBase(4 * tableBytes)
+                .setTableFormatConfig(tables);
+    }
+
+    private static void add(WriteBatch all, Edit edit) throws RocksDBException {
+        byte[] value = edit.value();
+        if (value == null) {
+            all.delete(edit.key());
+        } else {
+            all.put(edit.key(), value);
+        }
+    }
+
+    private static Reading reading(byte @Nullable [] value) {
+        return value == null ? new Reading.Absent() : new Reading.Found(value);
+    }
+
+    private static boolean isIncomplete(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+    }
+}

@@ -1,0 +1,137 @@
+package io.kadmos.platform;
+
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+import io.kadmos.dht.runtime.Disk.Entry;
+
+/**
+ * What can still be read of a range with damaged blocks. An iterator reads keys without their checksum, and each value
+ * is read again with it: a damaged one is told as empty. Where the iterator finds no more keys, the range goes on with
+ * the next sound block. Keys of damaged blocks may be missing, or be other ones. One thread at a time.
+ */
+final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
+
+    private static final byte[] DAMAGED = new byte[0];
+    /** The bytes of a key by which the next block is searched: more than two neighbouring keys share. */
+    private static final int WIDTH = 23;
+
+    private final RocksDB database;
+    /** Without the cache: a read that checks would take a damaged block from there unchecked. */
+    private final ReadOptions unverified = new ReadOptions().setVerifyChecksums(false).setFillCache(false);
+    private final byte[] to;
+    private RocksIterator names;
+    /** The range goes on behind this key. */
+    private byte[] last;
+    private @Nullable Entry next;
+
+    SalvagedRange(RocksDB database, byte[] from, byte[] to) {
+        this.database = database;
+        this.last = from;
+        this.to = to;
+        this.names = database.newIterator(unverified);
+        names.seek(from);
+    }
+
+    @Override
+    public boolean hasNext() {
+        while (next == null && isWithin()) {
+            last = names.key();
+            next = read(last).orElse(null);
+            names.next();
+        }
+        return next != null;
+    }
+
+    @Override
+    public Entry next() {
+        if (!hasNext() || next == null) {
+            throw new NoSuchElementException();
+        }
+        Entry entry = next;
+        next = null;
+        return entry;
+    }
+
+    @Override
+    public void close() {
+        names.close();
+        unverified.close();
+    }
+
+    private Optional<Entry> read(byte[] key) {
+        try {
+            return Optional.ofNullable(database.get(key)).map(value -> new Entry(key, value));
+        } catch (RocksDBException _) { // told by the empty value
+            return Optional.of(new Entry(key, DAMAGED));
+        }
+    }
+
+    private boolean isWithin() {
+        if (!isNameWithin()) {
+            byte[] behind = Arrays.copyOf(last, last.length + 1);
+            byte[] sound = isReadableAt(behind) ? behind : nextSound();
+            // An iterator that has met damage may not find what is sound any more.
+            names.close();
+            names = database.newIterator(unverified);
+            names.seek(sound);
+        }
+        return isNameWithin();
+    }
+
+    /** A damaged key may seem to lie behind the range. */
+    private boolean isNameWithin() {
+        return names.isValid() && Arrays.compareUnsigned(names.key(), to) < 0;
+    }
+
+    /** The least key behind the last one at which the database can be read: found in ever longer steps, then back. */
+    private byte[] nextSound() {
+        BigInteger damaged = new BigInteger(1, Arrays.copyOf(last, WIDTH));
+        BigInteger step = BigInteger.ONE;
+        while (!isReadableAt(key(damaged.add(step)))) {
+            damaged = damaged.add(step);
+            step = step.shiftLeft(1);
+        }
+        BigInteger sound = damaged.add(step);
+        while (sound.subtract(damaged).bitLength() > 1) {
+            BigInteger middle = damaged.add(sound).shiftRight(1);
+            if (isReadableAt(key(middle))) {
+                sound = middle;
+            } else {
+                damaged = middle;
+            }
+        }
+        return key(sound);
+    }
+
+    /** The key of a number; the end of the range for all behind it. */
+    private byte[] key(BigInteger number) {
+        byte[] digits = number.toByteArray();
+        byte[] key = new byte[WIDTH];
+        int length = Math.min(WIDTH, digits.length);
+        System.arraycopy(digits, digits.length - length, key, WIDTH - length, length);
+        return number.bitLength() > WIDTH * Byte.SIZE || Arrays.compareUnsigned(key, to) >= 0 ? to : key;
+    }
+
+    /** The end of the range counts as readable, so that a search ends there. */
+    private boolean isReadableAt(byte[] key) {
+        if (Arrays.compareUnsigned(key, to) >= 0) {
+            return true;
+        }
+        try (RocksIterator sound = database.newIterator()) {
+            sound.seek(key);
+            sound.status();
+            return true;
+        } catch (RocksDBException _) { // a damaged block, which the caller skips
+            return false;
+        }
+    }
+}

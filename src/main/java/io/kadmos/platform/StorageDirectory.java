@@ -1,0 +1,211 @@
+package io.kadmos.platform;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.storage.StorageException;
+
+/**
+ * The data directory of one node, locked by one process at a time. A small text file in it names its owner, a
+ * {@link DiskIdentity}; the rest belongs to the database. Other users can read none of it. Every failure is a
+ * {@link StorageException} of one line. Blocks; not for the event loop.
+ */
+public final class StorageDirectory implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StorageDirectory.class);
+    private static final String LOCK = "lock";
+    /** RocksDB's file that names its newest state; without it there is no database. */
+    private static final String NEWEST_STATE = "CURRENT";
+    private static final String IDENTITY = "identity";
+    /** The identity of a disk whose database may not be there yet. No node has used it. */
+    private static final String DRAWN = "identity.new";
+    private static final String DATABASE = "db";
+    /** What a directory that no program has used may hold: the file system's own, and the lock of a failed start. */
+    private static final Set<String> UNUSED = Set.of(LOCK, "lost+found");
+
+    private final Path path;
+    private final FileChannel lockFile;
+    private final @Nullable DiskIdentity stored;
+
+    private StorageDirectory(Path path, FileChannel lockFile, @Nullable DiskIdentity stored) {
+        this.path = path;
+        this.lockFile = lockFile;
+        this.stored = stored;
+    }
+
+    /** Creates the directory if need be, locks it and reads its owner. */
+    public static StorageDirectory open(Path path) {
+        FileChannel lockFile = null;
+        try {
+            PrivateFiles.makeDirectory(path);
+            boolean isOurs = isOurs(path);
+            lockFile = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            lock(path, lockFile);
+            close(path, isOurs);
+            return new StorageDirectory(path, lockFile, read(path).orElse(null));
+        } catch (IOException e) {
+            closeQuietly(lockFile);
+            throw refusal(path, "cannot be used: " + describe(e));
+        } catch (StorageException e) {
+            closeQuietly(lockFile);
+            throw e;
+        }
+    }
+
+    /** The name of the node that this directory belongs to; empty if it is new. */
+    public Optional<String> storedNodeName() {
+        return Optional.ofNullable(stored).map(DiskIdentity::nodeName);
+    }
+
+    /**
+     * The id of this disk. For a new directory this method draws the id; the caller then creates the database, and
+     * calls {@link #confirm} before it uses it.
+     */
+    public DiskId claim(String clusterName, String nodeName, RandomGenerator random) {
+        if (stored == null) {
+            DiskIdentity drawn = new DiskIdentity(clusterName, nodeName,
+                    new DiskId(random.nextLong(), random.nextLong()));
+            write(drawn);
+            return drawn.disk();
+        }
+        if (!stored.clusterName().equals(clusterName)) {
+            throw refusal(path, "belongs to cluster \"" + stored.clusterName() + "\", not to \"" + clusterName + "\"");
+        }
+        if (!stored.nodeName().equals(nodeName)) {
+            throw refusal(path, "belongs to node \"" + stored.nodeName() + "\", not to \"" + nodeName + "\"");
+        }
+        return stored.disk();
+    }
+
+    /**
+     * The database is there: from now on the directory is refused without it, for the node forgets with it what it has
+     * promised. A start that ended before has promised nothing, and the next one begins anew.
+     */
+    public void confirm() {
+        if (stored != null) {
+            return;
+        }
+        try {
+            Files.move(path.resolve(DRAWN), path.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
+            Directories.sync(path);
+        } catch (IOException e) {
+            throw refusal(path, "cannot be written: " + describe(e));
+        }
+    }
+
+    /** The path of the database. */
+    public Path database() {
+        return path.resolve(DATABASE);
+    }
+
+    /** Unlocks the directory for another process. */
+    @Override
+    public void close() {
+        closeQuietly(lockFile);
+    }
+
+    private static void lock(Path path, FileChannel lockFile) throws IOException {
+        try {
+            FileLock lock = lockFile.tryLock();
+            if (lock != null) {
+                return;
+            }
+        } catch (OverlappingFileLockException _) {
+            // held by another node of this process: the same answer
+        }
+        throw refusal(path, "is in use by another node");
+    }
+
+    /** Whether a node has used the directory before, or no program has. */
+    private static boolean isOurs(Path path) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return Files.exists(path.resolve(IDENTITY)) || Files.exists(path.resolve(DRAWN))
+                    || entries.allMatch(each -> UNUSED.contains(each.getFileName().toString()));
+        }
+    }
+
+    /**
+     * Only a directory that is a node's is closed, and what the node has in it: settings may name one that other
+     * programs need, like /tmp.
+     */
+    private static void close(Path path, boolean isOurs) throws IOException {
+        if (!isOurs) {
+            LOG.info("data directory {} has files of other programs: its permissions stay as they are", path);
+            return;
+        }
+        try (Stream<Path> database = Files.exists(path.resolve(DATABASE))
+                ? Files.walk(path.resolve(DATABASE))
+                : Stream.empty()) {
+            PrivateFiles.close(path, Stream.concat(Stream.of(LOCK, IDENTITY).map(path::resolve), database));
+        }
+    }
+
+    private static Optional<DiskIdentity> read(Path path) throws IOException {
+        Path file = path.resolve(IDENTITY);
+        if (!Files.exists(file)) {
+            if (Files.exists(path.resolve(DATABASE)) && !Files.exists(path.resolve(DRAWN))) {
+                throw refusal(path, "is damaged: there is a database, but the file \"" + IDENTITY + "\" is missing");
+            }
+            return Optional.empty();
+        }
+        DiskIdentity found;
+        try {
+            found = DiskIdentity.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+        } catch (IllegalArgumentException e) {
+            throw refusal(path, "is damaged or too new: file \"" + IDENTITY + "\": " + e.getMessage());
+        }
+        if (!Files.exists(path.resolve(DATABASE).resolve(NEWEST_STATE))) {
+            throw refusal(path, "is damaged: there is the file \"" + IDENTITY + "\", but no database in \"" + DATABASE
+                    + "\": bring it back (is its volume mounted?), or empty the directory: the node then joins as a"
+                    + " new one or, if it was the only one, begins empty and needs an import of your backup");
+        }
+        return Optional.of(found);
+    }
+
+    private void write(DiskIdentity identity) {
+        try (FileChannel file = FileChannel.open(path.resolve(DRAWN), StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.wrap(identity.text().getBytes(StandardCharsets.ISO_8859_1));
+            while (bytes.hasRemaining()) {
+                file.write(bytes);
+            }
+            file.force(true);
+        } catch (IOException e) {
+            throw refusal(path, "cannot be written: " + describe(e));
+        }
+    }
+
+    private static StorageException refusal(Path path, String problem) {
+        return new StorageException("data directory " + path.toAbsolutePath().normalize() + " " + problem);
+    }
+
+    private static String describe(IOException e) {
+        return e.getClass().getSimpleName() + ": " + e.getMessage();
+    }
+
+    private static void closeQuietly(@Nullable FileChannel file) {
+        if (file != null) {
+            try {
+                file.close();
+            } catch (IOException e) {
+                throw new java.io.UncheckedIOException(e);
+            }
+        }
+    }
+}
