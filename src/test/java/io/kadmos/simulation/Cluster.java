@@ -222,8 +222,8 @@ final class Cluster {
     /** The configurations of a slot that any disk knows of, the newest first. */
     List<Configuration> configurations(Slot slot) {
         Stream<Configuration> known = machines.stream().flatMap(machine -> state(machine, slot).stream())
-                .map(SlotState::succession)
-                .flatMap(succession -> Stream.of(succession.previous(), succession.current()))
+                .map(SlotState::transition)
+                .flatMap(transition -> Stream.of(transition.previous(), transition.current()))
                 .filter(Objects::nonNull);
         return Stream.concat(known, Stream.of(formation.configuration(slot))).distinct()
                 .sorted(Comparator.comparingInt(Configuration::epoch).reversed()).toList();

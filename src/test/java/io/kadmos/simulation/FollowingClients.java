@@ -86,8 +86,8 @@ final class FollowingClients {
 
     private Optional<Version> present(Key key) {
         return cluster.members(key).stream().filter(Machine::isServing)
-                .flatMap(machine -> cluster.durable(machine, key).stream()).map(StoredRecord::outline)
-                .filter(outline -> !outline.tombstone()).findFirst().map(outline -> outline.version());
+                .flatMap(machine -> cluster.durable(machine, key).stream()).map(StoredRecord::header)
+                .filter(header -> !header.tombstone()).findFirst().map(header -> header.version());
     }
 
     /** One client, and what it knows. */

@@ -70,11 +70,11 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
         }
         StoredRecord sameBallot = byBallot.putIfAbsent(new Accepted(key, after.accepted()), after);
         if (sameBallot != null && !sameBallot.equals(after)) {
-            findings.add(key, "two records at one ballot: " + sameBallot.outline() + " and " + after.outline());
+            findings.add(key, "two records at one ballot: " + sameBallot.header() + " and " + after.header());
         }
-        StoredRecord sameVersion = byVersion.putIfAbsent(new Written(key, after.outline().version()), after);
+        StoredRecord sameVersion = byVersion.putIfAbsent(new Written(key, after.header().version()), after);
         if (sameVersion != null && !isSameValue(sameVersion, after)) {
-            findings.add(key, "two values of one version: " + sameVersion.outline() + " and " + after.outline());
+            findings.add(key, "two values of one version: " + sameVersion.header() + " and " + after.header());
         }
     }
 
@@ -98,23 +98,23 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
     }
 
     private static boolean isAtLeast(StoredRecord row, Version version) {
-        return row.outline().version().compareTo(version) >= 0 || isBeyondMemory(row, version)
-                || row.outline().lineage().newest().stream().anyMatch(each -> each.version().equals(version));
+        return row.header().version().compareTo(version) >= 0 || isBeyondMemory(row, version)
+                || row.header().history().newest().stream().anyMatch(each -> each.version().equals(version));
     }
 
     /** Whether a row holds a write or something that came after it. */
     private static boolean hasSeen(StoredRecord row, OpId op, Version version) {
-        return row.outline().version().equals(version) || row.outline().lineage().find(op).isPresent()
+        return row.header().version().equals(version) || row.header().history().find(op).isPresent()
                 || isBeyondMemory(row, version);
     }
 
     private static boolean isBeyondMemory(StoredRecord row, Version version) {
-        return row.outline().lineage().newest().size() == WriteHistory.REMEMBERED
+        return row.header().history().newest().size() == WriteHistory.REMEMBERED
                 && Long.compareUnsigned(row.accepted().hlc(), version.hlc()) > 0;
     }
 
     private static boolean isSameValue(StoredRecord a, StoredRecord b) {
-        return a.body().equals(b.body()) && a.outline().tombstone() == b.outline().tombstone()
-                && a.outline().expiresAtMillis() == b.outline().expiresAtMillis();
+        return a.body().equals(b.body()) && a.header().tombstone() == b.header().tombstone()
+                && a.header().expiresAtMillis() == b.header().expiresAtMillis();
     }
 }

@@ -202,7 +202,7 @@ final class Simulation {
         for (Key key : workload.history().keys()) {
             if (!areCopiesEqual(key)) {
                 world.findings().add(key, "copies differ " + LIVENESS_BOUND + " after healing: " + copies(key).stream()
-                        .map(copy -> copy.map(record -> record.outline().accepted().toString()).orElse("none"))
+                        .map(copy -> copy.map(record -> record.header().accepted().toString()).orElse("none"))
                         .toList());
             }
         }

@@ -99,7 +99,7 @@ final class SlotInvariants implements Consumer<RowWrite> {
     }
 
     private void beginsWhenSealed(String where, Slot slot, SlotState after) {
-        Configuration previous = after.succession().previous();
+        Configuration previous = after.transition().previous();
         if (previous == null) {
             return;
         }

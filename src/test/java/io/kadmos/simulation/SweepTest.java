@@ -99,6 +99,6 @@ class SweepTest {
 
     private static long unburied(Scenario nodes, List<Key> keys) {
         return keys.stream().filter(key -> nodes.cluster().durable(nodes.machine(0), key)
-                .filter(record -> !record.outline().tombstone()).isPresent()).count();
+                .filter(record -> !record.header().tombstone()).isPresent()).count();
     }
 }

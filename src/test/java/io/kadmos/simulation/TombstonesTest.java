@@ -64,7 +64,7 @@ class TombstonesTest {
         three.pass(Duration.ofSeconds(3));
         three.network().heal(without);
         three.until(() -> three.cluster().durable(three.machine(2), Key.of(keys.getFirst()))
-                .filter(record -> record.outline().tombstone()).isPresent());
+                .filter(record -> record.header().tombstone()).isPresent());
     }
 
     /** After a start the time of all slots comes at one moment. */

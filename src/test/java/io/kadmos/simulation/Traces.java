@@ -38,12 +38,12 @@ final class Traces {
 
     /** A record is handed to a disk. */
     void seen(StoredRecord record) {
-        List<AppliedOp> newest = record.outline().lineage().newest();
+        List<AppliedOp> newest = record.header().history().newest();
         if (!newest.isEmpty()) {
-            places.put(newest.getFirst().op(), record.outline().lineage().chainCount());
+            places.put(newest.getFirst().op(), record.header().history().chainCount());
         }
-        if (!record.outline().tombstone()) {
-            Values.attemptOf(record.body()).ifPresent(attempt -> writers.put(record.outline().version(), attempt));
+        if (!record.header().tombstone()) {
+            Values.attemptOf(record.body()).ifPresent(attempt -> writers.put(record.header().version(), attempt));
         }
     }
 

@@ -25,9 +25,9 @@ public class RowsBenchmark {
     private int next;
 
     public RowsBenchmark() {
-        NodeMetadata facts = new NodeMetadata(disk);
-        facts.load(_ -> {});
-        PromiseCeiling ceiling = new PromiseCeiling(facts, new ManualLoop());
+        NodeMetadata metadata = new NodeMetadata(disk);
+        metadata.load(_ -> {});
+        PromiseCeiling ceiling = new PromiseCeiling(metadata, new ManualLoop());
         rows = new Rows(disk, ceiling, CACHE_BYTES, _ -> {});
         rows.start(_ -> {});
         ceiling.cover(RECORD.accepted().hlc(), () -> {});

@@ -23,8 +23,8 @@ public record ConfigurationQuestion(Slot slot, Id target) implements Question<Co
 
     @Override
     public Optional<Reply<ConfigurationTransition>> read(Response response) {
-        return response instanceof Response.SlotFound(var succession, var closest)
-                ? Optional.of(new Reply<>(closest, succession))
+        return response instanceof Response.SlotFound(var transition, var closest)
+                ? Optional.of(new Reply<>(closest, transition))
                 : Optional.empty();
     }
 

@@ -196,8 +196,8 @@ final class Handshake {
 
     /** A restore spreads with every handshake, so it reaches nodes that were down or join later (protocol.md R24). */
     private void learnRestore(Introduction theirs) {
-        if (theirs.isRestored() && !context.facts().isRestored()) {
-            context.facts().rememberRestored(() -> {});
+        if (theirs.isRestored() && !context.metadata().isRestored()) {
+            context.metadata().rememberRestored(() -> {});
         }
     }
 

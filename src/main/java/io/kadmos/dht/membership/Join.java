@@ -74,7 +74,7 @@ final class Join {
     }
 
     void start() {
-        context.facts().peers().forEach(hello::greet);
+        context.metadata().peers().forEach(hello::greet);
         seek();
     }
 
@@ -108,7 +108,7 @@ final class Join {
 
     private void seek() {
         context.seeds().resolve(this::greetSeeds);
-        rememberPeers(context.facts());
+        rememberPeers(context.metadata());
         if (book.heardCount() == 0) {
             hasJoined = false;
         } else {
@@ -131,11 +131,11 @@ final class Join {
     }
 
     /** Remembers peers to greet at the next start. They must answer again before they count as known. */
-    private void rememberPeers(NodeMetadata facts) {
+    private void rememberPeers(NodeMetadata metadata) {
         List<Contact> heard = book.peers().stream().filter(peer -> !peer.isSuspect()).map(Peer::contact)
                 .limit(NodeMetadata.MAX_PEERS).toList();
-        if (!heard.isEmpty() && !heard.equals(facts.peers())) {
-            facts.rememberPeers(heard);
+        if (!heard.isEmpty() && !heard.equals(metadata.peers())) {
+            metadata.rememberPeers(heard);
         }
     }
 

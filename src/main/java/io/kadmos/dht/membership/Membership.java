@@ -248,7 +248,7 @@ public final class Membership {
 
     /** Whether the cluster has imported a backup of another cluster (protocol.md R24). */
     public boolean isRestored() {
-        return context.facts().isRestored();
+        return context.metadata().isRestored();
     }
 
     /** Records that the cluster imports a backup of another cluster, and notifies the other nodes. */

@@ -34,7 +34,7 @@ final class RestoreAnnouncement {
     }
 
     void start() {
-        context.facts().rememberRestored(this::notifyPeers);
+        context.metadata().rememberRestored(this::notifyPeers);
     }
 
     private void notifyPeers() {

@@ -31,14 +31,14 @@ final class Bounds {
     }
 
     /** Checks the numbers of an outline, which this node counts on from and makes times of (protocol.md W14). */
-    static void outline(RecordHeader outline) {
-        reading(outline.accepted().hlc());
-        reading(outline.version().hlc());
-        outline.lineage().newest().forEach(applied -> reading(applied.version().hlc()));
-        if (outline.lineage().chainCount() > MAX_CHAIN || outline.expiresAtMillis() < 0
-                || outline.expiresAtMillis() > HybridClock.time(HybridClock.MAX_READING).toEpochMilli()) {
-            throw new IllegalArgumentException("a chain of " + outline.lineage().chainCount() + " writes, expiry "
-                    + outline.expiresAtMillis());
+    static void header(RecordHeader header) {
+        reading(header.accepted().hlc());
+        reading(header.version().hlc());
+        header.history().newest().forEach(applied -> reading(applied.version().hlc()));
+        if (header.history().chainCount() > MAX_CHAIN || header.expiresAtMillis() < 0
+                || header.expiresAtMillis() > HybridClock.time(HybridClock.MAX_READING).toEpochMilli()) {
+            throw new IllegalArgumentException("a chain of " + header.history().chainCount() + " writes, expiry "
+                    + header.expiresAtMillis());
         }
     }
 

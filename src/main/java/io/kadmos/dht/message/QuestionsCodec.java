@@ -26,15 +26,15 @@ final class QuestionsCodec {
             RequestCodec.write(question, out.u8(question.type().code()));
             return;
         }
-        ConfigurationTransition succession = taking.succession();
-        Configuration previous = succession.previous();
-        if (previous != null && isAlike(previous, succession.current())) {
-            out.u8(ALIKE).slot(taking.slot()).u32(previous.epoch()).u32(succession.epoch())
+        ConfigurationTransition transition = taking.transition();
+        Configuration previous = transition.previous();
+        if (previous != null && isAlike(previous, transition.current())) {
+            out.u8(ALIKE).slot(taking.slot()).u32(previous.epoch()).u32(transition.epoch())
                     .optional(after, Writer::key);
         } else {
             RequestCodec.write(question, out.u8(question.type().code()));
         }
-        before = succession;
+        before = transition;
     }
 
     private boolean isAlike(Configuration previous, Configuration current) {
@@ -52,7 +52,7 @@ final class QuestionsCodec {
             case LIST_ROWS -> (RowsQuestion) RequestCodec.read(type, in);
             case LIST_TAKEOVER -> {
                 ListTakeover question = (ListTakeover) RequestCodec.read(type, in);
-                before = question.taking().succession();
+                before = question.taking().transition();
                 yield question;
             }
             default -> throw new IllegalArgumentException(type.typeName() + " asks for no rows");
@@ -66,8 +66,8 @@ final class QuestionsCodec {
         }
         Slot slot = in.slot();
         Configuration previous = new Configuration(in.u32(), first.previous().members());
-        ConfigurationTransition succession = new ConfigurationTransition(previous, new Configuration(in.u32(), first.current().members()));
-        Bounds.epoch(succession.epoch());
-        return new ListTakeover(new SlotTransition(slot, succession), in.optional(Reader::key));
+        ConfigurationTransition transition = new ConfigurationTransition(previous, new Configuration(in.u32(), first.current().members()));
+        Bounds.epoch(transition.epoch());
+        return new ListTakeover(new SlotTransition(slot, transition), in.optional(Reader::key));
     }
 }

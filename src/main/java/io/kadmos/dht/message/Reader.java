@@ -133,14 +133,14 @@ final class Reader {
         return ConfigurationCodec.readMember(buffer);
     }
 
-    ConfigurationTransition succession() {
-        ConfigurationTransition succession = ConfigurationCodec.readSuccession(buffer);
-        Bounds.epoch(succession.epoch());
-        return succession;
+    ConfigurationTransition transition() {
+        ConfigurationTransition transition = ConfigurationCodec.readTransition(buffer);
+        Bounds.epoch(transition.epoch());
+        return transition;
     }
 
-    SlotTransition slotSuccession() {
-        return new SlotTransition(slot(), succession());
+    SlotTransition slotTransition() {
+        return new SlotTransition(slot(), transition());
     }
 
     Decree decree() {
@@ -159,8 +159,8 @@ final class Reader {
         return ballot;
     }
 
-    RecordHeader outline() {
-        return checked(RecordCodec.readOutline(buffer));
+    RecordHeader header() {
+        return checked(RecordCodec.readHeader(buffer));
     }
 
     Body body() {
@@ -169,13 +169,13 @@ final class Reader {
 
     StoredRecord stored() {
         StoredRecord record = RecordCodec.readRecord(buffer);
-        checked(record.outline());
+        checked(record.header());
         return record;
     }
 
     Summary summary() {
         Summary summary = RecordCodec.readSummary(buffer);
-        checked(summary.outline());
+        checked(summary.header());
         return summary;
     }
 
@@ -198,9 +198,9 @@ final class Reader {
         return length;
     }
 
-    private static RecordHeader checked(RecordHeader outline) {
-        Bounds.outline(outline);
-        return outline;
+    private static RecordHeader checked(RecordHeader header) {
+        Bounds.header(header);
+        return header;
     }
 
     private byte[] bytes(int length, int limit) {

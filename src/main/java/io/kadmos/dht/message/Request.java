@@ -268,11 +268,11 @@ public sealed interface Request extends Message {
      * them are durable before the answer (protocol.md C5). From then on the node's replica refuses every message about
      * data of an older epoch (protocol.md C3). Answer: {@link Response.Standings}.
      */
-    record TellSuccessions(List<SlotTransition> successions) implements Request {
+    record TellSuccessions(List<SlotTransition> transitions) implements Request {
 
         /** Copies the successions and checks their number. */
         public TellSuccessions {
-            successions = Bounds.atMost(MAX_BATCH, successions, "successions");
+            transitions = Bounds.atMost(MAX_BATCH, transitions, "successions");
         }
     }
 

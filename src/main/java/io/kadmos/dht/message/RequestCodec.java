@@ -59,10 +59,10 @@ final class RequestCodec {
             case ListRows(var where, var after) -> out.where(where).optional(after, Writer::key);
             case PrepareChange(var slots, var ballot) -> out.list(slots, Writer::where).ballot(ballot);
             case AcceptChange(var slots, var decree) -> out.list(slots, Writer::where).decree(decree);
-            case TellSuccessions(var successions) -> out.list(successions, Writer::slotSuccession);
+            case TellSuccessions(var transitions) -> out.list(transitions, Writer::slotTransition);
             case CompareConfigurations(var digests) -> out.list(digests, Writer::u64);
             case WarmUp(var slots, var members) -> out.list(slots, Writer::where).list(members, Writer::member);
-            case ListTakeover(var taking, var after) -> out.slotSuccession(taking).optional(after, Writer::key);
+            case ListTakeover(var taking, var after) -> out.slotTransition(taking).optional(after, Writer::key);
             case FetchRecords(var where, var keys) -> out.where(where).list(keys, Writer::key);
             case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
@@ -95,12 +95,12 @@ final class RequestCodec {
             case ASK_FORMATION -> new AskFormation();
             case PREPARE_CHANGE -> new PrepareChange(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
             case ACCEPT_CHANGE -> new AcceptChange(in.list(Request.MAX_BATCH, Reader::where), in.decree());
-            case TELL_SUCCESSIONS -> new TellSuccessions(in.list(Request.MAX_BATCH, Reader::slotSuccession));
+            case TELL_SUCCESSIONS -> new TellSuccessions(in.list(Request.MAX_BATCH, Reader::slotTransition));
             case COMPARE_CONFIGURATIONS ->
                 new CompareConfigurations(in.list(CompareConfigurations.MAX_GROUPS, Reader::u64));
             case WARM_UP -> new WarmUp(in.list(Request.MAX_BATCH, Reader::where),
                     in.list(Configuration.MAX_MEMBERS, Reader::member));
-            case LIST_TAKEOVER -> new ListTakeover(in.slotSuccession(), in.optional(Reader::key));
+            case LIST_TAKEOVER -> new ListTakeover(in.slotTransition(), in.optional(Reader::key));
             case FETCH_RECORDS -> new FetchRecords(in.where(), in.list(Response.Rows.MAX_ROWS, Reader::key));
             case COMPARE_DISK -> new CompareDisk(in.disk(), in.disk(), in.u64());
             case ASK_ROUTING_TABLE -> new AskRoutingTable();

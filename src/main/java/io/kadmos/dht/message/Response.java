@@ -82,7 +82,7 @@ public sealed interface Response extends Message {
      * Answers {@link Request.FindSlot}: the newest succession that the answerer knows, if any, and the contacts closest
      * to the slot's point, nearest first.
      */
-    record SlotFound(@Nullable ConfigurationTransition succession, List<Contact> closest) implements Response {
+    record SlotFound(@Nullable ConfigurationTransition transition, List<Contact> closest) implements Response {
 
         /** Copies the contacts and checks their number. */
         public SlotFound {
@@ -145,10 +145,10 @@ public sealed interface Response extends Message {
     /**
      * Answers {@link Request.Query}: the record of the key, which is durable.
      *
-     * @param outline null where the replica holds no record of the key
+     * @param header null where the replica holds no record of the key
      * @param body null where there is no record, or where the question wants no body of this size
      */
-    record Current(@Nullable RecordHeader outline, @Nullable Body body) implements Response {}
+    record Current(@Nullable RecordHeader header, @Nullable Body body) implements Response {}
 
     /**
      * Answers {@link Request.Prepare}: the replica promises not to take part in lower ballots (protocol.md R2), and
@@ -157,7 +157,7 @@ public sealed interface Response extends Message {
      * @param full whether the disk is above its high-water mark, so that the gateway applies no write that needs more
      *     space
      */
-    record Promised(@Nullable RecordHeader outline, @Nullable Body body, boolean full) implements Response {}
+    record Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full) implements Response {}
 
     /** Answers {@link Request.Accept}: the record is accepted and durable at the answerer. */
     record Accepted() implements Response {}
@@ -236,11 +236,11 @@ public sealed interface Response extends Message {
      *
      * @param more whether there are more of them than one answer takes
      */
-    record Successions(List<SlotTransition> successions, boolean more) implements Response {
+    record Successions(List<SlotTransition> transitions, boolean more) implements Response {
 
         /** Copies the successions and checks their number. */
         public Successions {
-            successions = Bounds.atMost(Request.MAX_BATCH, successions, "successions");
+            transitions = Bounds.atMost(Request.MAX_BATCH, transitions, "successions");
         }
     }
 

@@ -53,23 +53,23 @@ final class ResponseCodec {
             case PathProbed(var paddingBytes) -> out.padding(paddingBytes);
             case DiskSeen(var edits) -> out.u64(edits);
             case Nodes(var closest) -> out.list(closest, Writer::contact);
-            case SlotFound(var succession, var closest) ->
-                out.optional(succession, Writer::succession).list(closest, Writer::contact);
+            case SlotFound(var transition, var closest) ->
+                out.optional(transition, Writer::transition).list(closest, Writer::contact);
             case Blank(var disk) -> out.disk(disk);
             case AlreadyFormed(var formation) -> out.formation(formation);
             case Disagrees(_, var reason) -> out.text(reason);
-            case Current(var outline, var body) ->
-                out.optional(outline, Writer::outline).optional(body, Writer::body);
-            case Promised(var outline, var body, var full) ->
-                out.optional(outline, Writer::outline).optional(body, Writer::body).flag(full);
+            case Current(var header, var body) ->
+                out.optional(header, Writer::header).optional(body, Writer::body);
+            case Promised(var header, var body, var full) ->
+                out.optional(header, Writer::header).optional(body, Writer::body).flag(full);
             case DifferingSlots(var slots) -> out.list(slots, Writer::slot);
             case Rows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);
             case SalvagedRows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);
             case Outbid(var promised) -> out.ballot(promised);
             case ChangeVerdicts(var verdicts) -> out.list(verdicts, VerdictCodec::write);
             case Standings(var standings) -> out.list(standings, ResponseCodec::writeStanding);
-            case Successions(var successions, var more) ->
-                out.list(successions, Writer::slotSuccession).flag(more);
+            case Successions(var transitions, var more) ->
+                out.list(transitions, Writer::slotTransition).flag(more);
             case Warm(var slots) -> out.list(slots, Writer::slot);
             case TakeoverPage(var active, var rows, var damaged, var more, _) ->
                 out.flag(active).list(rows, ResponseCodec::writeRow).list(damaged, Writer::key).flag(more);
@@ -81,7 +81,7 @@ final class ResponseCodec {
             case Records(var records) -> out.list(records, ResponseCodec::writeRecord);
             case RoutingTable(var report) -> RoutingReportCodec.write(out, report);
             case Surveyed(var slots) -> out.list(slots, ResponseCodec::writeSurvey);
-            case WrongEpoch(var newer) -> out.succession(newer);
+            case WrongEpoch(var newer) -> out.transition(newer);
             case Accepted(), Released(), DisksGivenUp(), NotActive(), Damaged(), Busy(), Unsupported() -> {
                 // These have no fields.
             }
@@ -94,13 +94,13 @@ final class ResponseCodec {
             case PONG -> new Pong(in.u64());
             case PATH_PROBED -> new PathProbed(in.padding());
             case NODES -> new Nodes(in.list(Response.MAX_CONTACTS, Reader::contact));
-            case SLOT_FOUND -> new SlotFound(in.optional(Reader::succession),
+            case SLOT_FOUND -> new SlotFound(in.optional(Reader::transition),
                     in.list(Response.MAX_CONTACTS, Reader::contact));
             case BLANK -> new Blank(in.disk());
             case ALREADY_FORMED -> new AlreadyFormed(in.formation());
             case DISAGREES -> new Disagrees(in.text(MAX_REASON_BYTES));
-            case CURRENT -> new Current(in.optional(Reader::outline), in.optional(Reader::body));
-            case PROMISED -> new Promised(in.optional(Reader::outline), in.optional(Reader::body), in.flag());
+            case CURRENT -> new Current(in.optional(Reader::header), in.optional(Reader::body));
+            case PROMISED -> new Promised(in.optional(Reader::header), in.optional(Reader::body), in.flag());
             case ACCEPTED -> new Accepted();
             case DIFFERING_SLOTS -> new DifferingSlots(in.list(Request.CompareSlots.MAX_SLOTS, Reader::slot));
             case ROWS -> new Rows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
@@ -108,7 +108,7 @@ final class ResponseCodec {
                 new SalvagedRows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
             case CHANGE_VERDICTS -> new ChangeVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
             case STANDINGS -> new Standings(in.list(Request.MAX_BATCH, ResponseCodec::readStanding));
-            case SUCCESSIONS -> new Successions(in.list(Request.MAX_BATCH, Reader::slotSuccession), in.flag());
+            case SUCCESSIONS -> new Successions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
             case WARM -> new Warm(in.list(Request.MAX_BATCH, Reader::slot));
             case TAKEOVER_PAGE -> new TakeoverPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
                     in.list(Rows.MAX_ROWS, Reader::key), in.flag(), Cutoff.NONE);
@@ -125,7 +125,7 @@ final class ResponseCodec {
             case RELEASED -> new Released();
             case DISKS_GIVEN_UP -> new DisksGivenUp();
             case OUTBID -> new Outbid(in.ballot());
-            case WRONG_EPOCH -> new WrongEpoch(in.succession());
+            case WRONG_EPOCH -> new WrongEpoch(in.transition());
             case NOT_ACTIVE -> new NotActive();
             case DAMAGED -> new Damaged();
             case BUSY -> new Busy();
@@ -182,12 +182,12 @@ final class ResponseCodec {
     }
 
     private static void writeSurvey(Writer out, SlotSurvey survey) {
-        out.slot(survey.slot()).succession(survey.succession()).choice(Writer.REPLICAS, survey.replica())
+        out.slot(survey.slot()).transition(survey.transition()).choice(Writer.REPLICAS, survey.replica())
                 .u32(survey.replicaEpoch());
     }
 
     private static SlotSurvey readSurvey(Reader in) {
-        return new SlotSurvey(in.slot(), in.succession(), in.choice(Writer.REPLICAS), in.u32());
+        return new SlotSurvey(in.slot(), in.transition(), in.choice(Writer.REPLICAS), in.u32());
     }
 
     private static void writeRecord(Writer out, KeyedRecord keyed) {

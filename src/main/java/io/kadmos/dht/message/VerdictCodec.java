@@ -15,7 +15,7 @@ final class VerdictCodec {
         switch (verdict) {
             case ChangeVerdict.Granted(var _, var accepted) -> out.u8(GRANTED).optional(accepted, Writer::decree);
             case ChangeVerdict.Outbid(var _, var promised) -> out.u8(OUTBID).ballot(promised);
-            case ChangeVerdict.Moved(var _, var newer) -> out.u8(MOVED).succession(newer);
+            case ChangeVerdict.Moved(var _, var newer) -> out.u8(MOVED).transition(newer);
             case ChangeVerdict.NoSay(var _) -> out.u8(NO_SAY);
         }
     }
@@ -26,7 +26,7 @@ final class VerdictCodec {
         return switch (tag) {
             case GRANTED -> new ChangeVerdict.Granted(slot, in.optional(Reader::decree));
             case OUTBID -> new ChangeVerdict.Outbid(slot, in.ballot());
-            case MOVED -> new ChangeVerdict.Moved(slot, in.succession());
+            case MOVED -> new ChangeVerdict.Moved(slot, in.transition());
             case NO_SAY -> new ChangeVerdict.NoSay(slot);
             default -> throw new IllegalArgumentException("verdict " + tag);
         };

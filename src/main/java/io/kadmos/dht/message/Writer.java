@@ -166,13 +166,13 @@ final class Writer {
         return this;
     }
 
-    Writer succession(ConfigurationTransition succession) {
-        ConfigurationCodec.write(succession, room(ConfigurationCodec.size(succession)));
+    Writer transition(ConfigurationTransition transition) {
+        ConfigurationCodec.write(transition, room(ConfigurationCodec.size(transition)));
         return this;
     }
 
-    Writer slotSuccession(SlotTransition known) {
-        return slot(known.slot()).succession(known.succession());
+    Writer slotTransition(SlotTransition known) {
+        return slot(known.slot()).transition(known.transition());
     }
 
     Writer decree(Decree decree) {
@@ -190,8 +190,8 @@ final class Writer {
         return this;
     }
 
-    Writer outline(RecordHeader outline) {
-        RecordCodec.write(outline, room(RecordCodec.size(outline)));
+    Writer header(RecordHeader header) {
+        RecordCodec.write(header, room(RecordCodec.size(header)));
         return this;
     }
 

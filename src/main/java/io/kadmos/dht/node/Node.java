@@ -74,9 +74,9 @@ public final class Node {
         CompletableFuture<Void> started = new CompletableFuture<>();
         loop.execute(() -> {
             WatchedDisk disk = new WatchedDisk(ports.disk(), loop, settings.slots().replaceAfter());
-            NodeMetadata facts = new NodeMetadata(disk);
-            facts.load(problem -> unless(problem, started, () -> {
-                RunningNode node = new RunningNode(settings, ports, disk, identity, facts, events);
+            NodeMetadata metadata = new NodeMetadata(disk);
+            metadata.load(problem -> unless(problem, started, () -> {
+                RunningNode node = new RunningNode(settings, ports, disk, identity, metadata, events);
                 node.start(trouble -> unless(trouble, started, () -> {
                     running = node;
                     started.complete(null);

@@ -41,7 +41,7 @@ final class RegisterParts {
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
             RegisterSettings settings, Membership membership) {
         ReplicaContext replica = new ReplicaContext(context.self(), context.table(), context.rows(), ceiling,
-                context.cutoffs());
+                context.closedTimestamps());
         client = new RegisterClient(context, slots.locator(), members, settings, membership.time()::trusted,
                 membership::isRestored);
         ranges = new RangeClient(client, settings, slots::compareConfigurations);

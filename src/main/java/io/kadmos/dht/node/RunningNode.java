@@ -38,7 +38,7 @@ import io.kadmos.dht.storage.WatchedDisk;
 final class RunningNode {
 
     private final EventLoop loop;
-    private final NodeMetadata facts;
+    private final NodeMetadata metadata;
     private final WatchedDisk disk;
     private final StoredState stored;
     private final Channel channel;
@@ -50,18 +50,18 @@ final class RunningNode {
     private final NodeOperations operations;
 
     RunningNode(NodeSettings settings, NodePorts ports, WatchedDisk disk, NodeIdentity identity,
-            NodeMetadata facts, Consumer<NodeEvent> events) {
+            NodeMetadata metadata, Consumer<NodeEvent> events) {
         this.loop = ports.loop();
-        this.facts = facts;
+        this.metadata = metadata;
         this.disk = disk;
         Member member = new Member(Id.ofNode(identity.clusterName(), identity.nodeName()), identity.disk());
-        LocalNode self = new LocalNode(identity.clusterName(), identity.nodeName(), member, facts.incarnation(),
+        LocalNode self = new LocalNode(identity.clusterName(), identity.nodeName(), member, metadata.incarnation(),
                 identity.advertised(), identity.release(), ports.random().nextLong());
-        HybridClock clock = new HybridClock(facts.promiseCeiling());
-        PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
+        HybridClock clock = new HybridClock(metadata.promiseCeiling());
+        PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         Rows rows = new Rows(disk, ceiling, settings.registers().rowCacheBytes(), events);
         SlotTable table = new SlotTable(self.asMember(), new SlotStates(disk), rows,
-                new DiskTrust(self.asMember(), facts.unconfirmedEdits()));
+                new DiskTrust(self.asMember(), metadata.unconfirmedEdits()));
         stored = new StoredState(rows, table, new PeerWriteWatermarks(disk, loop));
         Credentials credentials = new Credentials(identity.clusterName(), self.id(), identity.keyring());
         WrongSecretWatch wrongSecrets = new WrongSecretWatch(loop);
@@ -70,7 +70,7 @@ final class RunningNode {
         rpc = new Rpc(channel, loop, ports.random(), clock, events);
         membership = new Membership(self, settings.forming(), settings.membership(), settings.kademlia(),
                 new MembershipContext(new LookupDriver.Context(rpc, rpc::patience, loop), ports.seeds(),
-                        facts, ports.random(), channel.smallMessageBytes()),
+                        metadata, ports.random(), channel.smallMessageBytes()),
                 events);
         channel.onStranger(membership::challenge);
         rpc.onContest(membership::hasLost, membership::challenge);
@@ -80,10 +80,10 @@ final class RunningNode {
         participation = new Participation(self, membership, table, events);
         MemberCalls calls = new MemberCalls(rpc, loop, membership::contactOrOwn);
         SlotContext context = new SlotContext(table, rows,
-                new ClosedTimestamps(facts, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
+                new ClosedTimestamps(metadata, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
                 clock, settings.slots(), events);
         slots = new SlotParts(context, membership, rpc,
-                new RollbackDetector.OwnDisk(disk, facts, stored.marks()), participation::rolledBack);
+                new RollbackDetector.OwnDisk(disk, metadata, stored.watermarks()), participation::rolledBack);
         registers = new RegisterParts(context, slots,
                 new PreferredMembers(self.id(), calls, rpc, membership::isSuspect), ceiling, settings.registers(),
                 membership);
@@ -108,7 +108,7 @@ final class RunningNode {
                         participation::contested, this::entered));
                 slots.start();
                 registers.start();
-                stored.rows().keyOrder().start(loop, facts.incarnation());
+                stored.rows().keyOrder().start(loop, metadata.incarnation());
                 disk.watch(participation::diskIs);
             }
             started.accept(problem);

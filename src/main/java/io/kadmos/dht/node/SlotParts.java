@@ -45,7 +45,7 @@ final class SlotParts {
     private final Retirement retirement;
     private final ConfigurationGossip gossip;
     private final SlotLocator locator;
-    private final PeerWriteWatermarks marks;
+    private final PeerWriteWatermarks watermarks;
     private final Rebalancing rebalancing;
     private final Releases releases;
     private final Drain drain;
@@ -72,17 +72,17 @@ final class SlotParts {
         tombstones = new TombstoneCollection(context);
         warmUps = new WarmUps(context, incoming);
         takeovers = new Takeovers(context, incoming, this::activated);
-        retirement = new Retirement(context, storage.facts(), warmUps, outgoing::slotDone);
+        retirement = new Retirement(context, storage.metadata(), warmUps, outgoing::slotDone);
         gossip = new ConfigurationGossip(context, membership::contacts, rpc);
         locator = new SlotLocator(context.table(), membership);
-        marks = storage.marks();
-        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, marks::isGivenUp);
+        watermarks = storage.watermarks();
+        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, watermarks::isGivenUp);
         releases = new Releases(context, rebalancing::proposed);
         drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::lookSoon);
-        recoveryServer = new RecoveryServer(context.table(), storage.marks());
+        recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
         recovery = new Recovery(context, membership);
         witnesses = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
-        solitude = new SoleReplicaCheck(context, storage.facts(), gossip);
+        solitude = new SoleReplicaCheck(context, storage.metadata(), gossip);
         context.table().onChange(slot -> {
             takeovers.changed(slot);
             witnesses.changed(slot);
@@ -139,7 +139,7 @@ final class SlotParts {
 
     /** Whether an operator gave up the disk of a member. */
     boolean isGivenUp(Member member) {
-        return marks.isGivenUp(member);
+        return watermarks.isGivenUp(member);
     }
 
     /** What this node knows of every slot. */

@@ -9,12 +9,12 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.StorageException;
 
 /** What a node keeps on its disk besides its facts: rows, slot states and disk marks. Event loop only. */
-record StoredState(Rows rows, SlotTable table, PeerWriteWatermarks marks) {
+record StoredState(Rows rows, SlotTable table, PeerWriteWatermarks watermarks) {
 
     /** Reads the three parts, one after the other, and tells once whether the disk can be trusted. */
     void load(Consumer<Optional<StorageException>> loaded) {
         rows.start(problem -> unless(problem, loaded,
-                () -> table.load(trouble -> unless(trouble, loaded, () -> marks.load(loaded)))));
+                () -> table.load(trouble -> unless(trouble, loaded, () -> watermarks.load(loaded)))));
     }
 
     private static void unless(Optional<StorageException> problem, Consumer<Optional<StorageException>> loaded,

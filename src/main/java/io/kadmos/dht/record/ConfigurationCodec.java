@@ -47,23 +47,23 @@ public final class ConfigurationCodec {
     }
 
     /** The bytes that a succession takes. */
-    public static int size(ConfigurationTransition succession) {
-        Configuration previous = succession.previous();
-        return 1 + (previous == null ? 0 : size(previous)) + size(succession.current());
+    public static int size(ConfigurationTransition transition) {
+        Configuration previous = transition.previous();
+        return 1 + (previous == null ? 0 : size(previous)) + size(transition.current());
     }
 
     /** Appends a succession. */
-    public static void write(ConfigurationTransition succession, ByteBuffer out) {
-        Configuration previous = succession.previous();
+    public static void write(ConfigurationTransition transition, ByteBuffer out) {
+        Configuration previous = transition.previous();
         out.put((byte) (previous == null ? 0 : 1));
         if (previous != null) {
             write(previous, out);
         }
-        write(succession.current(), out);
+        write(transition.current(), out);
     }
 
     /** Reads a succession. */
-    public static ConfigurationTransition readSuccession(ByteBuffer in) {
+    public static ConfigurationTransition readTransition(ByteBuffer in) {
         Configuration previous = in.get() == 0 ? null : readConfiguration(in);
         return new ConfigurationTransition(previous, readConfiguration(in));
     }

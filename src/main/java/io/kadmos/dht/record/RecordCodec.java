@@ -42,43 +42,43 @@ public final class RecordCodec {
 
     /** The bytes that a record takes. */
     public static int size(StoredRecord stored) {
-        return size(stored.outline()) + (stored.outline().tombstone() ? 0 : size(stored.body()));
+        return size(stored.header()) + (stored.header().tombstone() ? 0 : size(stored.body()));
     }
 
     /** Appends a record. */
     public static void write(StoredRecord stored, ByteBuffer out) {
-        write(stored.outline(), out);
-        if (!stored.outline().tombstone()) {
+        write(stored.header(), out);
+        if (!stored.header().tombstone()) {
             write(stored.body(), out);
         }
     }
 
     /** Reads a record. */
     public static StoredRecord readRecord(ByteBuffer in) {
-        RecordHeader outline = readOutline(in);
-        return new StoredRecord(outline, outline.tombstone() ? Body.NONE : readBody(in));
+        RecordHeader header = readHeader(in);
+        return new StoredRecord(header, header.tombstone() ? Body.NONE : readBody(in));
     }
 
     /** The bytes that an outline takes. */
-    public static int size(RecordHeader outline) {
-        int expiryBytes = outline.expiresAtMillis() == RecordHeader.NEVER ? 0 : Long.BYTES;
-        return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(outline.lineage());
+    public static int size(RecordHeader header) {
+        int expiryBytes = header.expiresAtMillis() == RecordHeader.NEVER ? 0 : Long.BYTES;
+        return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(header.history());
     }
 
     /** Appends an outline. */
-    public static void write(RecordHeader outline, ByteBuffer out) {
-        boolean expires = outline.expiresAtMillis() != RecordHeader.NEVER;
-        out.put((byte) ((outline.tombstone() ? TOMBSTONE : 0) | (expires ? EXPIRES : 0)));
-        write(outline.accepted(), out);
-        write(outline.version(), out);
+    public static void write(RecordHeader header, ByteBuffer out) {
+        boolean expires = header.expiresAtMillis() != RecordHeader.NEVER;
+        out.put((byte) ((header.tombstone() ? TOMBSTONE : 0) | (expires ? EXPIRES : 0)));
+        write(header.accepted(), out);
+        write(header.version(), out);
         if (expires) {
-            out.putLong(outline.expiresAtMillis());
+            out.putLong(header.expiresAtMillis());
         }
-        write(outline.lineage(), out);
+        write(header.history(), out);
     }
 
     /** Reads an outline. */
-    public static RecordHeader readOutline(ByteBuffer in) {
+    public static RecordHeader readHeader(ByteBuffer in) {
         int flags = in.get();
         if ((flags & ~(TOMBSTONE | EXPIRES)) != 0) {
             throw new IllegalArgumentException("outline flags " + flags);
@@ -86,21 +86,21 @@ public final class RecordCodec {
         Ballot accepted = readBallot(in);
         Version version = readVersion(in);
         long expiresAtMillis = (flags & EXPIRES) == 0 ? RecordHeader.NEVER : in.getLong();
-        return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readLineage(in));
+        return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readHistory(in));
     }
 
     /** The bytes that a lineage takes. */
-    public static int size(WriteHistory lineage) {
-        return LINEAGE_HEAD_BYTES + lineage.newest().size() * APPLIED_OP_BYTES;
+    public static int size(WriteHistory history) {
+        return LINEAGE_HEAD_BYTES + history.newest().size() * APPLIED_OP_BYTES;
     }
 
     /**
      * Appends a lineage. The last byte of a write tells whether it created the value, and for how many writes it
      * stands; the release before reads only whether it is 0.
      */
-    public static void write(WriteHistory lineage, ByteBuffer out) {
-        List<AppliedOp> newest = lineage.newest();
-        out.putLong(lineage.chainCount()).putInt(lineage.createdEpoch()).put((byte) newest.size());
+    public static void write(WriteHistory history, ByteBuffer out) {
+        List<AppliedOp> newest = history.newest();
+        out.putLong(history.chainCount()).putInt(history.createdEpoch()).put((byte) newest.size());
         for (AppliedOp applied : newest) {
             out.putLong(applied.op().high()).putLong(applied.op().low());
             write(applied.version(), out);
@@ -109,7 +109,7 @@ public final class RecordCodec {
     }
 
     /** Reads a lineage. */
-    public static WriteHistory readLineage(ByteBuffer in) {
+    public static WriteHistory readHistory(ByteBuffer in) {
         long chainCount = in.getLong();
         int createdEpoch = in.getInt();
         int count = Byte.toUnsignedInt(in.get());
@@ -164,12 +164,12 @@ public final class RecordCodec {
 
     /** The bytes that a summary takes. */
     public static int size(Summary summary) {
-        return size(summary.outline()) + (summary.hasValue() ? 1 + summary.contentType().length() + Integer.BYTES : 0);
+        return size(summary.header()) + (summary.hasValue() ? 1 + summary.contentType().length() + Integer.BYTES : 0);
     }
 
     /** Appends a summary. */
     public static void write(Summary summary, ByteBuffer out) {
-        write(summary.outline(), out);
+        write(summary.header(), out);
         if (summary.hasValue()) {
             byte[] contentType = summary.contentType().getBytes(StandardCharsets.US_ASCII);
             out.put((byte) contentType.length).put(contentType).putInt(summary.bytes());
@@ -178,12 +178,12 @@ public final class RecordCodec {
 
     /** Reads a summary. */
     public static Summary readSummary(ByteBuffer in) {
-        RecordHeader outline = readOutline(in);
-        if (outline.tombstone()) {
-            return new Summary(outline, Body.NONE.contentType(), 0);
+        RecordHeader header = readHeader(in);
+        if (header.tombstone()) {
+            return new Summary(header, Body.NONE.contentType(), 0);
         }
         Bytes contentType = Bytes.read(in, checked(Byte.toUnsignedInt(in.get()), Body.MAX_CONTENT_TYPE, in));
-        return new Summary(outline, new String(contentType.array(), StandardCharsets.ISO_8859_1), in.getInt());
+        return new Summary(header, new String(contentType.array(), StandardCharsets.ISO_8859_1), in.getInt());
     }
 
     /** Appends a ballot. */

@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param version names the write that set the value
  * @param expiresAtMillis milliseconds since 1970 at which the value expires, or {@link #NEVER}
  */
-public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, WriteHistory lineage) {
+public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, WriteHistory history) {
 
     /** The expiry of a value that does not expire. */
     public static final long NEVER = 0;
@@ -18,7 +18,7 @@ public record RecordHeader(Ballot accepted, Version version, boolean tombstone, 
     public RecordHeader {
         Objects.requireNonNull(accepted);
         Objects.requireNonNull(version);
-        Objects.requireNonNull(lineage);
+        Objects.requireNonNull(history);
         if (expiresAtMillis < 0 || (tombstone && expiresAtMillis != NEVER)) {
             throw new IllegalArgumentException("an expiry must not be negative, and a tombstone has none: expiry "
                     + expiresAtMillis + ", tombstone " + tombstone);
@@ -40,6 +40,6 @@ public record RecordHeader(Ballot accepted, Version version, boolean tombstone, 
 
     /** The same outline, accepted at another ballot. */
     public RecordHeader at(Ballot ballot) {
-        return new RecordHeader(ballot, version, tombstone, expiresAtMillis, lineage);
+        return new RecordHeader(ballot, version, tombstone, expiresAtMillis, history);
     }
 }

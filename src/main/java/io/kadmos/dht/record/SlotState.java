@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the proposal for the next members that this node accepted in this epoch and whose decision it does
  * not know
  */
-public record SlotState(ConfigurationTransition succession, ReplicaState replica, int replicaEpoch, @Nullable Ballot promised,
+public record SlotState(ConfigurationTransition transition, ReplicaState replica, int replicaEpoch, @Nullable Ballot promised,
         @Nullable Decree accepted) {
 
     /** The state of a slot in its first epoch: active if this node is a member with this disk (protocol.md C2, F8). */
@@ -23,7 +23,7 @@ public record SlotState(ConfigurationTransition succession, ReplicaState replica
 
     /** The newest configuration that this node knows. */
     public Configuration current() {
-        return succession.current();
+        return transition.current();
     }
 
     /** Whether the replica answers for an epoch. */
@@ -49,12 +49,12 @@ public record SlotState(ConfigurationTransition succession, ReplicaState replica
 
     /** The state after a promise about the next members. */
     public SlotState promising(Ballot ballot) {
-        return new SlotState(succession, replica, replicaEpoch, ballot, accepted);
+        return new SlotState(transition, replica, replicaEpoch, ballot, accepted);
     }
 
     /** The state after this node accepted a proposal for the next members: sealed (protocol.md C6). */
     public SlotState accepting(Decree decree) {
-        return new SlotState(succession, ReplicaState.SEALED, replicaEpoch, decree.ballot(), decree);
+        return new SlotState(transition, ReplicaState.SEALED, replicaEpoch, decree.ballot(), decree);
     }
 
     /**
@@ -65,10 +65,10 @@ public record SlotState(ConfigurationTransition succession, ReplicaState replica
      */
     public SlotState recovering(Decree decree, Member self) {
         if (!decree.members().contains(self)) {
-            return new SlotState(succession, replica, replicaEpoch, decree.ballot(), decree);
+            return new SlotState(transition, replica, replicaEpoch, decree.ballot(), decree);
         }
         int handedOver = replica == ReplicaState.INACTIVE ? current().epoch() : replicaEpoch;
-        return new SlotState(succession, ReplicaState.SEALED, handedOver, decree.ballot(), decree);
+        return new SlotState(transition, ReplicaState.SEALED, handedOver, decree.ballot(), decree);
     }
 
     /**
@@ -84,11 +84,11 @@ public record SlotState(ConfigurationTransition succession, ReplicaState replica
 
     /** The state after the rows of the current epoch are complete (protocol.md T7). */
     public SlotState activated() {
-        return new SlotState(succession, ReplicaState.ACTIVE, current().epoch(), null, null);
+        return new SlotState(transition, ReplicaState.ACTIVE, current().epoch(), null, null);
     }
 
     /** The state after no member needs the sealed rows any more (protocol.md T10). */
     public SlotState retired() {
-        return new SlotState(succession, ReplicaState.INACTIVE, replicaEpoch, null, null);
+        return new SlotState(transition, ReplicaState.INACTIVE, replicaEpoch, null, null);
     }
 }

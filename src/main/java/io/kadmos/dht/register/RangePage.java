@@ -50,8 +50,8 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
 
         /** The key with the value of a record, which must have one. */
         public static Found of(Key key, Summary summary) {
-            long end = summary.outline().expiresAtMillis();
-            return new Found(key, summary.outline().version(), summary.contentType(), summary.bytes(),
+            long end = summary.header().expiresAtMillis();
+            return new Found(key, summary.header().version(), summary.contentType(), summary.bytes(),
                     end == RecordHeader.NEVER ? null : Instant.ofEpochMilli(end));
         }
 

@@ -62,8 +62,8 @@ public final class ConfigurationGossip {
     public void ask(Contact contact, Runnable compared) {
         CompareConfigurations question = new CompareConfigurations(digests());
         rpc.call(contact, question, Call.within(CALL_TIMEOUT), result -> {
-            if (result instanceof CallResult.Answered(Response.Successions(var successions, var more), _)) {
-                context.table().learn(successions, () -> {});
+            if (result instanceof CallResult.Answered(Response.Successions(var transitions, var more), _)) {
+                context.table().learn(transitions, () -> {});
                 if (more && !digests().equals(question.digests())) { // news, also if another answer brought it first
                     ask(contact, compared);
                 } else {
@@ -82,7 +82,7 @@ public final class ConfigurationGossip {
         for (int i = 0; i < groups; i++) {
             int group = (first + i) % groups;
             if (!ours.get(group).equals(request.digests().get(group))) {
-                List<SlotTransition> known = successions(group);
+                List<SlotTransition> known = transitions(group);
                 more |= news.size() + known.size() > Request.MAX_BATCH;
                 known.stream().limit(Request.MAX_BATCH - news.size()).forEach(news::add);
             }
@@ -95,12 +95,12 @@ public final class ConfigurationGossip {
     }
 
     /** Without the slots in their first epoch: every node knows that epoch from the formation. */
-    private List<SlotTransition> successions(int group) {
+    private List<SlotTransition> transitions(int group) {
         List<SlotTransition> known = new ArrayList<>();
         for (int i = 0; i < slotsPerGroup(); i++) {
             Slot slot = new Slot(group * slotsPerGroup() + i);
-            context.table().state(slot).map(SlotState::succession).filter(succession -> succession.previous() != null)
-                    .ifPresent(succession -> known.add(new SlotTransition(slot, succession)));
+            context.table().state(slot).map(SlotState::transition).filter(transition -> transition.previous() != null)
+                    .ifPresent(transition -> known.add(new SlotTransition(slot, transition)));
         }
         return known;
     }

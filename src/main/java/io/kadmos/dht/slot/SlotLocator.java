@@ -43,7 +43,7 @@ public final class SlotLocator {
             ConfigurationQuestion question = new ConfigurationQuestion(slot, table.space().point(slot));
             membership.lookups().find(question, LookupTrace.NONE, (result, found) -> {
                 underWay.remove(slot);
-                found.ifPresent(succession -> table.learn(slot, succession));
+                found.ifPresent(transition -> table.learn(slot, transition));
             });
         }
     }
@@ -52,6 +52,6 @@ public final class SlotLocator {
         List<Contact> closest = table.space().contains(slot)
                 ? membership.closest(table.space().point(slot), Response.MAX_CONTACTS)
                 : List.of();
-        return new Response.SlotFound(table.state(slot).map(SlotState::succession).orElse(null), closest);
+        return new Response.SlotFound(table.state(slot).map(SlotState::transition).orElse(null), closest);
     }
 }

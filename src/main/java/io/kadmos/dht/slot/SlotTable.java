@@ -229,7 +229,7 @@ public final class SlotTable {
             return Optional.of(new Response.NotActive());
         }
         if (Integer.compareUnsigned(known.current().epoch(), where.epoch()) > 0) {
-            return Optional.of(new Response.WrongEpoch(known.succession()));
+            return Optional.of(new Response.WrongEpoch(known.transition()));
         }
         boolean mayPass = known.isActiveIn(where.epoch()) && trust.covers(known.current());
         return mayPass ? Optional.empty() : Optional.of(new Response.NotActive());
@@ -248,8 +248,8 @@ public final class SlotTable {
         Map<Slot, SlotState> news = new LinkedHashMap<>();
         for (SlotTransition each : told) {
             SlotState known = news.getOrDefault(each.slot(), known(each.slot()));
-            if (known != null && each.succession().isNewerThan(known.succession())) {
-                news.put(each.slot(), known.learning(each.succession()));
+            if (known != null && each.transition().isNewerThan(known.transition())) {
+                news.put(each.slot(), known.learning(each.transition()));
             }
         }
         replace(news, whenDurable);
@@ -276,7 +276,7 @@ public final class SlotTable {
      */
     public void activate(Slot slot, ConfigurationTransition complete, Set<Key> obsolete, Runnable active) {
         SlotState state = states[slot.index()];
-        if (!state.succession().equals(complete) || !activating.add(slot)) {
+        if (!state.transition().equals(complete) || !activating.add(slot)) {
             return;
         }
         Runnable finish = () -> finishActivation(slot, state, active);

@@ -29,7 +29,7 @@ public final class Successors {
     private final Map<Slot, Votes> active = new HashMap<>();
 
     private Successors(List<SlotTransition> decided) {
-        decided.forEach(each -> active.put(each.slot(), Votes.of(each.succession().current())));
+        decided.forEach(each -> active.put(each.slot(), Votes.of(each.transition().current())));
     }
 
     /**

@@ -17,7 +17,7 @@ import io.kadmos.dht.runtime.EventLoop;
  */
 public final class ClosedTimestamps {
 
-    private final NodeMetadata facts;
+    private final NodeMetadata metadata;
     private final PromiseCeiling ceiling;
     private final HybridClock clock;
     private final EventLoop loop;
@@ -33,8 +33,8 @@ public final class ClosedTimestamps {
      *
      * @param forgetAfter the age from which gateways refuse a position
      */
-    public ClosedTimestamps(NodeMetadata facts, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
-        this.facts = facts;
+    public ClosedTimestamps(NodeMetadata metadata, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
+        this.metadata = metadata;
         this.ceiling = ceiling;
         this.clock = clock;
         this.loop = loop;
@@ -51,7 +51,7 @@ public final class ClosedTimestamps {
 
     /** What the next members of a slot inherit from this node. */
     public Cutoff handOver() {
-        return new Cutoff(Math.max(kept, beforeStart), facts.brokenCutoff());
+        return new Cutoff(Math.max(kept, beforeStart), metadata.brokenCutoff());
     }
 
     /**
@@ -62,7 +62,7 @@ public final class ClosedTimestamps {
         if (inherited.kept() > clock.latest()) {
             noteBroken(inherited.kept());
         }
-        if (inherited.broken() > facts.brokenCutoff()) {
+        if (inherited.broken() > metadata.brokenCutoff()) {
             noteBroken(inherited.broken());
         }
         long reached = Math.min(inherited.kept(), clock.latest());
@@ -75,8 +75,8 @@ public final class ClosedTimestamps {
 
     private void noteBroken(long cutoff) {
         brokenAt = loop.uptime();
-        if (cutoff > facts.brokenCutoff()) {
-            facts.rememberBrokenCutoff(cutoff);
+        if (cutoff > metadata.brokenCutoff()) {
+            metadata.rememberBrokenCutoff(cutoff);
         }
     }
 
@@ -96,7 +96,7 @@ public final class ClosedTimestamps {
      * and all later positions below it.
      */
     public boolean isBrokenAt(long reading) {
-        long below = facts.brokenCutoff() - reading;
+        long below = metadata.brokenCutoff() - reading;
         boolean isRecent = loop.uptime().minus(brokenAt).compareTo(forgetAfter) < 0;
         return reading > clock.latest() || (below >= 0 && (isRecent || below <= HybridClock.span(forgetAfter)));
     }

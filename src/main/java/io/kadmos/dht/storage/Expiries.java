@@ -55,7 +55,7 @@ public final class Expiries {
     public void confirm(Expiry expiry, Consumer<Boolean> confirmed) {
         rows.load(expiry.slot(), expiry.key(), row -> {
             StoredRecord record = row.recordOrNull();
-            boolean isConfirmed = record != null && record.outline().expiresAtMillis() == expiry.atMillis();
+            boolean isConfirmed = record != null && record.header().expiresAtMillis() == expiry.atMillis();
             if (!isConfirmed && !row.isDamaged()) {
                 disk.write(List.of(new Edit(expiry.entry(), null)), () -> {});
             }

@@ -63,7 +63,7 @@ final class KeyIndex {
     }
 
     private static boolean isSmallValue(@Nullable StoredRecord record) {
-        return record != null && !record.outline().tombstone() && record.body().value().length() <= SMALL_BYTES;
+        return record != null && !record.header().tombstone() && record.body().value().length() <= SMALL_BYTES;
     }
 
     /** The entry of a row that has this record; null if the row cannot be read. */

@@ -39,7 +39,7 @@ final class Layout {
     }
 
     /** The first key of the facts, and the first key behind them. */
-    static byte[][] facts() {
+    static byte[][] metadata() {
         return new byte[][]{{FACTS}, {FACTS + 1}};
     }
 
@@ -169,7 +169,7 @@ final class Layout {
     }
 
     /** The first key of the marks, and the first key behind them. */
-    static byte[][] marks() {
+    static byte[][] watermarks() {
         return new byte[][]{{MARKS}, {MARKS + 1}};
     }
 

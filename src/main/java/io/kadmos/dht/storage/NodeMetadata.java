@@ -68,7 +68,7 @@ public final class NodeMetadata {
      * read.
      */
     public void load(Consumer<Optional<StorageException>> loaded) {
-        byte[][] range = Layout.facts();
+        byte[][] range = Layout.metadata();
         disk.scan(range[0], range[1], Bounds.of(SCAN_LIMIT), scanned -> {
             Optional<StorageException> problem = take(scanned);
             if (problem.isPresent()) {

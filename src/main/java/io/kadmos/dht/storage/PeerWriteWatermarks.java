@@ -37,7 +37,7 @@ public final class PeerWriteWatermarks {
     private final Disk disk;
     private final EventLoop loop;
     /** The disk that this node heard of last comes last. */
-    private final Map<Member, Long> marks = new LinkedHashMap<>();
+    private final Map<Member, Long> watermarks = new LinkedHashMap<>();
     private final Set<Member> unwritten = new LinkedHashSet<>();
     private long writtenEdits;
 
@@ -52,7 +52,7 @@ public final class PeerWriteWatermarks {
      * put back, or given up (protocol.md B3).
      */
     public void load(Consumer<Optional<StorageException>> loaded) {
-        byte[][] range = Layout.marks();
+        byte[][] range = Layout.watermarks();
         disk.scan(range[0], range[1], Bounds.of(MAX_MARKS), scanned -> loaded.accept(switch (scanned) {
             case Scanned.Unreadable(var reason) ->
                 Optional.of(StorageException.damaged("marks of other disks: " + reason));
@@ -64,7 +64,7 @@ public final class PeerWriteWatermarks {
 
     /** The greatest number of durable edits with which this node saw a disk; 0 if it never did. */
     public long of(Member member) {
-        return marks.getOrDefault(member, 0L);
+        return watermarks.getOrDefault(member, 0L);
     }
 
     /** Whether a disk was given up for good (protocol.md B7). */
@@ -75,13 +75,13 @@ public final class PeerWriteWatermarks {
     /** Records that a disk was seen with this number of durable edits. The caller does not wait for the write. */
     public void seen(Member member, long edits) {
         long known = of(member);
-        marks.remove(member);
-        marks.put(member, Math.max(known, edits));
+        watermarks.remove(member);
+        watermarks.put(member, Math.max(known, edits));
         if (edits > known) {
             write(member);
         }
-        if (marks.size() > MAX_MARKS) {
-            Iterator<Member> oldest = marks.keySet().iterator();
+        if (watermarks.size() > MAX_MARKS) {
+            Iterator<Member> oldest = watermarks.keySet().iterator();
             write(oldest.next());
             oldest.remove();
         }
@@ -93,8 +93,8 @@ public final class PeerWriteWatermarks {
     public void giveUp(List<Member> lost, Runnable durable) {
         List<Edit> batch = new ArrayList<>(lost.size());
         for (Member member : lost) {
-            marks.remove(member);
-            marks.put(member, GIVEN_UP);
+            watermarks.remove(member);
+            watermarks.put(member, GIVEN_UP);
             batch.add(new Edit(Layout.mark(member), Checksum.append(MetadataFormat.number(GIVEN_UP))));
         }
         writtenEdits += batch.size();
@@ -118,7 +118,7 @@ public final class PeerWriteWatermarks {
     private void writeAll() {
         List<Edit> batch = new ArrayList<>(unwritten.size());
         for (Member member : unwritten) {
-            Long edits = marks.get(member);
+            Long edits = watermarks.get(member);
             batch.add(new Edit(Layout.mark(member),
                     edits == null ? null : Checksum.append(MetadataFormat.number(edits))));
         }
@@ -130,7 +130,7 @@ public final class PeerWriteWatermarks {
     /** Returns whether the mark is intact. */
     private boolean take(Entry entry) {
         Optional<ByteBuffer> intact = Checksum.verify(entry.value());
-        intact.ifPresent(edits -> marks.put(Layout.memberOf(entry.key()), edits.getLong()));
+        intact.ifPresent(edits -> watermarks.put(Layout.memberOf(entry.key()), edits.getLong()));
         return intact.isPresent();
     }
 }

@@ -22,7 +22,7 @@ public final class PromiseCeiling {
     /** How far ahead of the present T is set, so that it is seldom written. */
     static final Duration LEAD = Duration.ofSeconds(4);
 
-    private final NodeMetadata facts;
+    private final NodeMetadata metadata;
     private final EventLoop loop;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private long durable;
@@ -31,10 +31,10 @@ public final class PromiseCeiling {
     private record Waiting(long hlc, Runnable action) {}
 
     /** A ceiling that begins where the last start left it. The facts must be loaded. */
-    public PromiseCeiling(NodeMetadata facts, EventLoop loop) {
-        this.facts = facts;
+    public PromiseCeiling(NodeMetadata metadata, EventLoop loop) {
+        this.metadata = metadata;
         this.loop = loop;
-        this.durable = facts.promiseCeiling();
+        this.durable = metadata.promiseCeiling();
     }
 
     /** Runs an action as soon as the durable ceiling covers a clock reading, which is nearly always at once. */
@@ -56,7 +56,7 @@ public final class PromiseCeiling {
 
     private void rise(long hlc) {
         rising = true;
-        facts.rememberPromiseCeiling(hlc, () -> {
+        metadata.rememberPromiseCeiling(hlc, () -> {
             rising = false;
             durable = hlc;
             release();

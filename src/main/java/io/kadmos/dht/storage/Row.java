@@ -152,7 +152,7 @@ public final class Row {
         int fixed = 400 + 2 * key.length();
         return record == null
                 ? fixed
-                : fixed + 80 * record.outline().lineage().newest().size() + record.body().value().length();
+                : fixed + 80 * record.header().history().newest().size() + record.body().value().length();
     }
 
     /** A write of a row that is under way to the disk. */

@@ -39,6 +39,6 @@ final class RowEdits {
     }
 
     private static long expiry(@Nullable StoredRecord record) {
-        return record == null ? RecordHeader.NEVER : record.outline().expiresAtMillis();
+        return record == null ? RecordHeader.NEVER : record.header().expiresAtMillis();
     }
 }

@@ -39,7 +39,7 @@ final class SlotDigests {
 
     /** What a row adds to the tombstones of its slot. */
     static int tombstones(@Nullable StoredRecord record) {
-        return record != null && record.outline().tombstone() ? 1 : 0;
+        return record != null && record.header().tombstone() ? 1 : 0;
     }
 
     private static long hash(Key key, Ballot accepted) {

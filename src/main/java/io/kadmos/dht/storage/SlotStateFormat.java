@@ -30,10 +30,10 @@ final class SlotStateFormat {
 
     static byte[] write(SlotState state) {
         Decree accepted = state.accepted();
-        int size = FIXED_BYTES + ConfigurationCodec.size(state.succession())
+        int size = FIXED_BYTES + ConfigurationCodec.size(state.transition())
                 + (accepted == null ? 0 : ConfigurationCodec.size(accepted));
         ByteBuffer buffer = ByteBuffer.allocate(size).put(FORMAT);
-        ConfigurationCodec.write(state.succession(), buffer);
+        ConfigurationCodec.write(state.transition(), buffer);
         buffer.put((byte) STATES.indexOf(state.replica())).putInt(state.replicaEpoch());
         Ballot promised = state.promised();
         buffer.put((byte) (promised == null ? 0 : 1));
@@ -59,12 +59,12 @@ final class SlotStateFormat {
             if (buffer.get() != FORMAT) {
                 return Optional.empty();
             }
-            ConfigurationTransition succession = ConfigurationCodec.readSuccession(buffer);
+            ConfigurationTransition transition = ConfigurationCodec.readTransition(buffer);
             ReplicaState replica = STATES.get(buffer.get());
             int replicaEpoch = buffer.getInt();
             Ballot promised = buffer.get() == 0 ? null : RecordCodec.readBallot(buffer);
             Decree accepted = buffer.get() == 0 ? null : ConfigurationCodec.readDecree(buffer);
-            return Optional.of(new SlotState(succession, replica, replicaEpoch, promised, accepted));
+            return Optional.of(new SlotState(transition, replica, replicaEpoch, promised, accepted));
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
             return Optional.empty();
         }

@@ -95,12 +95,12 @@ public final class MembershipFixture {
             incarnation++;
             start = random.nextLong();
             plug = network.plug(new Contact(local().id(), home));
-            NodeMetadata facts = new NodeMetadata(storage);
-            facts.load(problem -> {
+            NodeMetadata metadata = new NodeMetadata(storage);
+            metadata.load(problem -> {
                 if (problem.isPresent()) {
                     throw problem.get();
                 }
-                membership = build(facts);
+                membership = build(metadata);
                 membership.answerOn(plug::on);
                 plug.connect();
                 membership.start(new Listeners(formed::add, conflicts::add, contests::add, peer -> {}));
@@ -141,11 +141,11 @@ public final class MembershipFixture {
             return build(new NodeMetadata(storage));
         }
 
-        private Membership build(NodeMetadata facts) {
+        private Membership build(NodeMetadata metadata) {
             LookupDriver.Context calls = new LookupDriver.Context((to, request, call, done) -> plug.call(to, request,
                     call.timeout(), done), _ -> new Patience(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
             MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
-                    facts,
+                    metadata,
                     random, LossyNetwork.LONGEST_MESSAGE_BYTES);
             return new Membership(local(), plan, MembershipSettings.DEFAULT, KADEMLIA, context,
                     events::add);

@@ -82,10 +82,10 @@ public final class RandomMessages {
                 new Request.ListRows(where(), maybe(this::key)),
                 new Request.PrepareChange(list(Request.MAX_BATCH, this::where), ballot()),
                 new Request.AcceptChange(list(Request.MAX_BATCH, this::where), decree()),
-                new Request.TellSuccessions(list(20, this::slotSuccession)),
+                new Request.TellSuccessions(list(20, this::slotTransition)),
                 new Request.CompareConfigurations(list(Request.CompareConfigurations.MAX_GROUPS, random::nextLong)),
                 new Request.WarmUp(list(Request.MAX_BATCH, this::where), members(Configuration.MAX_MEMBERS)),
-                new Request.ListTakeover(slotSuccession(), maybe(this::key)),
+                new Request.ListTakeover(slotTransition(), maybe(this::key)),
                 new Request.FetchRecords(where(), list(20, this::key)),
                 new Request.CompareDisk(disk(), disk(), random.nextLong(Long.MAX_VALUE)),
                 new Request.AskRoutingTable(),
@@ -102,11 +102,11 @@ public final class RandomMessages {
 
     /** Among them are neighbours with the same members. */
     private List<Request.RowsQuestion> questions() {
-        SlotTransition taking = slotSuccession();
+        SlotTransition taking = slotTransition();
         return List.of(new Request.ListRows(where(), maybe(this::key)),
-                new Request.ListTakeover(slotSuccession(), maybe(this::key)),
+                new Request.ListTakeover(slotTransition(), maybe(this::key)),
                 new Request.ListTakeover(taking, maybe(this::key)),
-                new Request.ListTakeover(new SlotTransition(slot(), taking.succession()), maybe(this::key)),
+                new Request.ListTakeover(new SlotTransition(slot(), taking.transition()), maybe(this::key)),
                 new Request.ListRows(where(), null), new Request.ListTakeover(taking, null));
     }
 
@@ -115,13 +115,13 @@ public final class RandomMessages {
                 new Response.Welcome(introduction()),
                 new Response.Pong(random.nextLong(), random.nextLong()),
                 new Response.Nodes(list(Response.MAX_CONTACTS, this::contact)),
-                new Response.SlotFound(maybe(this::succession), list(Response.MAX_CONTACTS, this::contact)),
+                new Response.SlotFound(maybe(this::transition), list(Response.MAX_CONTACTS, this::contact)),
                 new Response.Blank(disk()),
                 new Response.AlreadyFormed(formation()),
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
-                new Response.Current(maybe(this::outline), maybe(this::body)),
-                new Response.Promised(maybe(this::outline), maybe(this::body), random.nextBoolean()),
+                new Response.Current(maybe(this::header), maybe(this::body)),
+                new Response.Promised(maybe(this::header), maybe(this::body), random.nextBoolean()),
                 new Response.Accepted(),
                 new Response.DifferingSlots(list(500, this::slot)),
                 new Response.Rows(list(Response.Rows.MAX_ROWS, () -> new RowDigest(key(), ballot())),
@@ -130,7 +130,7 @@ public final class RandomMessages {
                         random.nextBoolean()),
                 new Response.ChangeVerdicts(list(20, this::verdict)),
                 new Response.Standings(list(20, () -> new SlotStanding(where(), random.nextBoolean()))),
-                new Response.Successions(list(20, this::slotSuccession), random.nextBoolean()),
+                new Response.Successions(list(20, this::slotTransition), random.nextBoolean()),
                 new Response.Warm(list(Request.MAX_BATCH, this::slot)),
                 handover(),
                 new Response.Records(list(4, () -> new KeyedRecord(key(), stored()))),
@@ -146,9 +146,9 @@ public final class RandomMessages {
                 new Response.KeysChanged(new KeyChanges(new ChangePoint(random.nextLong(), random.nextLong()),
                         random.nextBoolean(), reading(), maybe(() -> list(500, this::where)),
                         list(20, () -> new KeyEntry(key(), maybe(() -> Summary.of(stored())))))),
-                new Response.SlotsListed(List.of(handover(), new Response.WrongEpoch(succession()))),
+                new Response.SlotsListed(List.of(handover(), new Response.WrongEpoch(transition()))),
                 new Response.Outbid(ballot()),
-                new Response.WrongEpoch(succession()),
+                new Response.WrongEpoch(transition()),
                 new Response.NotActive(),
                 new Response.Damaged(),
                 new Response.Busy(),
@@ -166,7 +166,7 @@ public final class RandomMessages {
     }
 
     private SlotSurvey survey() {
-        return new SlotSurvey(slot(), succession(), Writer.REPLICAS.get(random.nextInt(Writer.REPLICAS.size())),
+        return new SlotSurvey(slot(), transition(), Writer.REPLICAS.get(random.nextInt(Writer.REPLICAS.size())),
                 random.nextInt());
     }
 
@@ -220,7 +220,7 @@ public final class RandomMessages {
         return new Version(reading(), random.nextLong());
     }
 
-    private WriteHistory lineage() {
+    private WriteHistory history() {
         List<AppliedOp> newest = list(WriteHistory.REMEMBERED,
                 () -> new AppliedOp(new OpId(random.nextLong(), random.nextLong()), version(), random.nextBoolean(),
                         random.nextInt(1, AppliedOp.MAX_WRITES + 1)));
@@ -228,10 +228,10 @@ public final class RandomMessages {
                 random.nextInt(), newest);
     }
 
-    private RecordHeader outline() {
+    private RecordHeader header() {
         boolean tombstone = random.nextBoolean();
         long expiresAtMillis = tombstone || random.nextBoolean() ? RecordHeader.NEVER : random.nextLong(1L << 46);
-        return new RecordHeader(ballot(), version(), tombstone, expiresAtMillis, lineage());
+        return new RecordHeader(ballot(), version(), tombstone, expiresAtMillis, history());
     }
 
     private Body body() {
@@ -240,8 +240,8 @@ public final class RandomMessages {
     }
 
     private StoredRecord stored() {
-        RecordHeader outline = outline();
-        return new StoredRecord(outline, outline.tombstone() ? Body.NONE : body());
+        RecordHeader header = header();
+        return new StoredRecord(header, header.tombstone() ? Body.NONE : body());
     }
 
     private Response.TakeoverPage handover() {
@@ -254,7 +254,7 @@ public final class RandomMessages {
         return switch (random.nextInt(4)) {
             case 0 -> new ChangeVerdict.Granted(slot(), maybe(this::decree));
             case 1 -> new ChangeVerdict.Outbid(slot(), ballot());
-            case 2 -> new ChangeVerdict.Moved(slot(), succession());
+            case 2 -> new ChangeVerdict.Moved(slot(), transition());
             default -> new ChangeVerdict.NoSay(slot());
         };
     }
@@ -263,11 +263,11 @@ public final class RandomMessages {
         return new Decree(ballot(), members(Configuration.MAX_MEMBERS));
     }
 
-    private SlotTransition slotSuccession() {
-        return new SlotTransition(slot(), succession());
+    private SlotTransition slotTransition() {
+        return new SlotTransition(slot(), transition());
     }
 
-    private ConfigurationTransition succession() {
+    private ConfigurationTransition transition() {
         int epoch = random.nextInt(1, Integer.MAX_VALUE);
         Configuration previous = new Configuration(epoch - 1, members(Configuration.MAX_MEMBERS));
         return new ConfigurationTransition(random.nextBoolean() ? previous : null,

@@ -5,7 +5,7 @@ final class AnyTransitionMutant {
 
     private AnyTransitionMutant() {}
 
-    static boolean isNewerThan(ConfigurationTransition succession, ConfigurationTransition other) {
-        return !succession.equals(other);
+    static boolean isNewerThan(ConfigurationTransition transition, ConfigurationTransition other) {
+        return !transition.equals(other);
     }
 }

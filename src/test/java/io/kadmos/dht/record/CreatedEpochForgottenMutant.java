@@ -5,7 +5,7 @@ final class CreatedEpochForgottenMutant {
 
     private CreatedEpochForgottenMutant() {}
 
-    static int createdEpoch(WriteHistory lineage) {
+    static int createdEpoch(WriteHistory history) {
         return 0;
     }
 }

@@ -19,10 +19,10 @@ class RecordCodecTest {
 
     @Test
     void readsARecordOfExactlyTheSizeItTold() {
-        RecordHeader outline = new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE);
-        StoredRecord stored = new StoredRecord(outline, new Body("a/b", Bytes.wrap(new byte[]{1, 2, 3})));
+        RecordHeader header = new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE);
+        StoredRecord stored = new StoredRecord(header, new Body("a/b", Bytes.wrap(new byte[]{1, 2, 3})));
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
-        StoredRecord encoded = new StoredRecord(outline, new Body("a/b", "br", Bytes.wrap(new byte[]{1, 2, 3})));
+        StoredRecord encoded = new StoredRecord(header, new Body("a/b", "br", Bytes.wrap(new byte[]{1, 2, 3})));
         assertThat(RecordCodec.readRecord(written(encoded))).isEqualTo(encoded);
     }
 
@@ -58,7 +58,7 @@ class RecordCodecTest {
     void spendsNoBodyOnATombstone() {
         StoredRecord tombstone = new StoredRecord(new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, LINEAGE),
                 Body.NONE);
-        assertThat(RecordCodec.size(tombstone)).isEqualTo(RecordCodec.size(tombstone.outline()));
+        assertThat(RecordCodec.size(tombstone)).isEqualTo(RecordCodec.size(tombstone.header()));
         assertThat(RecordCodec.readRecord(written(tombstone))).isEqualTo(tombstone);
     }
 

@@ -5,7 +5,7 @@ final class SurvivorsIgnoredMutant {
 
     private SurvivorsIgnoredMutant() {}
 
-    static boolean isOfRecovery(ConfigurationTransition succession) {
+    static boolean isOfRecovery(ConfigurationTransition transition) {
         return false;
     }
 }

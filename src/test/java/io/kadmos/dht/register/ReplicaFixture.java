@@ -66,15 +66,15 @@ public final class ReplicaFixture implements HandlerRegistry {
     ReplicaFixture(int number, ThreeReplicaFixture trio, MemberCalls calls) {
         this.trio = trio;
         member = new Member(new Id(number, 0, 0), new DiskId(number, 0));
-        NodeMetadata facts = new NodeMetadata(disk);
-        PromiseCeiling ceiling = new PromiseCeiling(facts, trio);
+        NodeMetadata metadata = new NodeMetadata(disk);
+        PromiseCeiling ceiling = new PromiseCeiling(metadata, trio);
         HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
-        ClosedTimestamps cutoffs = new ClosedTimestamps(facts, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());
+        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
-        context = new SlotContext(table, rows, cutoffs, calls, trio, new SplittableRandom(number), clock,
+        context = new SlotContext(table, rows, closedTimestamps, calls, trio, new SplittableRandom(number), clock,
                 SlotSettings.DEFAULT, events::add);
-        replica = new ReplicaContext(member, table, rows, ceiling, cutoffs);
+        replica = new ReplicaContext(member, table, rows, ceiling, closedTimestamps);
     }
 
     void adopt(Formation formation) {

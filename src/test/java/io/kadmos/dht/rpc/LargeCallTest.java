@@ -46,7 +46,7 @@ class LargeCallTest {
             answer.accept(new Response.Accepted());
         });
         asked.rpc().on(Request.Query.class, (_, _, answer) -> answer
-                .accept(new Response.Current(stored.getFirst().outline(), stored.getFirst().body())));
+                .accept(new Response.Current(stored.getFirst().header(), stored.getFirst().body())));
         StoredRecord large = record(Body.MAX_VALUE_BYTES);
         List<CallResult> written = asker.ask(asked, new Request.Accept(WHERE, KEY, large), Duration.ofSeconds(20));
         rough.run(Duration.ofSeconds(20));
@@ -55,7 +55,7 @@ class LargeCallTest {
         List<CallResult> read = asker.ask(asked, new Request.Query(WHERE, KEY, Bodies.ALWAYS), Duration.ofSeconds(20));
         rough.run(Duration.ofSeconds(20));
         assertThat(read).singleElement().isInstanceOfSatisfying(CallResult.Answered.class, answer -> assertThat(
-                answer.response()).isEqualTo(new Response.Current(large.outline(), large.body())));
+                answer.response()).isEqualTo(new Response.Current(large.header(), large.body())));
     }
 
     @Test
@@ -100,8 +100,8 @@ class LargeCallTest {
     }
 
     private static StoredRecord record(int valueBytes) {
-        RecordHeader outline = new RecordHeader(new Ballot(1, 2, 3), new Version(4, 5), false, RecordHeader.NEVER,
+        RecordHeader header = new RecordHeader(new Ballot(1, 2, 3), new Version(4, 5), false, RecordHeader.NEVER,
                 WriteHistory.beginningIn(1));
-        return new StoredRecord(outline, new Body("application/octet-stream", Bytes.wrap(new byte[valueBytes])));
+        return new StoredRecord(header, new Body("application/octet-stream", Bytes.wrap(new byte[valueBytes])));
     }
 }

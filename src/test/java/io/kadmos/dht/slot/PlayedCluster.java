@@ -79,7 +79,7 @@ public final class PlayedCluster {
     public final List<Member> successors = List.of(second, third, newcomer);
     public final Membership membership = village.membership(self);
     public final ManualDisk disk = new ManualDisk();
-    public final NodeMetadata facts = new NodeMetadata(disk);
+    public final NodeMetadata metadata = new NodeMetadata(disk);
     public final List<NodeEvent> events = new ArrayList<>();
     public final SlotContext context;
     private final List<Asked> asked = new ArrayList<>();
@@ -92,15 +92,15 @@ public final class PlayedCluster {
     /** A node that is a member of none of the 256 slots. */
     public PlayedCluster() {
         EventLoop loop = village.loop();
-        PromiseCeiling ceiling = new PromiseCeiling(facts, loop);
+        PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         HybridClock clock = new HybridClock(0);
-        ClosedTimestamps cutoffs = new ClosedTimestamps(facts, ceiling, clock, loop, TICK);
+        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop, TICK);
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
         table.adopt(new Formation(List.of(second), 1, new SlotSpace(8)));
         MemberCalls calls = new MemberCalls((to, request, call, done) -> ask(to.id(), request, call.timeout(), done),
                 loop, membership::contactOrOwn);
-        context = new SlotContext(table, rows, cutoffs, calls, loop, new SplittableRandom(1), clock,
+        context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1), clock,
                 new SlotSettings(TICK, REPLACE_AFTER, RETIRE_AFTER, TICK, 1, TICK), events::add);
         present.forEach(member -> village.enter(member, NodeState.ACTIVE));
     }
@@ -190,7 +190,7 @@ public final class PlayedCluster {
             case PrepareChange(var slots, _) -> grant(slots);
             case AcceptChange(var slots, _) -> grant(slots);
             case TellSuccessions(var told) -> new Response.Standings(told.stream()
-                    .map(each -> new SlotStanding(new SlotEpoch(each.slot(), each.succession().epoch()), true))
+                    .map(each -> new SlotStanding(new SlotEpoch(each.slot(), each.transition().epoch()), true))
                     .toList());
             case AskRelease _ -> new Response.Released();
             case ListRows _ -> new Response.Rows(List.of(), false);

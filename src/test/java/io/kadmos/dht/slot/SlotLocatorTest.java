@@ -30,7 +30,7 @@ class SlotLocatorTest {
     }
 
     @Test
-    void everyLookupBringsTheSuccessionThatOtherNodesKnow() {
+    void everyLookupBringsTheTransitionThatOtherNodesKnow() {
         cluster.successors.forEach(member -> locatorOf(member).register(cluster.village.server(member)));
         SlotLocator locator = new SlotLocator(cluster.context.table(), cluster.membership);
         for (int epoch = 2; epoch <= 3; epoch++) {
@@ -38,7 +38,7 @@ class SlotLocatorTest {
             others.context.table().learn(SLOT, next);
             locator.locate(SLOT);
             cluster.pass(TICK);
-            assertThat(cluster.state(SLOT).succession()).isEqualTo(next);
+            assertThat(cluster.state(SLOT).transition()).isEqualTo(next);
         }
     }
 

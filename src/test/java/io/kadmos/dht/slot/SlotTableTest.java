@@ -74,7 +74,7 @@ class SlotTableTest {
         assertThat(first.contains(SLOT)).isTrue();
         assertThat(table.stillOpen(first)).isSameAs(first);
 
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
         assertThat(table.open().contains(SLOT)).isFalse();
@@ -111,7 +111,7 @@ class SlotTableTest {
     @Test
     void refusesOlderEpochsWithWhatItKnowsAndNewerOnesWithout() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition third = succession(3, OTHER);
+        ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.WrongEpoch(third));
         assertThat(table.refusal(new SlotEpoch(SLOT, 4))).contains(new Response.NotActive());
@@ -121,9 +121,9 @@ class SlotTableTest {
     @Test
     void neverGoesBackToAnOlderConfiguration() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition third = succession(3, OTHER);
+        ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
-        table.learn(SLOT, succession(2, SELF));
+        table.learn(SLOT, transition(2, SELF));
         assertThat(table.configuration(SLOT)).contains(third.current());
     }
 
@@ -131,14 +131,14 @@ class SlotTableTest {
     void aSlotBeyondTheSpaceIsNotServed() {
         table.adopt(new Formation(List.of(SELF), 1, SlotSpace.DEFAULT));
         Slot beyond = new Slot(SlotSpace.DEFAULT.count());
-        table.learn(beyond, succession(2, SELF));
+        table.learn(beyond, transition(2, SELF));
         assertThat(table.refusal(new SlotEpoch(beyond, 1))).contains(new Response.NotActive());
     }
 
     @Test
     void anEpochThatNamesItIsServedOnlyOnceItsRowsAreCompleteAndThatIsDurable() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         assertThat(table.refusal(new SlotEpoch(SLOT, 2))).contains(new Response.NotActive());
         table.activate(SLOT, second, Set.of(), () -> {});
@@ -150,10 +150,10 @@ class SlotTableTest {
     @Test
     void doesNotActivateAnEpochThatEndedMeanwhile() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
-        table.learn(SLOT, succession(3, SELF, OTHER));
+        table.learn(SLOT, transition(3, SELF, OTHER));
         disk.sync();
         assertThat(table.state(SLOT).map(SlotState::isActive)).contains(false);
         assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
@@ -162,15 +162,15 @@ class SlotTableTest {
     @Test
     void anActivationDoesNotOverwriteAnEpochLearnedWhileItsRowsWereLoading() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         disk.keepNextAnswer();
         table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
-        ConfigurationTransition third = succession(3, OTHER);
+        ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
         disk.answer();
         disk.sync();
-        assertThat(reloaded().state(SLOT).map(SlotState::succession)).contains(third);
+        assertThat(reloaded().state(SLOT).map(SlotState::transition)).contains(third);
         assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
         assertThat(table.isActivating(SLOT)).isFalse();
     }
@@ -180,7 +180,7 @@ class SlotTableTest {
     @ValueSource(booleans = {true, false})
     void anActivationDoesNotOverwriteAConcurrentRecoveryDecree(boolean whileRowsAreLoading) {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         Runnable recover = () -> table.replace(Map.of(SLOT, table.state(SLOT).orElseThrow()
                 .recovering(new Decree(new Ballot(1, 5, 5), List.of(SELF)), SELF)), () -> {});
@@ -195,7 +195,7 @@ class SlotTableTest {
     @Test
     void whatItLearnedSealsTheOldEpochAlsoAfterAStart() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        table.learn(SLOT, succession(2, SELF, OTHER));
+        table.learn(SLOT, transition(2, SELF, OTHER));
         disk.sync();
         SlotState state = reloaded().state(SLOT).orElseThrow();
         assertThat(state.replica()).isEqualTo(ReplicaState.SEALED);
@@ -210,7 +210,7 @@ class SlotTableTest {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         assertThat(changed).hasSize(SlotSpace.DEFAULT.count()).contains(SLOT);
         changed.clear();
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         assertThat(changed).containsExactly(SLOT);
         table.activate(SLOT, second, Set.of(), () -> {});
@@ -221,7 +221,7 @@ class SlotTableTest {
     @Test
     void activatesAnEpochOnce() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
-        ConfigurationTransition second = succession(2, SELF);
+        ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         AtomicInteger active = new AtomicInteger();
         table.activate(SLOT, second, Set.of(), active::incrementAndGet);
@@ -242,7 +242,7 @@ class SlotTableTest {
     @Test
     void aSlotThatItHandsOverIsForeignAndMoving() {
         table.adopt(new Formation(List.of(SELF, OTHER), 2, new SlotSpace(3)));
-        table.learn(SLOT, succession(2, OTHER));
+        table.learn(SLOT, transition(2, OTHER));
         assertThat(table.foreign()).containsExactly(SLOT);
         assertThat(table.moving()).containsExactly(SLOT);
         assertThat(table.count(configuration -> configuration.contains(SELF))).isEqualTo(7);
@@ -251,7 +251,7 @@ class SlotTableTest {
     @Test
     void aSlotThatItTakesOverIsMoving() {
         table.adopt(new Formation(List.of(OTHER), 1, new SlotSpace(3)));
-        table.learn(SLOT, succession(3, SELF));
+        table.learn(SLOT, transition(3, SELF));
         assertThat(table.moving()).containsExactly(SLOT);
     }
 
@@ -264,7 +264,7 @@ class SlotTableTest {
     @Test
     void aNodeWithTwoDisksInTheRosterStandsForTheOneWithMoreSlots() {
         table.adopt(new Formation(List.of(OTHER), 1, new SlotSpace(3)));
-        table.learn(SLOT, succession(2, new Member(OTHER.node(), new DiskId(9, 9))));
+        table.learn(SLOT, transition(2, new Member(OTHER.node(), new DiskId(9, 9))));
         assertThat(table.roster().ofNodes().values()).extracting(Roster.Duty::member).containsExactly(OTHER);
     }
 
@@ -292,8 +292,8 @@ class SlotTableTest {
     }
 
     private static SlotTable tableOn(ManualDisk disk) {
-        NodeMetadata facts = new NodeMetadata(disk);
-        PromiseCeiling ceiling = new PromiseCeiling(facts, new FakeLoop());
+        NodeMetadata metadata = new NodeMetadata(disk);
+        PromiseCeiling ceiling = new PromiseCeiling(metadata, new FakeLoop());
         return new SlotTable(SELF, new SlotStates(disk), new Rows(disk, ceiling, 1 << 20, event -> {}),
                 trust());
     }
@@ -305,7 +305,7 @@ class SlotTableTest {
         return trust;
     }
 
-    private static ConfigurationTransition succession(int epoch, Member... members) {
+    private static ConfigurationTransition transition(int epoch, Member... members) {
         return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF, OTHER)),
                 new Configuration(epoch, List.of(members)));
     }

@@ -5,7 +5,7 @@ final class CeilingForgottenMutant {
 
     private CeilingForgottenMutant() {}
 
-    static long promiseCeiling(NodeMetadata facts) {
+    static long promiseCeiling(NodeMetadata metadata) {
         return 0;
     }
 }

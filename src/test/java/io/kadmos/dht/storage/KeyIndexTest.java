@@ -95,7 +95,7 @@ class KeyIndexTest {
         Map<String, String> expected = new TreeMap<>();
         for (Entry row : entries(Layout.rows())) {
             StoredRecord record = RowFormat.read(row.value()).orElseThrow();
-            boolean isSmall = !record.outline().tombstone() && record.body().value().length() <= KeyIndex.SMALL_BYTES;
+            boolean isSmall = !record.header().tombstone() && record.body().value().length() <= KeyIndex.SMALL_BYTES;
             if (!Layout.keyOfRow(row.key()).isReceipt()) {
                 expected.put(Layout.keyOfRow(row.key()).text(), isSmall ? "see row" : Summary.of(record).toString());
             }
@@ -120,12 +120,12 @@ class KeyIndexTest {
 
     private Rows start() {
         loop = new FakeLoop();
-        NodeMetadata facts = new NodeMetadata(disk);
-        facts.load(problem -> assertThat(problem).isEmpty());
+        NodeMetadata metadata = new NodeMetadata(disk);
+        metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        Rows started = new Rows(disk, new PromiseCeiling(facts, loop), 4_000, event -> {});
+        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), 4_000, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
-        started.keyOrder().start(loop, facts.incarnation());
+        started.keyOrder().start(loop, metadata.incarnation());
         return started;
     }
 

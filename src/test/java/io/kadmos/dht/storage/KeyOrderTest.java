@@ -83,7 +83,7 @@ class KeyOrderTest {
         long before = disk.durableEdits();
         store("key", 2, "two");
         assertThat(disk.durableEdits() - before).as("the row and its digest").isEqualTo(2);
-        assertThat(summary(list(ALL, 1).rows().getFirst()).outline().accepted()).isEqualTo(ballot(2));
+        assertThat(summary(list(ALL, 1).rows().getFirst()).header().accepted()).isEqualTo(ballot(2));
     }
 
     @Test
@@ -95,7 +95,7 @@ class KeyOrderTest {
         rows.keyOrder().list(ALL, 10, KeyOrderTest::slot, listed::set);
         assertThat(listed.get()).isEmpty();
         disk.sync();
-        assertThat(summary(listed.get().orElseThrow().rows().getFirst()).outline().accepted()).isEqualTo(ballot(2));
+        assertThat(summary(listed.get().orElseThrow().rows().getFirst()).header().accepted()).isEqualTo(ballot(2));
     }
 
     @Test
@@ -115,7 +115,7 @@ class KeyOrderTest {
     void aRowInMemoryTellsWhatADamagedDiskCannot() {
         store("key", 1, "one");
         disk.damage('r');
-        assertThat(summary(list(ALL, 10).rows().getFirst()).outline().accepted()).isEqualTo(ballot(1));
+        assertThat(summary(list(ALL, 10).rows().getFirst()).header().accepted()).isEqualTo(ballot(1));
     }
 
     @Test
@@ -311,12 +311,12 @@ class KeyOrderTest {
     }
 
     private Rows start(long cacheBytes) {
-        NodeMetadata facts = new NodeMetadata(disk);
-        facts.load(problem -> assertThat(problem).isEmpty());
+        NodeMetadata metadata = new NodeMetadata(disk);
+        metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        Rows started = new Rows(disk, new PromiseCeiling(facts, loop), cacheBytes, event -> {});
+        Rows started = new Rows(disk, new PromiseCeiling(metadata, loop), cacheBytes, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
-        started.keyOrder().start(loop, facts.incarnation());
+        started.keyOrder().start(loop, metadata.incarnation());
         return started;
     }
 }

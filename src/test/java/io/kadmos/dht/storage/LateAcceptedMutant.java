@@ -7,7 +7,7 @@ final class LateAcceptedMutant {
 
     private LateAcceptedMutant() {}
 
-    static boolean isTooLate(ClosedTimestamps cutoffs, StoredRecord record) {
+    static boolean isTooLate(ClosedTimestamps closedTimestamps, StoredRecord record) {
         return false;
     }
 }

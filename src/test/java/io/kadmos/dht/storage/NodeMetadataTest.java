@@ -29,11 +29,11 @@ class NodeMetadataTest {
 
     @Test
     void aNewDiskKnowsNothing() {
-        NodeMetadata facts = load();
-        assertThat(facts.initiator()).isEmpty();
-        assertThat(facts.formation()).isEmpty();
-        assertThat(facts.peers()).isEmpty();
-        assertThat(facts.promiseCeiling()).isZero();
+        NodeMetadata metadata = load();
+        assertThat(metadata.initiator()).isEmpty();
+        assertThat(metadata.formation()).isEmpty();
+        assertThat(metadata.peers()).isEmpty();
+        assertThat(metadata.promiseCeiling()).isZero();
     }
 
     @Test
@@ -54,13 +54,13 @@ class NodeMetadataTest {
 
     @Test
     void everythingRememberedIsThereAfterARestart() {
-        NodeMetadata facts = load();
+        NodeMetadata metadata = load();
         List<Contact> peers = List.of(new Contact(Id.ofNode("c", "a"), Endpoint.of(new byte[]{127, 0, 0, 1}, 7400)),
                 new Contact(Id.ofNode("c", "b"), Endpoint.of(new byte[16], 65535)));
-        facts.rememberInitiator(new DiskId(-1, 9), () -> {});
-        facts.rememberFormation(FORMATION, () -> {});
-        facts.rememberPeers(peers);
-        facts.rememberKept(Set.of(new Slot(0), new Slot(0xffff)), () -> {});
+        metadata.rememberInitiator(new DiskId(-1, 9), () -> {});
+        metadata.rememberFormation(FORMATION, () -> {});
+        metadata.rememberPeers(peers);
+        metadata.rememberKept(Set.of(new Slot(0), new Slot(0xffff)), () -> {});
         NodeMetadata restarted = load();
         assertThat(restarted.initiator()).contains(new DiskId(-1, 9));
         assertThat(restarted.formation()).contains(FORMATION);
@@ -107,9 +107,9 @@ class NodeMetadataTest {
     }
 
     private NodeMetadata load() {
-        NodeMetadata facts = new NodeMetadata(disk);
-        facts.load(problem -> assertThat(problem).isEmpty());
+        NodeMetadata metadata = new NodeMetadata(disk);
+        metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        return facts;
+        return metadata;
     }
 }

@@ -21,52 +21,52 @@ class PeerWriteWatermarksTest {
 
     @Test
     void knowsTheGreatestNumberThatItSaw() {
-        PeerWriteWatermarks marks = load();
-        assertThat(marks.of(ONE)).isZero();
-        marks.seen(ONE, 9);
-        marks.seen(ONE, 4);
-        assertThat(marks.of(ONE)).isEqualTo(9);
-        assertThat(marks.of(member(2))).isZero();
+        PeerWriteWatermarks watermarks = load();
+        assertThat(watermarks.of(ONE)).isZero();
+        watermarks.seen(ONE, 9);
+        watermarks.seen(ONE, 4);
+        assertThat(watermarks.of(ONE)).isEqualTo(9);
+        assertThat(watermarks.of(member(2))).isZero();
     }
 
     @Test
     void writesManyAtOnceAndCountsThem() {
-        PeerWriteWatermarks marks = load();
-        marks.seen(ONE, 9);
-        marks.seen(member(2), 5);
-        marks.seen(ONE, 10);
+        PeerWriteWatermarks watermarks = load();
+        watermarks.seen(ONE, 9);
+        watermarks.seen(member(2), 5);
+        watermarks.seen(ONE, 10);
         assertThat(disk.count('m')).isZero();
         loop.fireTimers();
         assertThat(disk.count('m')).isEqualTo(2);
-        assertThat(marks.writtenEdits()).isEqualTo(2);
+        assertThat(watermarks.writtenEdits()).isEqualTo(2);
         assertThat(load().of(ONE)).isEqualTo(10);
     }
 
     @Test
     void writesNothingThatIsNoNews() {
-        PeerWriteWatermarks marks = load();
-        marks.seen(ONE, 9);
+        PeerWriteWatermarks watermarks = load();
+        watermarks.seen(ONE, 9);
         loop.fireTimers();
-        marks.seen(ONE, 9);
+        watermarks.seen(ONE, 9);
         loop.fireTimers();
-        assertThat(marks.writtenEdits()).isEqualTo(1);
-        marks.seen(ONE, 10);
+        assertThat(watermarks.writtenEdits()).isEqualTo(1);
+        watermarks.seen(ONE, 10);
         loop.fireTimers();
-        assertThat(marks.writtenEdits()).isEqualTo(2);
+        assertThat(watermarks.writtenEdits()).isEqualTo(2);
         assertThat(load().of(ONE)).isEqualTo(10);
     }
 
     @Test
     void forgetsWhomItDidNotHearOfForTheLongestTime() {
-        PeerWriteWatermarks marks = load();
+        PeerWriteWatermarks watermarks = load();
         for (int i = 0; i < PeerWriteWatermarks.MAX_MARKS; i++) {
-            marks.seen(member(i), 1);
+            watermarks.seen(member(i), 1);
         }
         loop.fireTimers();
-        marks.seen(member(0), 2);
-        marks.seen(member(PeerWriteWatermarks.MAX_MARKS), 1);
-        assertThat(marks.of(ONE)).isZero();
-        assertThat(marks.of(member(0))).isEqualTo(2);
+        watermarks.seen(member(0), 2);
+        watermarks.seen(member(PeerWriteWatermarks.MAX_MARKS), 1);
+        assertThat(watermarks.of(ONE)).isZero();
+        assertThat(watermarks.of(member(0))).isEqualTo(2);
         loop.fireTimers();
         assertThat(disk.count('m')).isEqualTo(PeerWriteWatermarks.MAX_MARKS);
         assertThat(load().of(ONE)).isZero();
@@ -84,19 +84,19 @@ class PeerWriteWatermarksTest {
 
     @Test
     void aDiskThatIsGivenUpStaysSoAndItsMarkIsCountedLikeAnyOther() {
-        PeerWriteWatermarks marks = load();
-        marks.giveUp(List.of(ONE), () -> {});
+        PeerWriteWatermarks watermarks = load();
+        watermarks.giveUp(List.of(ONE), () -> {});
         disk.sync();
-        assertThat(marks.writtenEdits()).isEqualTo(disk.durableEdits());
+        assertThat(watermarks.writtenEdits()).isEqualTo(disk.durableEdits());
         assertThat(load().isGivenUp(ONE)).isTrue();
     }
 
     private PeerWriteWatermarks load() {
-        PeerWriteWatermarks marks = new PeerWriteWatermarks(disk, loop);
+        PeerWriteWatermarks watermarks = new PeerWriteWatermarks(disk, loop);
         List<Optional<StorageException>> loaded = new ArrayList<>();
-        marks.load(loaded::add);
+        watermarks.load(loaded::add);
         assertThat(loaded).containsExactly(Optional.empty());
-        return marks;
+        return watermarks;
     }
 
     private static Member member(int disk) {

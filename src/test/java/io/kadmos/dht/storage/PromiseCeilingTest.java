@@ -78,10 +78,10 @@ class PromiseCeilingTest {
     }
 
     private PromiseCeiling restart() {
-        NodeMetadata facts = new NodeMetadata(disk);
-        facts.load(problem -> assertThat(problem).isEmpty());
+        NodeMetadata metadata = new NodeMetadata(disk);
+        metadata.load(problem -> assertThat(problem).isEmpty());
         disk.sync();
-        return new PromiseCeiling(facts, loop);
+        return new PromiseCeiling(metadata, loop);
     }
 
     private void sync() {

@@ -31,17 +31,17 @@ class RowTest {
     @Test
     void aRowTakesTheMoreMemoryTheMoreItHolds() {
         StoredRecord record = record(1, "value");
-        AppliedOp write = new AppliedOp(new OpId(1, 2), record.outline().version(), true);
-        WriteHistory one = record.outline().lineage().push(write);
+        AppliedOp write = new AppliedOp(new OpId(1, 2), record.header().version(), true);
+        WriteHistory one = record.header().history().push(write);
         int bytes = footprintBytes(KEY, one, "value");
         assertThat(footprintBytes(Key.of("a longer key"), one, "value")).isGreaterThan(bytes);
         assertThat(footprintBytes(KEY, one.push(write), "value")).isGreaterThan(bytes);
         assertThat(footprintBytes(KEY, one, "a longer value")).isGreaterThan(bytes);
     }
 
-    private static int footprintBytes(Key key, WriteHistory lineage, String value) {
+    private static int footprintBytes(Key key, WriteHistory history, String value) {
         StoredRecord record = record(1, value);
-        return SampleRows.holding(SLOT, key, new StoredRecord(record.outline().with(lineage), record.body()))
+        return SampleRows.holding(SLOT, key, new StoredRecord(record.header().with(history), record.body()))
                 .footprintBytes();
     }
 }

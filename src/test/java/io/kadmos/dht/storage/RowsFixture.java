@@ -63,9 +63,9 @@ abstract class RowsFixture {
     }
 
     final PromiseCeiling ceiling() {
-        NodeMetadata facts = new NodeMetadata(disk);
-        facts.load(problem -> assertThat(problem).isEmpty());
-        return new PromiseCeiling(facts, loop);
+        NodeMetadata metadata = new NodeMetadata(disk);
+        metadata.load(problem -> assertThat(problem).isEmpty());
+        return new PromiseCeiling(metadata, loop);
     }
 
     static long digestOf(StoredRecord record) {

@@ -33,16 +33,16 @@ public final class SampleRows {
 
     /** A value that expires. */
     static StoredRecord record(int counter, String value, long expiresAtMillis) {
-        return new StoredRecord(outline(counter, false, expiresAtMillis),
+        return new StoredRecord(header(counter, false, expiresAtMillis),
                 new Body("text/plain", Bytes.wrap(value.getBytes(UTF_8))));
     }
 
     /** A deletion that was accepted at a ballot. */
     static StoredRecord tombstone(int counter) {
-        return new StoredRecord(outline(counter, true, RecordHeader.NEVER), Body.NONE);
+        return new StoredRecord(header(counter, true, RecordHeader.NEVER), Body.NONE);
     }
 
-    private static RecordHeader outline(int counter, boolean tombstone, long expiresAtMillis) {
+    private static RecordHeader header(int counter, boolean tombstone, long expiresAtMillis) {
         return new RecordHeader(ballot(counter), new Version(CLOCK + counter, 42), tombstone, expiresAtMillis,
                 WriteHistory.beginningIn(1));
     }

@@ -77,7 +77,7 @@ public final class Forming {
         this.context = context.membership();
         this.settings = settings;
         this.decisions = context.decisions();
-        this.member = new FormingMember(self, plan, this.context.facts().initiator());
+        this.member = new FormingMember(self, plan, this.context.metadata().initiator());
         this.initiatorCheck = new InitiatorCheck(this.context, context.introduction(), settings.callTimeout());
         this.round = new FormingRound(self, plan);
         this.isInitiator = FormingMember.initiator(self, plan).equals(Optional.of(self.id()));
@@ -103,7 +103,7 @@ public final class Forming {
     }
 
     public void start() {
-        context.facts().formation().ifPresentOrElse(this::isDurable, this::tryToForm);
+        context.metadata().formation().ifPresentOrElse(this::isDurable, this::tryToForm);
         tick();
     }
 
@@ -179,7 +179,7 @@ public final class Forming {
     private void follow(DiskId initiator, Consumer<Response> answer) {
         disagreements.clear();
         member.follow(initiator);
-        context.facts().rememberInitiator(initiator, () -> {
+        context.metadata().rememberInitiator(initiator, () -> {
             if (!answersWithoutProposal(answer)) {
                 answer.accept(new Response.Blank(self.disk()));
             }
@@ -303,14 +303,14 @@ public final class Forming {
         } else if (ours != null && !theirs.equals(ours)) {
             decisions.accept(new Decision.Conflict(from, theirs));
         } else if (ours != null && formation == null) {
-            context.facts().rememberFormationConfirmed();
+            context.metadata().rememberFormationConfirmed();
             adopted(ours);
         }
     }
 
     private void adopt(Formation formed, Runnable durable) {
         isAdopting = true;
-        context.facts().rememberFormation(formed, () -> {
+        context.metadata().rememberFormation(formed, () -> {
             isAdopting = false;
             isDurable(formed);
             durable.run();
@@ -320,7 +320,7 @@ public final class Forming {
     private void isDurable(Formation formed) {
         boolean isOurs = isInitiator && formed.members().contains(self.asMember());
         decided = isOurs ? formed : null;
-        if (!isOurs || formed.members().size() == 1 || context.facts().isFormationConfirmed()) {
+        if (!isOurs || formed.members().size() == 1 || context.metadata().isFormationConfirmed()) {
             adopted(formed);
         }
     }

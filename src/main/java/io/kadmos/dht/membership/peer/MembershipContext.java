@@ -12,10 +12,10 @@ import io.kadmos.dht.storage.NodeMetadata;
  * The things that the classes of this package share.
  *
  * @param network asks other nodes, on the event loop
- * @param facts the durable facts of this node; they are loaded before membership starts
+ * @param metadata the durable facts of this node; they are loaded before membership starts
  * @param datagramMessageBytes the longest message that travels in one datagram, in bytes
  */
-public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata facts, RandomGenerator random,
+public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata, RandomGenerator random,
         int datagramMessageBytes) {
 
     public Caller caller() {

@@ -222,7 +222,7 @@ public final class Followers {
     private void chosen(Key key, Summary summary) {
         catchUps.overtake(key);
         tell(KeyChange.of(key, summary.hasValue() ? Found.of(key, summary) : null,
-                summary.outline().version().isOfExpiry()), _ -> true);
+                summary.header().version().isOfExpiry()), _ -> true);
     }
 
     private void tell(KeyChange change, Predicate<Subscription> isConcerned) {

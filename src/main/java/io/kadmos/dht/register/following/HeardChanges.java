@@ -80,7 +80,7 @@ final class HeardChanges {
     private record Said(Summary summary, boolean isAccepted) {
 
         private Ballot ballot() {
-            return summary.outline().accepted();
+            return summary.header().accepted();
         }
 
         private static Said newer(Said a, Said b) {
@@ -123,7 +123,7 @@ final class HeardChanges {
         for (KeyEntry row : changes.rows()) {
             Summary summary = row.summary();
             if (summary != null) {
-                int epoch = summary.outline().accepted().epoch();
+                int epoch = summary.header().accepted().epoch();
                 boolean isAccepted = served == null
                         || served.contains(new SlotEpoch(table.slotOf(row.key()), epoch));
                 heard(node, row.key(), new Said(summary, isAccepted), position);
@@ -146,7 +146,7 @@ final class HeardChanges {
 
     private boolean isKnown(Key key, Ballot accepted) {
         Summary last = latest.get(key);
-        return last != null && !last.outline().accepted().isBelow(accepted);
+        return last != null && !last.header().accepted().isBelow(accepted);
     }
 
     private boolean isChosen(Key key, Open each, Ballot ballot) {
@@ -158,7 +158,7 @@ final class HeardChanges {
     }
 
     private void choose(Key key, Open each, Summary summary) {
-        each.said.values().removeIf(other -> !summary.outline().accepted().isBelow(other.ballot()));
+        each.said.values().removeIf(other -> !summary.header().accepted().isBelow(other.ballot()));
         if (each.said.isEmpty()) {
             open.remove(key);
         }
@@ -167,7 +167,7 @@ final class HeardChanges {
         if (latest.size() > REMEMBERED) {
             latest.pollFirstEntry();
         }
-        if (before == null || !isSameValue(before.outline(), summary.outline())) {
+        if (before == null || !isSameValue(before.header(), summary.header())) {
             chosen.accept(key, summary);
         }
     }

@@ -11,7 +11,7 @@ sealed interface Decision {
 
     /** Has a quorum accept a record again unchanged, or a tombstone if the key is absent. */
     static Decision reaccept(ReplicaValue current, Ballot ballot, Result result) {
-        ReplicaValue kept = current.outline() == null ? current.tombstone(ballot) : current;
+        ReplicaValue kept = current.header() == null ? current.tombstone(ballot) : current;
         return kept.hasBody() ? new Propose(kept.record(ballot), result) : new NeedsBody();
     }
 

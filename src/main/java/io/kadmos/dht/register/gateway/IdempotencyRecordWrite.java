@@ -24,8 +24,8 @@ final class IdempotencyRecordWrite extends Write {
 
     /** An older record of the same operation ID does not count: that ID has been used for a new write since. */
     @Override
-    Optional<AppliedOp> own(WriteHistory lineage, OpId op) {
-        return lineage.find(op).filter(recorded::equals);
+    Optional<AppliedOp> own(WriteHistory history, OpId op) {
+        return history.find(op).filter(recorded::equals);
     }
 
     @Override

@@ -29,7 +29,7 @@ record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot sough
 
     /** The register of the receipt was read after a quorum had promised this ballot. */
     KnownIdempotencyRecords read(OpId op, ReplicaValue held, Ballot ballot) {
-        AppliedOp applied = held.outline() == null ? null : held.outline().lineage().find(op).orElse(null);
+        AppliedOp applied = held.header() == null ? null : held.header().history().find(op).orElse(null);
         return new KnownIdempotencyRecords(applied, ballot, chosen, written);
     }
 

@@ -56,18 +56,18 @@ final class ListedKey {
     /** No member has a record of the present epoch. Where all hold the same value, or none, no quorum finds another. */
     private static Verdict unanimous(Map<Member, Optional<Summary>> told) {
         Set<Optional<Object>> values = told.values().stream()
-                .map(row -> row.filter(Summary::hasValue).<Object>map(value -> value.outline().version()))
+                .map(row -> row.filter(Summary::hasValue).<Object>map(value -> value.header().version()))
                 .collect(Collectors.toSet());
         return values.size() == 1 ? verdict(told.values().iterator().next()) : new Verdict.Open();
     }
 
     private static Ballot accepted(Optional<Summary> row, Ballot floor) {
-        return row.map(summary -> summary.outline().accepted()).orElse(floor);
+        return row.map(summary -> summary.header().accepted()).orElse(floor);
     }
 
     private static Verdict verdict(Optional<Summary> row) {
         return row.filter(Summary::hasValue).<Verdict>map(Verdict.Value::new)
                 .orElseGet(() -> new Verdict.Nothing(
-                        row.filter(tombstone -> tombstone.outline().version().isOfExpiry()).isPresent()));
+                        row.filter(tombstone -> tombstone.header().version().isOfExpiry()).isPresent()));
     }
 }

@@ -32,13 +32,13 @@ record Promises(List<ReplicaValue> held, boolean full) {
 
     /** Whether no member of the quorum has a row for the key. */
     boolean areAllAbsent(int epoch) {
-        return newest(epoch).outline() == null && unanimous(epoch);
+        return newest(epoch).header() == null && unanimous(epoch);
     }
 
     /** Whether an absent row outranks a value of an older epoch, so that the round discards it (protocol.md R6). */
     boolean discardValue(int epoch) {
-        return newest(epoch).outline() == null
-                && held.stream().anyMatch(each -> each.outline() != null && !each.outline().tombstone());
+        return newest(epoch).header() == null
+                && held.stream().anyMatch(each -> each.header() != null && !each.header().tombstone());
     }
 
     /**

@@ -106,9 +106,9 @@ final class Proposal {
             return new Step.Wait();
         }
         return switch (response) {
-            case Response.Promised(var outline, var body, var isFull) -> {
+            case Response.Promised(var header, var body, var isFull) -> {
                 full |= isFull;
-                yield promised(member, List.of(new ReplicaValue(outline, body)), now);
+                yield promised(member, List.of(new ReplicaValue(header, body)), now);
             }
             case Response.Damaged() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
             default -> refusal(member, response);

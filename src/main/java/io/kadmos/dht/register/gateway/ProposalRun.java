@@ -132,7 +132,7 @@ final class ProposalRun {
             next.run();
             return;
         }
-        ReadRun.ofOutline(gateway, key, deadline, ending -> {
+        ReadRun.ofHeader(gateway, key, deadline, ending -> {
             Optional<Result> result = Optional.empty();
             if (ending instanceof ReadRun.Ending.Agreed(var held)) {
                 write.learnChosen(held);
@@ -249,7 +249,7 @@ final class ProposalRun {
                 DiscardedValues.report(where.slot(), key, Discard.ROUND, gateway.events());
             }
             isLarge = !Bodies.IF_SMALL.carries(record.body().value().length());
-            ReplicaValue wanted = new ReplicaValue(record.outline(), null);
+            ReplicaValue wanted = new ReplicaValue(record.header(), null);
             TrustedTime now = gateway.trustedTime();
             // That a value has ended is told when its tombstone is accepted (protocol.md G5).
             seen = wanted.isExpiredAt(now) ? null : new Seen(wanted.version(now), gateway.loop().uptime());

@@ -51,9 +51,9 @@ final class QuorumRead {
 
     Step answered(Member member, Response response) {
         return switch (response) {
-            case Response.Current(var outline, var body) -> {
+            case Response.Current(var header, var body) -> {
                 if (answers.grant(member)) {
-                    held.put(member, new ReplicaValue(outline, body));
+                    held.put(member, new ReplicaValue(header, body));
                 }
                 yield step();
             }

@@ -76,7 +76,7 @@ final class RangeResponses {
         List<Key> toRead(TrustedTime now) {
             return candidates.stream().filter(candidate -> switch (candidate.verdict()) {
                 case Verdict.Open() -> true;
-                case Verdict.Value(var value) -> value.outline().isExpiredAt(now);
+                case Verdict.Value(var value) -> value.header().isExpiredAt(now);
                 case Verdict.Nothing _ -> false;
             }).map(Candidate::key).toList();
         }

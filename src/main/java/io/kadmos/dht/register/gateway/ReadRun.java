@@ -65,7 +65,7 @@ final class ReadRun {
     }
 
     /** Reads what a quorum has accepted, whether its time is over or not; the body may be missing. */
-    static ReadRun ofOutline(GatewayContext gateway, Key key, Deadline deadline, Consumer<Ending> done) {
+    static ReadRun ofHeader(GatewayContext gateway, Key key, Deadline deadline, Consumer<Ending> done) {
         return new ReadRun(false, gateway, key, deadline, () -> {}, done);
     }
 
@@ -264,9 +264,9 @@ final class ReadRun {
         }
 
         private void take(CallResult result, ReplicaValue agreed, List<Member> others) {
-            if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _)
-                    && body != null && outline != null && outline.equals(agreed.outline())) {
-                finish(new Ending.Agreed(new ReplicaValue(outline, body)));
+            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _)
+                    && body != null && header != null && header.equals(agreed.header())) {
+                finish(new Ending.Agreed(new ReplicaValue(header, body)));
             } else if (hasAskedEarly) {
                 fetchBody(agreed, others);
             } else { // most likely written while the read waited for its permit: the others have the new value, too

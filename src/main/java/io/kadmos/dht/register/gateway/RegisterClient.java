@@ -246,8 +246,8 @@ public final class RegisterClient {
     }
 
     private Optional<Version> version(CallResult result) {
-        return result instanceof CallResult.Answered(Response.Current(var outline, _), _)
-                ? new ReplicaValue(outline, null).version(gateway.trustedTime())
+        return result instanceof CallResult.Answered(Response.Current(var header, _), _)
+                ? new ReplicaValue(header, null).version(gateway.trustedTime())
                 : Optional.empty();
     }
 
@@ -266,8 +266,8 @@ public final class RegisterClient {
         }
         Duration share = deadline.share(2);
         gateway.members().ask(members.next(), query, deadline.call(share), result -> {
-            if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _)) {
-                ReplicaValue held = new ReplicaValue(outline, body);
+            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _)) {
+                ReplicaValue held = new ReplicaValue(header, body);
                 boolean gone = held.isExpiredAt(gateway.trustedTime());
                 done.accept(gone ? ReplicaValue.NOTHING.read() : held.read());
             } else if (result instanceof CallResult.Answered(Response.WrongEpoch(var newer), _)

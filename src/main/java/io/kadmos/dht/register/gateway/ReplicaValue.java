@@ -17,17 +17,17 @@ import io.kadmos.dht.register.Read;
  * What a replica answers that it holds for a key: nothing, or a record, whose body the answer may leave out. Immutable,
  * safe on any thread.
  *
- * @param outline of the record; null if the replica holds nothing
+ * @param header of the record; null if the replica holds nothing
  * @param body of the record; null if the replica holds nothing or left the body out
  */
-public record ReplicaValue(@Nullable RecordHeader outline, @Nullable Body body) {
+public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
 
     /** The replica holds no row for the key. */
     static final ReplicaValue NOTHING = new ReplicaValue(null, null);
 
     /** The accepted ballot; an absent key counts as accepted at the floor of the epoch (protocol.md R6). */
     Ballot accepted(int epoch) {
-        return outline == null ? Ballot.absentIn(epoch) : outline.accepted();
+        return header == null ? Ballot.absentIn(epoch) : header.accepted();
     }
 
     /** Returns the answer with the greater ballot; of two with the same ballot, one with a body. */
@@ -38,27 +38,27 @@ public record ReplicaValue(@Nullable RecordHeader outline, @Nullable Body body) 
 
     /** Whether the answer has the body, or needs none. */
     boolean hasBody() {
-        return outline == null || outline.tombstone() || body != null;
+        return header == null || header.tombstone() || body != null;
     }
 
     /** The record, to be accepted again at a ballot. Throws if the body was left out. */
     public StoredRecord record(Ballot ballot) {
-        if (outline == null || !hasBody()) {
+        if (header == null || !hasBody()) {
             throw new IllegalStateException("a record cannot be accepted again without its body");
         }
-        return new StoredRecord(outline.at(ballot), outline.tombstone() || body == null ? Body.NONE : body);
+        return new StoredRecord(header.at(ballot), header.tombstone() || body == null ? Body.NONE : body);
     }
 
     /** The version of the value at a moment; empty for nothing, for a tombstone and for an expired value. */
     Optional<Version> version(TrustedTime now) {
-        return outline == null || outline.tombstone() || outline.isExpiredAt(now)
+        return header == null || header.tombstone() || header.isExpiredAt(now)
                 ? Optional.empty()
-                : Optional.of(outline.version());
+                : Optional.of(header.version());
     }
 
     /** Whether the value has expired and no tombstone has replaced it yet. */
     boolean isExpiredAt(TrustedTime now) {
-        return outline != null && outline.isExpiredAt(now);
+        return header != null && header.isExpiredAt(now);
     }
 
     /** The value at a time: this one, or the tombstone that a round at this ballot writes for an expired value. */
@@ -68,32 +68,32 @@ public record ReplicaValue(@Nullable RecordHeader outline, @Nullable Body body) 
 
     /** The tombstone that replaces an expired value or an absent key. Its version is derived from the ballot. */
     ReplicaValue tombstone(Ballot ballot) {
-        Version version = outline == null
+        Version version = header == null
                 ? new Version(ballot.hlc(), ballot.proposer())
                 : Version.ofExpiry(ballot.hlc());
-        return new ReplicaValue(new RecordHeader(ballot, version, true, RecordHeader.NEVER, lineage(ballot.epoch())), Body.NONE);
+        return new ReplicaValue(new RecordHeader(ballot, version, true, RecordHeader.NEVER, history(ballot.epoch())), Body.NONE);
     }
 
     /** The write history of the record; a new one that starts in this epoch if the key is absent. */
-    WriteHistory lineage(int epoch) {
-        return outline == null ? WriteHistory.beginningIn(epoch) : outline.lineage();
+    WriteHistory history(int epoch) {
+        return header == null ? WriteHistory.beginningIn(epoch) : header.history();
     }
 
     /** What a client is answered. Throws if the body was left out. */
     Read read() {
-        if (outline == null || outline.tombstone()) {
+        if (header == null || header.tombstone()) {
             return new Read(Optional.empty());
         }
         if (body == null) {
             throw new IllegalStateException("a read cannot be answered without the body");
         }
-        return new Read(Optional.of(new Read.Value(outline.version(), body, expiry())));
+        return new Read(Optional.of(new Read.Value(header.version(), body, expiry())));
     }
 
     /** When the value expires; null if it does not. */
     @Nullable Instant expiry() {
-        return outline == null || outline.expiresAtMillis() == RecordHeader.NEVER
+        return header == null || header.expiresAtMillis() == RecordHeader.NEVER
                 ? null
-                : Instant.ofEpochMilli(outline.expiresAtMillis());
+                : Instant.ofEpochMilli(header.expiresAtMillis());
     }
 }

@@ -89,9 +89,9 @@ final class RoundLog implements RoundTrace {
 
     private static String word(Response response) {
         return switch (response) {
-            case Response.Current(var outline, _) -> outline == null
+            case Response.Current(var header, _) -> header == null
                     ? "nothing"
-                    : outline.tombstone()
+                    : header.tombstone()
                             ? "tombstone"
                             : "value";
             case Response.Promised _ -> "promised";
@@ -110,11 +110,11 @@ final class RoundLog implements RoundTrace {
     }
 
     private static Optional<Version> version(Response response) {
-        @Nullable RecordHeader outline = switch (response) {
+        @Nullable RecordHeader header = switch (response) {
             case Response.Current(var held, _) -> held;
             case Response.Promised(var held, _, _) -> held;
             default -> null; // no other response carries an outline
         };
-        return Optional.ofNullable(outline).map(RecordHeader::version);
+        return Optional.ofNullable(header).map(RecordHeader::version);
     }
 }

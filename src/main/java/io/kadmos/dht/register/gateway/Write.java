@@ -110,18 +110,18 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     /** Learns that a quorum has accepted this record at one ballot of its epoch. */
     void learnChosen(ReplicaValue record) {
-        if (record.outline() != null && isLeftBehindBy(record.outline())) {
+        if (record.header() != null && isLeftBehindBy(record.header())) {
             sent = null;
         }
     }
 
     /** The result of a write that a chosen record remembers; empty if it does not, or only a round tells its value. */
     Optional<Result> resultIn(ReplicaValue chosen) {
-        if (chosen.outline() == null) {
+        if (chosen.header() == null) {
             return Optional.empty();
         }
         boolean isUpdate = mutation.effect() instanceof Effect.Update;
-        return own(chosen.outline().lineage(), mutation.op())
+        return own(chosen.header().history(), mutation.op())
                 .filter(own -> !isUpdate || small.containsKey(own.version()))
                 .map(own -> new Result.Done(applied(own, chosen)));
     }
@@ -131,8 +131,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
      * the mutation is not in its chain (protocol.md R12).
      */
     private boolean isLeftBehindBy(RecordHeader chosen) {
-        return sent != null && chosen.accepted().compareTo(sent.latest) > 0 && !isUntraceable(chosen.lineage())
-                && own(chosen.lineage(), mutation.op()).isEmpty();
+        return sent != null && chosen.accepted().compareTo(sent.latest) > 0 && !isUntraceable(chosen.history())
+                && own(chosen.history(), mutation.op()).isEmpty();
     }
 
     /**
@@ -162,10 +162,10 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (promises.areChosen(ballot.epoch())) {
             learnChosen(newest);
         }
-        WriteHistory lineage = current.lineage(ballot.epoch());
-        Optional<AppliedOp> own = own(lineage, mutation.op());
+        WriteHistory history = current.history(ballot.epoch());
+        Optional<AppliedOp> own = own(history, mutation.op());
         if (own.isPresent()) {
-            markSent(ballot, lineage.countBefore(own.get()));
+            markSent(ballot, history.countBefore(own.get()));
             return keep(current, promises, ballot, new Result.Done(applied(own.get(), current)));
         }
         AppliedOp found = receipts.found();
@@ -173,10 +173,10 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
             return new Decision.Answer(new Result.Done(new Applied(found.version(), found.created(), null,
                     OptionalLong.empty(), null)));
         }
-        if (mutation.op().isKeyed() && isForgetful(lineage, now) && !receipts.isSoughtIn(ballot)) {
+        if (mutation.op().isKeyed() && isForgetful(history, now) && !receipts.isSoughtIn(ballot)) {
             return new Decision.FindReceipt(mutation.op());
         }
-        if (isUntraceable(lineage)) {
+        if (isUntraceable(history)) {
             return new Decision.Untraceable();
         }
         Optional<Version> there = current.version(now);
@@ -186,13 +186,13 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (promises.full() && !(mutation.effect() instanceof Effect.Delete) && !isSent()) {
             return new Decision.Full();
         }
-        AppliedOp leaving = lineage.leaving();
+        AppliedOp leaving = history.leaving();
         if (leaving != null && needsReceipt(leaving, now)) {
             return secure(leaving, current, promises, ballot);
         }
         return mutation.effect() instanceof Effect.Update update
                 ? update(update, current, promises, ballot)
-                : propose(lineage, there.isEmpty(), ballot);
+                : propose(history, there.isEmpty(), ballot);
     }
 
     /**
@@ -203,7 +203,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (!current.hasBody()) {
             return new Decision.NeedsBody();
         }
-        boolean isThere = current.outline() != null && !current.outline().tombstone();
+        boolean isThere = current.header() != null && !current.header().tombstone();
         base = isThere ? current.body() : null;
         version = new Version(ballot.hlc(), version.writer());
         return switch (update.function().apply(base)) {
@@ -212,19 +212,19 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
                 if (update.function().isSmall()) {
                     small.put(version, new Made(base, body));
                 }
-                WriteHistory lineage = current.lineage(ballot.epoch());
+                WriteHistory history = current.history(ballot.epoch());
                 long end = update.keepsExpiry() && isThere
-                        ? Objects.requireNonNull(current.outline()).expiresAtMillis()
+                        ? Objects.requireNonNull(current.header()).expiresAtMillis()
                         : expiresAtMillis;
                 AppliedOp applied = new AppliedOp(mutation.op(), version, !isThere, updates);
-                yield propose(applied, body, new RecordHeader(ballot, version, false, end, lineage));
+                yield propose(applied, body, new RecordHeader(ballot, version, false, end, history));
             }
         };
     }
 
     /** The entry of this write in a lineage, if the lineage has one. */
-    Optional<AppliedOp> own(WriteHistory lineage, OpId op) {
-        return lineage.find(op);
+    Optional<AppliedOp> own(WriteHistory history, OpId op) {
+        return history.find(op);
     }
 
     /** The entry that a put or delete adds to the lineage. */
@@ -233,9 +233,9 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /** Whether the record has forgotten a write that may still be tried again (protocol.md R19). */
-    private static boolean isForgetful(WriteHistory lineage, TrustedTime now) {
-        AppliedOp oldest = lineage.leaving();
-        return oldest != null && lineage.forgotten() > 0 && IdempotencyRecords.isYoung(oldest, now);
+    private static boolean isForgetful(WriteHistory history, TrustedTime now) {
+        AppliedOp oldest = history.leaving();
+        return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isYoung(oldest, now);
     }
 
     private boolean needsReceipt(AppliedOp leaving, TrustedTime now) {
@@ -252,24 +252,24 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
                 : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
     }
 
-    private Decision propose(WriteHistory lineage, boolean created, Ballot ballot) {
+    private Decision propose(WriteHistory history, boolean created, Ballot ballot) {
         Body body = mutation.effect() instanceof Effect.Put(var put, _) ? put : null;
-        return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, lineage));
+        return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, history));
     }
 
     /** Puts the mutation in front of the lineage of an outline. */
     private Decision propose(AppliedOp write, @Nullable Body body, RecordHeader behind) {
         WriteHistory chain = needsTimedChain
-                ? behind.lineage().timedFrom(HybridClock.time(behind.accepted().hlc()))
-                : behind.lineage();
+                ? behind.history().timedFrom(HybridClock.time(behind.accepted().hlc()))
+                : behind.history();
         markSent(behind.accepted(), chain.chainCount());
         WriteHistory next = chain.push(write);
         fenceStep = next.fenceStep();
-        RecordHeader outline = behind.with(next);
+        RecordHeader header = behind.with(next);
         Body made = mutation.effect() instanceof Effect.Update ? body : null;
-        Applied applied = new Applied(version, write.created(), new ReplicaValue(outline, body).expiry(),
+        Applied applied = new Applied(version, write.created(), new ReplicaValue(header, body).expiry(),
                 OptionalLong.of(next.fence(next.chainCount())), made);
-        return new Decision.Propose(new StoredRecord(outline, body == null ? Body.NONE : body),
+        return new Decision.Propose(new StoredRecord(header, body == null ? Body.NONE : body),
                 new Result.Done(applied));
     }
 
@@ -296,10 +296,10 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     /** What a write has done that the record remembers. */
     private Applied applied(AppliedOp own, ReplicaValue current) {
-        RecordHeader outline = Objects.requireNonNull(current.outline());
-        boolean stillThere = outline.version().equals(own.version());
-        long fence = outline.lineage().fence(outline.lineage().countBefore(own) + own.writes());
-        fenceStep = outline.lineage().fenceStep();
+        RecordHeader header = Objects.requireNonNull(current.header());
+        boolean stillThere = header.version().equals(own.version());
+        long fence = header.history().fence(header.history().countBefore(own) + own.writes());
+        fenceStep = header.history().fenceStep();
         boolean isMade = mutation.effect() instanceof Effect.Update;
         Body there = stillThere && isMade ? current.body() : null;
         Made made = small.get(own.version());
@@ -308,8 +308,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /** Whether the record can have forgotten the mutation (protocol.md R12). */
-    private boolean isUntraceable(WriteHistory lineage) {
-        return sent != null && (lineage.forgotten() > sent.base
-                || Integer.compareUnsigned(lineage.createdEpoch(), sent.epoch) > 0);
+    private boolean isUntraceable(WriteHistory history) {
+        return sent != null && (history.forgotten() > sent.base
+                || Integer.compareUnsigned(history.createdEpoch(), sent.epoch) > 0);
     }
 }

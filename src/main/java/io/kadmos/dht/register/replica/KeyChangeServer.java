@@ -43,7 +43,7 @@ public final class KeyChangeServer {
 
     private final SlotTable table;
     private final KeyChangeLog log;
-    private final ClosedTimestamps cutoffs;
+    private final ClosedTimestamps closedTimestamps;
     private final EventLoop loop;
     private final HybridClock clock;
     private final long random;
@@ -57,7 +57,7 @@ public final class KeyChangeServer {
     public KeyChangeServer(ReplicaContext replica, EventLoop loop, HybridClock clock, long random) {
         this.table = replica.table();
         this.log = replica.rows().changes();
-        this.cutoffs = replica.cutoffs();
+        this.closedTimestamps = replica.closedTimestamps();
         this.loop = loop;
         this.clock = clock;
         this.random = random | 1;
@@ -167,7 +167,7 @@ public final class KeyChangeServer {
         /** Whether each row is that of a replica which answers for it, and did not come by a takeover. */
         private boolean areAccepted(Told told) {
             return told.rows().stream().allMatch(row -> row.summary() != null && table.refusal(
-                    new SlotEpoch(table.slotOf(row.key()), row.summary().outline().accepted().epoch())).isEmpty());
+                    new SlotEpoch(table.slotOf(row.key()), row.summary().header().accepted().epoch())).isEmpty());
         }
 
         /** Says up to when all is told. From then on the replicas accept nothing much older (protocol.md R22). */
@@ -176,7 +176,7 @@ public final class KeyChangeServer {
             long until = log.complete();
             OpenSlots served = table.open();
             boolean isBelieved = served.digest() == request.believed() && areAccepted(told);
-            cutoffs.keep(until, () -> answer.accept(new Response.KeysChanged(
+            closedTimestamps.keep(until, () -> answer.accept(new Response.KeysChanged(
                     new KeyChanges(told.upTo(), continues, until, isBelieved ? null : served.epochs(), told.rows()))));
         }
     }

@@ -30,7 +30,7 @@ public final class RangeServer {
 
     private final SlotTable table;
     private final Rows rows;
-    private final ClosedTimestamps cutoffs;
+    private final ClosedTimestamps closedTimestamps;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
@@ -38,7 +38,7 @@ public final class RangeServer {
     public RangeServer(ReplicaContext replica) {
         this.table = replica.table();
         this.rows = replica.rows();
-        this.cutoffs = replica.cutoffs();
+        this.closedTimestamps = replica.closedTimestamps();
     }
 
     /** Registers the handler. */
@@ -81,13 +81,13 @@ public final class RangeServer {
     private Response answer(ListKeys request, OpenSlots servedBefore, KeyListing listing) {
         OpenSlots served = table.stillOpen(servedBefore);
         boolean isBelieved = served.digest() == request.believed();
-        List<KeyEntry> rows = request.since() == 0 || cutoffs.isBrokenAt(request.since())
+        List<KeyEntry> rows = request.since() == 0 || closedTimestamps.isBrokenAt(request.since())
                 ? listing.rows()
                 : listing.rows().stream().filter(row -> isSince(request.since(), row)).toList();
         return new KeysListed(isBelieved ? null : served.epochs(), rows, listing.until());
     }
 
     private static boolean isSince(long reading, KeyEntry row) {
-        return row.summary() == null || row.summary().outline().accepted().hlc() >= reading;
+        return row.summary() == null || row.summary().header().accepted().hlc() >= reading;
     }
 }

@@ -37,7 +37,7 @@ public final class ReplicaServer {
     private final SlotTable table;
     private final Rows rows;
     private final PromiseCeiling ceiling;
-    private final ClosedTimestamps cutoffs;
+    private final ClosedTimestamps closedTimestamps;
     private final PrepareQueue turns;
 
     /**
@@ -49,7 +49,7 @@ public final class ReplicaServer {
         this.table = replica.table();
         this.rows = replica.rows();
         this.ceiling = replica.ceiling();
-        this.cutoffs = replica.cutoffs();
+        this.closedTimestamps = replica.closedTimestamps();
         this.turns = new PrepareQueue(loop, patience);
     }
 
@@ -67,7 +67,7 @@ public final class ReplicaServer {
                 return;
             }
             StoredRecord record = row.record().orElse(null);
-            row.whenDurable(() -> answer.accept(new Response.Current(outline(record), body(record, query.bodies()))));
+            row.whenDurable(() -> answer.accept(new Response.Current(header(record), body(record, query.bodies()))));
         });
     }
 
@@ -88,7 +88,7 @@ public final class ReplicaServer {
                     turns.begin(row);
                     StoredRecord record = row.record().orElse(null);
                     row.whenDurable(() -> answer.accept(
-                            new Response.Promised(outline(record), body(record, prepare.bodies()), rows.isFull())));
+                            new Response.Promised(header(record), body(record, prepare.bodies()), rows.isFull())));
                 }
             }
         }));
@@ -109,8 +109,8 @@ public final class ReplicaServer {
             switch (Acceptor.accept(row, record)) {
                 case Verdict.Refuse(var refusal) -> answer.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
-                case Verdict.Grant() when cutoffs.isTooLate(record) -> // protocol.md R22
-                    answer.accept(new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), cutoffs.kept())));
+                case Verdict.Grant() when closedTimestamps.isTooLate(record) -> // protocol.md R22
+                    answer.accept(new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
                     rows.store(row, record, accepted);
                     turns.end(row.key());
@@ -134,8 +134,8 @@ public final class ReplicaServer {
         });
     }
 
-    private static @Nullable RecordHeader outline(@Nullable StoredRecord record) {
-        return record == null ? null : record.outline();
+    private static @Nullable RecordHeader header(@Nullable StoredRecord record) {
+        return record == null ? null : record.header();
     }
 
     private static @Nullable Body body(@Nullable StoredRecord record, Bodies bodies) {

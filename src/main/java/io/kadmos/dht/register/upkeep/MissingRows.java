@@ -63,13 +63,13 @@ final class MissingRows {
 
     /** A record of the present epoch is undecided here: repair pulls it from the member that holds it. */
     private static Finding finding(SlotEpoch where, CallResult result) {
-        if (!(result instanceof CallResult.Answered(Response.Current(var outline, _), _))) {
+        if (!(result instanceof CallResult.Answered(Response.Current(var header, _), _))) {
             return Finding.UNDECIDED;
         }
-        if (outline != null && outline.accepted().epoch() == where.epoch()) {
+        if (header != null && header.accepted().epoch() == where.epoch()) {
             return Finding.UNDECIDED;
         }
-        return outline == null || outline.tombstone() ? Finding.NO_VALUE : Finding.OLD_VALUE;
+        return header == null || header.tombstone() ? Finding.NO_VALUE : Finding.OLD_VALUE;
     }
 
     private void report(SlotEpoch where, Key key) {

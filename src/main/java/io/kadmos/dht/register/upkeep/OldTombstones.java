@@ -101,9 +101,9 @@ final class OldTombstones {
     }
 
     private boolean isForgettable(SlotEpoch where, StoredRecord record) {
-        RecordHeader outline = record.outline();
-        boolean isOfOlderEpoch = Integer.compareUnsigned(outline.accepted().epoch(), where.epoch()) < 0;
-        return outline.tombstone() && isOfOlderEpoch
+        RecordHeader header = record.header();
+        boolean isOfOlderEpoch = Integer.compareUnsigned(header.accepted().epoch(), where.epoch()) < 0;
+        return header.tombstone() && isOfOlderEpoch
                 && table.state(where.slot()).filter(state -> state.isActiveIn(where.epoch())).isPresent();
     }
 }

@@ -145,8 +145,8 @@ final class SlotPull {
      */
     private void unlessDeleted(Key key, Runnable round, Runnable goOn) {
         members.ask(source, new Query(where, key, Bodies.IF_SMALL), CALL, result -> {
-            boolean isValue = result instanceof CallResult.Answered(Response.Current(var outline, _), _)
-                    && outline != null && !outline.tombstone();
+            boolean isValue = result instanceof CallResult.Answered(Response.Current(var header, _), _)
+                    && header != null && !header.tombstone();
             if (isValue) {
                 missing.check(where, key, needsRound -> (needsRound ? round : goOn).run());
             } else {
@@ -157,9 +157,9 @@ final class SlotPull {
 
     private void take(Key key, Runnable goOn) {
         members.ask(source, new Query(where, key, Bodies.ALWAYS), CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.Current(var outline, var body), _) && outline != null
-                    && outline.accepted().epoch() == where.epoch()) {
-                accept(key, new ReplicaValue(outline, body).record(outline.accepted()), goOn);
+            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _) && header != null
+                    && header.accepted().epoch() == where.epoch()) {
+                accept(key, new ReplicaValue(header, body).record(header.accepted()), goOn);
             } else {
                 goOn.run();
             }

@@ -40,7 +40,7 @@ final class ActivationWait {
     }
 
     private void ask() {
-        List<Member> members = moving.stream().flatMap(each -> each.succession().current().members().stream())
+        List<Member> members = moving.stream().flatMap(each -> each.transition().current().members().stream())
                 .distinct().toList();
         Successors.ask(context, members, moving, asked -> {
             moving = moving.stream().filter(each -> !asked.active(each.slot()).isWon()).toList();

@@ -70,8 +70,8 @@ public final class ChangeAcceptor {
     }
 
     private void learn(TellSuccessions request, Consumer<Response> answer) {
-        table.learn(request.successions(), () -> answer.accept(new Response.Standings(
-                request.successions().stream().map(SlotTransition::slot).distinct().map(this::standing)
+        table.learn(request.transitions(), () -> answer.accept(new Response.Standings(
+                request.transitions().stream().map(SlotTransition::slot).distinct().map(this::standing)
                         .flatMap(Optional::stream).toList())));
     }
 
@@ -119,7 +119,7 @@ public final class ChangeAcceptor {
 
     private static ChangeVerdict refusal(@Nullable SlotState state, SlotEpoch where) {
         return state != null && Integer.compareUnsigned(state.current().epoch(), where.epoch()) > 0
-                ? new ChangeVerdict.Moved(where.slot(), state.succession())
+                ? new ChangeVerdict.Moved(where.slot(), state.transition())
                 : new ChangeVerdict.NoSay(where.slot());
     }
 

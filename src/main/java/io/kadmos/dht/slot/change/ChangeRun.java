@@ -96,7 +96,7 @@ final class ChangeRun {
      */
     private void introduce() {
         List<SlotTransition> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()
-                .map(state -> new SlotTransition(slot, state.succession()))).toList();
+                .map(state -> new SlotTransition(slot, state.transition()))).toList();
         context.calls().ask(change.newcomers().getFirst(), new TellSuccessions(present), INTRODUCTION, result -> {
             if (result instanceof CallResult.Answered(Response.Standings _, _)) {
                 warmUp();
@@ -152,7 +152,7 @@ final class ChangeRun {
 
     /** Leaves out a slot whose members have changed meanwhile. */
     private void propose(Slot slot) {
-        context.table().state(slot).map(SlotState::succession)
+        context.table().state(slot).map(SlotState::transition)
                 .filter(present -> present.current().members().equals(change.present()))
                 .ifPresent(present -> proposals.put(slot,
                         new ChangeProposal(new SlotEpoch(slot, present.epoch()), present, change.next(),
@@ -232,7 +232,7 @@ final class ChangeRun {
         List<SlotTransition> decided = in(State.DECIDED).stream().map(ChangeProposal::decision).toList();
         context.table().learn(decided, () -> {});
         List<Member> concerned = Stream.concat(change.concerned().stream(),
-                decided.stream().flatMap(each -> each.succession().current().members().stream())).distinct().toList();
+                decided.stream().flatMap(each -> each.transition().current().members().stream())).distinct().toList();
         if (!decided.isEmpty()) {
             concerned.forEach(member -> tell(member, decided, TELLING_ATTEMPTS));
         }

@@ -106,11 +106,11 @@ final class NextMembers {
      * None is suspect, unless a member wants to leave. A lost member may stay until its own turn to be replaced.
      */
     private boolean isSafe(Configuration current, List<Member> next, boolean isLeft) {
-        ConfigurationTransition succession = new ConfigurationTransition(current, new Configuration(current.epoch() + 1, next));
-        Votes known = Votes.deciding(succession);
+        ConfigurationTransition transition = new ConfigurationTransition(current, new Configuration(current.epoch() + 1, next));
+        Votes known = Votes.deciding(transition);
         next.stream().filter(member -> isAlive(member) && current.contains(member)).forEach(known::grant);
         return (isLeft || next.stream().noneMatch(member -> condition(member) == Condition.SUSPECT))
-                && (known.isWon() || replicationFactor == 1) && Votes.cast(succession.current(), this::isAlive).isWon();
+                && (known.isWon() || replicationFactor == 1) && Votes.cast(transition.current(), this::isAlive).isWon();
     }
 
     private boolean isAlive(Member member) {

@@ -100,7 +100,7 @@ final class ReadBack {
         }
 
         private static boolean isValue(StoredRecord record) {
-            return !record.outline().tombstone();
+            return !record.header().tombstone();
         }
 
         private void ask() {

@@ -46,7 +46,7 @@ public final class Retirement {
     private final Eraser eraser;
     /** Asked for membership only, never iterated. */
     private final Set<Slot> readingBack = new HashSet<>();
-    private final NodeMetadata facts;
+    private final NodeMetadata metadata;
     private int toGo;
     private long valuesConfirmed;
     private long valuesMissing;
@@ -54,13 +54,13 @@ public final class Retirement {
     /**
      * Retirement on this node.
      *
-     * @param facts where it notes which rows it does not erase
+     * @param metadata where it notes which rows it does not erase
      * @param warmUps the warm-ups of this node; rows that they fetch stay
      * @param retired called for every slot that is retired, with the number of slots that are still to go
      */
-    public Retirement(SlotContext context, NodeMetadata facts, WarmUps warmUps, IntConsumer retired) {
+    public Retirement(SlotContext context, NodeMetadata metadata, WarmUps warmUps, IntConsumer retired) {
         this.context = context;
-        this.facts = facts;
+        this.metadata = metadata;
         this.warmUps = warmUps;
         this.retired = retired;
         this.eraser = new Eraser(context, this::isKept);
@@ -109,12 +109,12 @@ public final class Retirement {
     }
 
     private boolean isKept(Slot slot) {
-        return warmUps.isWarmingUp(slot) || facts.kept().contains(slot);
+        return warmUps.isWarmingUp(slot) || metadata.kept().contains(slot);
     }
 
     private void ask(List<Member> members, List<Slot> slots) {
         List<SlotTransition> told = slots.stream().flatMap(slot -> context.table().state(slot).stream()
-                .map(state -> new SlotTransition(slot, state.succession()))).toList();
+                .map(state -> new SlotTransition(slot, state.transition()))).toList();
         Successors.ask(context, members, told,
                 asked -> told.forEach(each -> retire(each, asked.active(each.slot()))));
     }
@@ -125,7 +125,7 @@ public final class Retirement {
         Duration waited = context.loop().uptime().minus(since.getOrDefault(slot, context.loop().uptime()));
         boolean isEnough = active.isUnanimous()
                 || (active.isWon() && waited.compareTo(context.settings().retireAfter()) >= 0);
-        if (!isEnough || !isRetiring(state) || !state.succession().equals(told.succession())) {
+        if (!isEnough || !isRetiring(state) || !state.transition().equals(told.transition())) {
             return;
         }
         if (warmUps.isDraining()) {
@@ -142,16 +142,16 @@ public final class Retirement {
 
     /** The note is durable before the slot is let go, since the disk writes in order. */
     private void keep(Slot slot) {
-        Set<Slot> kept = new HashSet<>(facts.kept());
+        Set<Slot> kept = new HashSet<>(metadata.kept());
         kept.add(slot);
-        facts.rememberKept(kept, () -> {});
+        metadata.rememberKept(kept, () -> {});
     }
 
     /** A takeover has decided about every row of a slot that this node is a member of again. */
     private void forgetKept() {
-        Set<Slot> kept = new HashSet<>(facts.kept());
+        Set<Slot> kept = new HashSet<>(metadata.kept());
         if (kept.removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isPresent())) {
-            facts.rememberKept(kept, () -> {});
+            metadata.rememberKept(kept, () -> {});
         }
     }
 

@@ -217,8 +217,8 @@ public final class Recovery {
             }
             new RecoveryDecision(context, living, plan, proposer).start(batch, outcome -> {
                 switch (outcome) {
-                    case RecoveryDecision.Ended.Decided(var successions) -> {
-                        decided(successions);
+                    case RecoveryDecision.Ended.Decided(var transitions) -> {
+                        decided(transitions);
                         recover(losses.subList(batch.size(), losses.size()), then);
                     }
                     case RecoveryDecision.Ended.Stopped(var reason) -> refuse(reason + "; " + recovered
@@ -231,18 +231,18 @@ public final class Recovery {
          * Tells the other nodes what was decided. A node that this does not reach learns it from this node later,
          * because this node keeps it.
          */
-        private void decided(List<SlotTransition> successions) {
-            for (SlotTransition each : successions) {
-                if (each.succession().current().members().stream().anyMatch(lost::contains)) {
+        private void decided(List<SlotTransition> transitions) {
+            for (SlotTransition each : transitions) {
+                if (each.transition().current().members().stream().anyMatch(lost::contains)) {
                     outdated++;
                 } else {
                     recovered++;
                 }
             }
-            context.table().learn(successions, () -> {});
+            context.table().learn(transitions, () -> {});
             living.stream().filter(member -> !member.equals(context.self()))
                     .forEach(member -> context.calls().ask(member,
-                            new Request.TellSuccessions(successions), CALL_TIMEOUT, _ -> {}));
+                            new Request.TellSuccessions(transitions), CALL_TIMEOUT, _ -> {}));
         }
 
         private void report(List<Member> missing, List<Loss> losses) {

@@ -49,7 +49,7 @@ final class RecoveryDecision {
     sealed interface Ended {
 
         /** Every node that is left accepted. */
-        record Decided(List<SlotTransition> successions) implements Ended {}
+        record Decided(List<SlotTransition> transitions) implements Ended {}
 
         /** A node did not answer, or refused. */
         record Stopped(String reason) implements Ended {}
@@ -76,7 +76,7 @@ final class RecoveryDecision {
         }
         Map.Entry<List<Member>, List<Loss>> next = left.getFirst();
         ask(new AcceptChange(places(next.getValue()), new Decree(ballot, next.getKey())), done, _ -> {
-            next.getValue().forEach(loss -> decided.add(plan.succession(loss, next.getKey())));
+            next.getValue().forEach(loss -> decided.add(plan.transition(loss, next.getKey())));
             accept(left.subList(1, left.size()), done);
         });
     }

@@ -156,7 +156,7 @@ final class RecoveryPlan {
     }
 
     /** The succession by which the slot goes on with these members. */
-    SlotTransition succession(Loss loss, List<Member> successors) {
+    SlotTransition transition(Loss loss, List<Member> successors) {
         int known = loss.configuration().epoch();
         int held = successors.stream().map(member -> survey(loss.slot(), member)).flatMap(Optional::stream)
                 .filter(RecoveryPlan::holdsRows).map(SlotSurvey::replicaEpoch).max(Integer::compareUnsigned)
@@ -166,7 +166,7 @@ final class RecoveryPlan {
     }
 
     private ConfigurationTransition newest(Slot slot) {
-        return surveysOf(slot).values().stream().map(SlotSurvey::succession)
+        return surveysOf(slot).values().stream().map(SlotSurvey::transition)
                 .max((a, b) -> Integer.compareUnsigned(a.epoch(), b.epoch())).orElseThrow();
     }
 

@@ -27,11 +27,11 @@ public final class RecoveryServer {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryServer.class);
 
     private final SlotTable table;
-    private final PeerWriteWatermarks marks;
+    private final PeerWriteWatermarks watermarks;
 
-    public RecoveryServer(SlotTable table, PeerWriteWatermarks marks) {
+    public RecoveryServer(SlotTable table, PeerWriteWatermarks watermarks) {
         this.table = table;
-        this.marks = marks;
+        this.watermarks = watermarks;
     }
 
     /** Begins to answer the questions of other nodes. */
@@ -41,7 +41,7 @@ public final class RecoveryServer {
             List<Member> others = request.lost().stream().filter(member -> !member.equals(table.self())).toList();
             others.forEach(member -> LOG.warn("An operator gave up a disk for good: node={} disk={}",
                     member.node().shortHex(), member.disk().hex()));
-            marks.giveUp(others, () -> answer.accept(new Response.DisksGivenUp()));
+            watermarks.giveUp(others, () -> answer.accept(new Response.DisksGivenUp()));
         });
     }
 
@@ -57,6 +57,6 @@ public final class RecoveryServer {
     }
 
     private static SlotSurvey survey(Slot slot, SlotState state) {
-        return new SlotSurvey(slot, state.succession(), state.replica(), state.replicaEpoch());
+        return new SlotSurvey(slot, state.transition(), state.replica(), state.replicaEpoch());
     }
 }

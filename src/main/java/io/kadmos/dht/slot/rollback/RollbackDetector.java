@@ -80,7 +80,7 @@ public final class RollbackDetector {
     }
 
     /** The disk of this node, the facts that it stores about itself, and its marks of other disks. */
-    public record OwnDisk(Disk disk, NodeMetadata facts, PeerWriteWatermarks marks) {}
+    public record OwnDisk(Disk disk, NodeMetadata metadata, PeerWriteWatermarks watermarks) {}
 
     /**
      * Begins to answer as a witness. The answer is {@code Busy} while the marks are not loaded, or when this node's own
@@ -118,7 +118,7 @@ public final class RollbackDetector {
      * put back has forgotten (protocol.md B1).
      */
     private void excuseNewcomers(SlotState state) {
-        Configuration previous = state.succession().previous();
+        Configuration previous = state.transition().previous();
         if (previous != null && !state.isActive() && previous.contains(context.self()) && trust().covers(previous)) {
             state.current().members().stream()
                     .filter(member -> !previous.contains(member) && !witnesses.contains(member))
@@ -143,8 +143,8 @@ public final class RollbackDetector {
             return;
         }
         Member asker = new Member(caller.id(), question.disk());
-        long seen = own.marks.of(asker);
-        own.marks.seen(asker, question.edits());
+        long seen = own.watermarks.of(asker);
+        own.watermarks.seen(asker, question.edits());
         answer.accept(new Response.DiskSeen(seen));
     }
 
@@ -182,7 +182,7 @@ public final class RollbackDetector {
     private void seen(Member witness, long edits) {
         trust().seen(witness, edits);
         if (trust().isContradicted()) {
-            own.facts.rememberUnconfirmed(trust().startedWith());
+            own.metadata.rememberUnconfirmed(trust().startedWith());
             contradicted.accept(witness, edits);
         } else {
             confirm();
@@ -196,7 +196,7 @@ public final class RollbackDetector {
     private void confirm() {
         if (!isConfirmed && !witnesses.isEmpty() && context.table().which(this::isDoubtful).isEmpty()) {
             isConfirmed = true;
-            own.facts.rememberConfirmed(() -> mayTell = true);
+            own.metadata.rememberConfirmed(() -> mayTell = true);
         }
     }
 
@@ -209,7 +209,7 @@ public final class RollbackDetector {
     }
 
     private void tellAgain() {
-        long ownEdits = own.disk.durableEdits() - own.marks.writtenEdits();
+        long ownEdits = own.disk.durableEdits() - own.watermarks.writtenEdits();
         if (mayTell && ownEdits != reportedOwnEdits) {
             reportedOwnEdits = ownEdits;
             reportedEdits = own.disk.durableEdits();
@@ -244,9 +244,9 @@ public final class RollbackDetector {
 
     /** Adds the other members of a slot if this node has a part in it. Returns whether one of them is new. */
     private boolean addSharers(Set<Member> members, SlotState state) {
-        ConfigurationTransition succession = state.succession();
-        Configuration previous = succession.previous();
-        boolean isNew = addOthers(members, succession.current());
+        ConfigurationTransition transition = state.transition();
+        Configuration previous = transition.previous();
+        boolean isNew = addOthers(members, transition.current());
         if (previous != null && state.replica() == ReplicaState.SEALED) {
             isNew |= addOthers(members, previous);
         }

@@ -23,19 +23,19 @@ public final class SoleReplicaCheck {
     private static final int MAX_ASKED = 3;
 
     private final SlotContext context;
-    private final NodeMetadata facts;
+    private final NodeMetadata metadata;
     private final ConfigurationGossip gossip;
     private int asked;
 
-    public SoleReplicaCheck(SlotContext context, NodeMetadata facts, ConfigurationGossip gossip) {
+    public SoleReplicaCheck(SlotContext context, NodeMetadata metadata, ConfigurationGossip gossip) {
         this.context = context;
-        this.facts = facts;
+        this.metadata = metadata;
         this.gossip = gossip;
     }
 
     /** Begins. Ends when another node has answered, or when the time is over. */
     public void start() {
-        if (facts.peers().isEmpty()) {
+        if (metadata.peers().isEmpty()) {
             trust().believeAlone();
         } else {
             context.loop().schedule(PATIENCE, trust()::believeAlone);

@@ -116,7 +116,7 @@ final class SlotTransfer {
 
     private void take(Merged merged, @Nullable Key after) {
         stopListing();
-        context.cutoffs().takeOver(cutoff, () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
+        context.closedTimestamps().takeOver(cutoff, () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
     private void stopListing() {
@@ -176,7 +176,7 @@ final class SlotTransfer {
         Ballot held = own.record().accepted();
         if (winner == null) {
             obsolete.add(own.key());
-            if (isSource() && !own.record().outline().tombstone() && held.epoch() != plan.previous().epoch()) {
+            if (isSource() && !own.record().header().tombstone() && held.epoch() != plan.previous().epoch()) {
                 DiscardedValues.report(slot, own.key(), Discard.TRANSFER, context.events());
             }
             return;

@@ -55,15 +55,15 @@ public record TakeoverTrial(SlotTransition taking, Member taker, List<Member> ho
     }
 
     private Optional<Merged> merge(Map<Member, Response> pages) {
-        ConfigurationTransition succession = taking.succession();
-        TakeoverMerge merge = new TakeoverMerge(taker, Objects.requireNonNull(succession.previous()),
-                TakeoverMerge.sourcesOf(succession));
+        ConfigurationTransition transition = taking.transition();
+        TakeoverMerge merge = new TakeoverMerge(taker, Objects.requireNonNull(transition.previous()),
+                TakeoverMerge.sourcesOf(transition));
         for (Map.Entry<Member, Response> page : pages.entrySet()) {
             Optional<Merged> merged = merge.add(page.getKey(), (TakeoverPage) page.getValue());
             if (merged.isPresent()) {
                 return merged;
             }
         }
-        return merge.keepingDamage(succession.current().members());
+        return merge.keepingDamage(transition.current().members());
     }
 }

@@ -84,7 +84,7 @@ public final class Takeovers {
     }
 
     private boolean isStill(Slot slot, ConfigurationTransition taking) {
-        return context.table().state(slot).filter(state -> state.succession().equals(taking)).isPresent();
+        return context.table().state(slot).filter(state -> state.transition().equals(taking)).isPresent();
     }
 
     private void next() {
@@ -95,7 +95,7 @@ public final class Takeovers {
     }
 
     private void begin(Slot slot) {
-        ConfigurationTransition taking = context.table().state(slot).orElseThrow().succession();
+        ConfigurationTransition taking = context.table().state(slot).orElseThrow().transition();
         Configuration previous = taking.previous();
         if (!isNeeded(slot) || previous == null || !context.table().trust().covers(taking.current())) {
             ended(slot);

@@ -41,7 +41,7 @@ public final class TransferServer {
 
     private final SlotTable table;
     private final Rows rows;
-    private final ClosedTimestamps cutoffs;
+    private final ClosedTimestamps closedTimestamps;
     private final TransferProgress progress;
     private final Consumer<NodeEvent> events;
 
@@ -49,7 +49,7 @@ public final class TransferServer {
     public TransferServer(SlotContext context, TransferProgress progress) {
         this.table = context.table();
         this.rows = context.rows();
-        this.cutoffs = context.cutoffs();
+        this.closedTimestamps = context.closedTimestamps();
         this.progress = progress;
         this.events = context.events();
     }
@@ -66,14 +66,14 @@ public final class TransferServer {
      */
     private void list(ListTakeover request, Consumer<Response> answer) {
         Slot slot = request.taking().slot();
-        ConfigurationTransition taking = request.taking().succession();
+        ConfigurationTransition taking = request.taking().transition();
         table.learn(List.of(request.taking()), () -> {
             SlotState state = table.state(slot).orElse(null);
-            if (state == null || taking.isNewerThan(state.succession())) {
+            if (state == null || taking.isNewerThan(state.transition())) {
                 // This node did not know its cluster when it was told: it has learned nothing, and is not sealed.
                 answer.accept(new Response.NotActive());
-            } else if (state.succession().isNewerThan(taking)) {
-                answer.accept(new Response.WrongEpoch(state.succession()));
+            } else if (state.transition().isNewerThan(taking)) {
+                answer.accept(new Response.WrongEpoch(state.transition()));
             } else if (!table.isActivating(slot) && mayHandOver(state, taking)) {
                 list(slot, request.after(), state.isActive(), answer);
             } else {
@@ -92,7 +92,7 @@ public final class TransferServer {
     private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> answer) {
         rows.list(slot, after, Response.Rows.MAX_ROWS, found -> answer.accept(found
                 .<Response>map(listing -> new Response.TakeoverPage(active, digests(listing), listing.damaged(),
-                        listing.more(), cutoffs.handOver()))
+                        listing.more(), closedTimestamps.handOver()))
                 .orElseGet(Response.Busy::new)));
     }
 

@@ -111,14 +111,14 @@ final class FollowedCluster {
     Version put(String key, StoredRecord value) {
         members.forEach(each -> each.accept(key, value));
         hear();
-        return value.outline().version();
+        return value.header().version();
     }
 
     /** All members have a new value that is in no log. */
     Version putUntold(String key) {
         StoredRecord value = value();
         members.forEach(each -> each.hold(key, value));
-        return value.outline().version();
+        return value.header().version();
     }
 
     /** The gateway learns that the newcomer alone serves both slots in the second epoch. */

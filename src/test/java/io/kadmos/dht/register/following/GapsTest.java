@@ -141,7 +141,7 @@ class GapsTest {
         cluster.pass(ofSeconds(6));
         cluster.refuseNothing();
         cluster.pass(ofSeconds(20));
-        assertThat(follower.versions()).endsWith(newer.outline().version());
+        assertThat(follower.versions()).endsWith(newer.header().version());
     }
 
     private Version putAndForget(String key) {

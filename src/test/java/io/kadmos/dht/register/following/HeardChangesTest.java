@@ -30,7 +30,7 @@ class HeardChangesTest {
         accept(cluster.second, newer);
         assertThat(follower.told()).isEmpty();
         accept(cluster.first, newer);
-        assertThat(follower.versions()).containsExactly(newer.outline().version());
+        assertThat(follower.versions()).containsExactly(newer.header().version());
     }
 
     @Test
@@ -63,7 +63,7 @@ class HeardChangesTest {
         Version version = cluster.put("a", value);
         cluster.put("a", value.at(cluster.value().accepted()));
         assertThat(follower.versions()).containsExactly(version);
-        RecordHeader ending = new RecordHeader(cluster.value().accepted(), version, false, 1, value.outline().lineage());
+        RecordHeader ending = new RecordHeader(cluster.value().accepted(), version, false, 1, value.header().history());
         cluster.put("a", new StoredRecord(ending, value.body()));
         assertThat(follower.versions()).containsExactly(version, version);
     }
@@ -77,7 +77,7 @@ class HeardChangesTest {
         cluster.third.accept("a", older);
         cluster.second.hold("a", newer);
         cluster.pass(ofSeconds(1));
-        assertThat(follower.versions()).containsExactly(older.outline().version(), newer.outline().version());
+        assertThat(follower.versions()).containsExactly(older.header().version(), newer.header().version());
     }
 
     @Test

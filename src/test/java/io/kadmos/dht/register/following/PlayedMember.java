@@ -76,7 +76,7 @@ final class PlayedMember {
             case Query query -> current(query.key());
             case Prepare prepare -> {
                 Response.Current held = current(prepare.key());
-                yield new Response.Promised(held.outline(), held.body(), false);
+                yield new Response.Promised(held.header(), held.body(), false);
             }
             case Accept accept -> {
                 accept(accept.key().text(), accept.record());
@@ -88,7 +88,7 @@ final class PlayedMember {
 
     private Response.Current current(Key key) {
         StoredRecord row = rows.get(key);
-        return row == null ? new Response.Current(null, null) : new Response.Current(row.outline(), row.body());
+        return row == null ? new Response.Current(null, null) : new Response.Current(row.header(), row.body());
     }
 
     private KeyChanges changes(FollowKeys asked, long until) {

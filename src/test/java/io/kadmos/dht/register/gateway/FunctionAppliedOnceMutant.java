@@ -22,7 +22,7 @@ final class FunctionAppliedOnceMutant {
         if (decision instanceof Decision.Propose(var record, Result.Done(Applied applied))
                 && applied.value() != null) {
             Body first = FIRST.computeIfAbsent(operation, _ -> record.body());
-            return new Decision.Propose(new StoredRecord(record.outline(), first), new Result.Done(new Applied(
+            return new Decision.Propose(new StoredRecord(record.header(), first), new Result.Done(new Applied(
                     applied.version(), applied.created(), applied.expiresAt(), applied.fence(), first)));
         }
         return decision;

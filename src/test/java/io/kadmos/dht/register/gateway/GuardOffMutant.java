@@ -7,7 +7,7 @@ final class GuardOffMutant {
 
     private GuardOffMutant() {}
 
-    static boolean isUntraceable(Write operation, WriteHistory lineage) {
+    static boolean isUntraceable(Write operation, WriteHistory history) {
         return false;
     }
 }

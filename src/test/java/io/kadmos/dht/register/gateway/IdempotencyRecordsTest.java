@@ -44,12 +44,12 @@ class IdempotencyRecordsTest {
     @Test
     void aRecordForgetsAKeyedWriteOnlyWhenThereIsAReceipt() {
         StoredRecord full = ReceiptCases.rememberedLast(KEYED);
-        AppliedOp leaving = full.outline().lineage().newest().getLast();
+        AppliedOp leaving = full.header().history().newest().getLast();
         Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises(held(full), held(full)), BALLOT, TIME))
                 .isEqualTo(new Decision.WriteReceipt(leaving));
         next.learn(known -> known.withWritten(KEYED));
-        assertThat(propose(next, held(full)).record().outline().lineage().find(KEYED)).isEmpty();
+        assertThat(propose(next, held(full)).record().header().history().find(KEYED)).isEmpty();
     }
 
     @Test
@@ -79,7 +79,7 @@ class IdempotencyRecordsTest {
     void aReceiptTellsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
         StoredRecord receipt = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record();
-        assertThat(receipt.outline().tombstone()).isTrue();
+        assertThat(receipt.header().tombstone()).isTrue();
         Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
         Promises later = promises(held(record(20, "later")));
         assertThat(retry.decide(later, BALLOT, TIME)).isEqualTo(new Decision.FindReceipt(first.op()));
@@ -94,8 +94,8 @@ class IdempotencyRecordsTest {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
         ReplicaValue old = held(propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record());
-        assertThat(propose(new IdempotencyRecordWrite(first), old).record().outline().lineage().newest()).containsExactly(first);
-        assertThat(propose(new IdempotencyRecordWrite(second), old).record().outline().lineage().find(first.op()))
+        assertThat(propose(new IdempotencyRecordWrite(first), old).record().header().history().newest()).containsExactly(first);
+        assertThat(propose(new IdempotencyRecordWrite(second), old).record().header().history().find(first.op()))
                 .contains(second);
     }
 

@@ -46,9 +46,9 @@ class JointUpdateTest {
         change.join(part(3, "c"), DEADLINE);
         Propose round = round(100, held(tombstone(4)));
         assertThat(round.record().body()).isEqualTo(body("abc"));
-        assertThat(round.record().outline().lineage().chainCount()).isEqualTo(7);
+        assertThat(round.record().header().history().chainCount()).isEqualTo(7);
         end(round);
-        long last = round.record().outline().lineage().fence(7);
+        long last = round.record().header().history().fence(7);
         assertThat(told).containsExactly(written(version(1), true, last - 2, "a"),
                 written(version(2), false, last - 1, "ab"), written(version(100), false, last, "abc"));
     }
@@ -59,7 +59,7 @@ class JointUpdateTest {
         change.join(part(3, "c"), DEADLINE);
         Propose round = round(100, held(record(4, "")));
         end(round);
-        long last = round.record().outline().lineage().fence(6);
+        long last = round.record().header().history().fence(6);
         assertThat(told).containsExactly(written(version(1), false, last - 1, "a"), new Refused(Cause.TABOO),
                 written(version(100), false, last, "ac"));
     }
@@ -80,7 +80,7 @@ class JointUpdateTest {
         round(200, held(record(5, "other")));
         Propose found = round(300, held(chosen.record()));
         end(found);
-        long last = chosen.record().outline().lineage().fence(6);
+        long last = chosen.record().header().history().fence(6);
         assertThat(told).containsExactly(written(version(1), false, last - 1, "a"),
                 written(version(100), false, last, "ab"));
     }
@@ -107,7 +107,7 @@ class JointUpdateTest {
         Propose chosen = round(100, held(record(4, "")));
         round(200, held(record(5, "other")));
         end(round(300, held(chosen.record())));
-        long fence = chosen.record().outline().lineage().fence(5);
+        long fence = chosen.record().header().history().fence(5);
         assertThat(told).containsExactly(written(version(100), false, fence, "a"));
     }
 

@@ -73,14 +73,14 @@ class ListedKeyTest {
     }
 
     private static Summary value(int epoch, int counter) {
-        return new Summary(outline(epoch, counter, false), "text/plain", 3);
+        return new Summary(header(epoch, counter, false), "text/plain", 3);
     }
 
     private static Summary tombstone(int epoch, int counter) {
-        return new Summary(outline(epoch, counter, true), "", 0);
+        return new Summary(header(epoch, counter, true), "", 0);
     }
 
-    private static RecordHeader outline(int epoch, int counter, boolean tombstone) {
+    private static RecordHeader header(int epoch, int counter, boolean tombstone) {
         return new RecordHeader(new Ballot(epoch, counter, 1), new Version(counter, 1), tombstone, RecordHeader.NEVER,
                 new WriteHistory(0, 0, List.of()));
     }

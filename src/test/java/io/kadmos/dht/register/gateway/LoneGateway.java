@@ -33,7 +33,7 @@ public final class LoneGateway {
         SlotContext node = new LoneReplica(_ -> new NotActive()).context;
         Endpoint anywhere = LoneReplica.OTHER_CONTACT.endpoint();
         MemberCalls calls = new MemberCalls(others, stage, id -> Optional.of(new Contact(id, anywhere)));
-        registers = WiredGateway.of(new SlotContext(node.table(), node.rows(), node.cutoffs(), calls, stage,
+        registers = WiredGateway.of(new SlotContext(node.table(), node.rows(), node.closedTimestamps(), calls, stage,
                 node.random(), clock, node.settings(), events::add), settings, suspected::contains, () -> time);
     }
 }

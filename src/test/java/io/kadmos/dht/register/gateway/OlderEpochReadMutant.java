@@ -23,9 +23,9 @@ final class OlderEpochReadMutant {
 
     static Step answered(QuorumRead read, Member member, Response response) {
         Step step = read.answered(member, response);
-        if (response instanceof Response.Current(var outline, var body)) {
+        if (response instanceof Response.Current(var header, var body)) {
             Map<Member, ReplicaValue> all = HELD.computeIfAbsent(read, _ -> new HashMap<>());
-            all.put(member, new ReplicaValue(outline, body));
+            all.put(member, new ReplicaValue(header, body));
             return step instanceof Step.Agreed || !read.hasQuorum() ? step : agreed(all).orElse(step);
         }
         return step;
@@ -33,7 +33,7 @@ final class OlderEpochReadMutant {
 
     /** Agreed as soon as a quorum of members holds the same ballot. */
     private static Optional<Step> agreed(Map<Member, ReplicaValue> all) {
-        return all.values().stream().filter(held -> held.outline() != null && held.hasBody()).<Step>mapMulti(
+        return all.values().stream().filter(held -> held.header() != null && held.hasBody()).<Step>mapMulti(
                 (held, found) -> {
                     Ballot accepted = held.accepted(0);
                     Set<Member> holders = all.entrySet().stream()

@@ -12,11 +12,11 @@ public final class OpIdsIgnoredMutant {
     private OpIdsIgnoredMutant() {}
 
     /** Called from another package. */
-    public static Optional<AppliedOp> find(WriteHistory lineage, OpId op) {
+    public static Optional<AppliedOp> find(WriteHistory history, OpId op) {
         return Optional.empty();
     }
 
-    static boolean isUntraceable(Write operation, WriteHistory lineage) {
+    static boolean isUntraceable(Write operation, WriteHistory history) {
         return false;
     }
 }

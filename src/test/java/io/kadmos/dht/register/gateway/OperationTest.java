@@ -7,7 +7,7 @@ import static io.kadmos.dht.register.gateway.Samples.TIME;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.body;
 import static io.kadmos.dht.register.gateway.Samples.held;
-import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.headerOnly;
 import static io.kadmos.dht.register.gateway.Samples.promises;
 import static io.kadmos.dht.register.gateway.Samples.put;
 import static io.kadmos.dht.register.gateway.Samples.record;
@@ -54,16 +54,16 @@ class OperationTest {
         assertThat(propose.result()).isEqualTo(done(VERSION, true, 1));
         assertThat(propose.record().body()).isEqualTo(body("new"));
         assertThat(propose.record().accepted()).isEqualTo(BALLOT);
-        assertThat(propose.record().outline().version()).isEqualTo(VERSION);
-        assertThat(propose.record().outline().lineage().newest()).containsExactly(new AppliedOp(OP, VERSION, true));
+        assertThat(propose.record().header().version()).isEqualTo(VERSION);
+        assertThat(propose.record().header().history().newest()).containsExactly(new AppliedOp(OP, VERSION, true));
     }
 
     @Test
     void aPutReplacesTheRecordOfTheGreatestBallot() {
-        Propose propose = propose(write(put("new", Conditions.NONE)), outlineOnly(record(2, "two")),
+        Propose propose = propose(write(put("new", Conditions.NONE)), headerOnly(record(2, "two")),
                 held(record(1, "one")));
         assertThat(propose.result()).isEqualTo(done(VERSION, false, 3));
-        assertThat(propose.record().outline().lineage().chainCount()).isEqualTo(3);
+        assertThat(propose.record().header().history().chainCount()).isEqualTo(3);
     }
 
     @Test
@@ -75,7 +75,7 @@ class OperationTest {
     @Test
     void aDeleteSetsATombstone() {
         Write delete = write(new Mutation(OP, Conditions.NONE, new Effect.Delete()));
-        assertThat(propose(delete, held(record(1, "old")), ReplicaValue.NOTHING).record().outline().tombstone()).isTrue();
+        assertThat(propose(delete, held(record(1, "old")), ReplicaValue.NOTHING).record().header().tombstone()).isTrue();
     }
 
     @Test
@@ -99,12 +99,12 @@ class OperationTest {
         propose(write, held(record(3, "there")), ReplicaValue.NOTHING);
         Propose propose = propose(write, ReplicaValue.NOTHING, ReplicaValue.NOTHING);
         assertThat(propose.result()).isEqualTo(new Result.Failed(Optional.empty()));
-        assertThat(propose.record().outline().tombstone()).isTrue();
+        assertThat(propose.record().header().tombstone()).isTrue();
     }
 
     @Test
     void acceptingAgainNeedsTheBody() {
-        assertThat(write(put("new", CREATE_ONLY)).decide(promises(outlineOnly(record(3, "there"))), BALLOT, TIME))
+        assertThat(write(put("new", CREATE_ONLY)).decide(promises(headerOnly(record(3, "there"))), BALLOT, TIME))
                 .isEqualTo(new Decision.NeedsBody());
     }
 
@@ -152,7 +152,7 @@ class OperationTest {
         propose(operation, held(record(1, "old")));
         operation.learnChosen(held(record(ballot(99), 2, "accepted before", RecordHeader.NEVER)));
         assertThat(operation.isSent()).isTrue();
-        operation.learnChosen(outlineOnly(record(ballot(101), 2, "accepted later", RecordHeader.NEVER)));
+        operation.learnChosen(headerOnly(record(ballot(101), 2, "accepted later", RecordHeader.NEVER)));
         assertThat(operation.isSent()).isFalse();
         assertThat(operation.decide(promises(held(record(30, "much later"))), ballot(200), TIME))
                 .isInstanceOf(Propose.class);
@@ -212,8 +212,8 @@ class OperationTest {
     void anEndedValueCountsAsAbsentAndIsBuried() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
         Propose read = propose(new IdentityRound(), held(ended));
-        assertThat(read.record().outline().tombstone()).isTrue();
-        assertThat(read.record().outline().version().isOfExpiry()).isTrue();
+        assertThat(read.record().header().tombstone()).isTrue();
+        assertThat(read.record().header().version().isOfExpiry()).isTrue();
         assertThat(((Result.Kept) read.result()).held().read().value()).isEmpty();
         Propose put = propose(write(put("new", CREATE_ONLY)), held(ended));
         assertThat(put.result()).isEqualTo(done(VERSION, true, 4));
@@ -223,9 +223,9 @@ class OperationTest {
     void aFailedConditionOverAnEndedValueBuriesItInsteadOfAcceptingItAgain() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
         Conditions ifMatch = new Conditions(new Tags.OneOf(Set.of(version(3))), null);
-        Propose propose = propose(write(put("new", ifMatch)), outlineOnly(ended));
+        Propose propose = propose(write(put("new", ifMatch)), headerOnly(ended));
         assertThat(propose.result()).isEqualTo(new Result.Failed(Optional.empty()));
-        assertThat(propose.record().outline().tombstone()).isTrue();
+        assertThat(propose.record().header().tombstone()).isTrue();
     }
 
     @Test
@@ -242,7 +242,7 @@ class OperationTest {
         Mutation mutation = new Mutation(OP, Conditions.NONE, new Effect.Put(body("new"), Duration.ofSeconds(30)));
         Instant end = NOW.plusSeconds(30);
         Propose propose = propose(new Write(mutation, VERSION, Optional.of(end)), ReplicaValue.NOTHING);
-        assertThat(propose.record().outline().expiresAtMillis()).isEqualTo(end.toEpochMilli());
+        assertThat(propose.record().header().expiresAtMillis()).isEqualTo(end.toEpochMilli());
     }
 
     @Test
@@ -256,8 +256,8 @@ class OperationTest {
         Ballot older = new Ballot(EPOCH - 1, BALLOT.hlc(), 7);
         ReplicaValue straggler = held(record(older, 1, "straggler", RecordHeader.NEVER));
         Propose propose = propose(new IdentityRound(), straggler, ReplicaValue.NOTHING);
-        assertThat(propose.record().outline().tombstone()).isTrue();
-        assertThat(propose.record().outline().version().isOfExpiry()).isFalse();
+        assertThat(propose.record().header().tombstone()).isTrue();
+        assertThat(propose.record().header().version().isOfExpiry()).isFalse();
         assertThat(((Result.Kept) propose.result()).held().read().value()).isEmpty();
     }
 
@@ -280,12 +280,12 @@ class OperationTest {
 
     /** The record that stands after so many writes of other clients followed this one. */
     private static StoredRecord behind(StoredRecord record, int writes) {
-        RecordHeader outline = record.outline();
-        WriteHistory lineage = outline.lineage();
+        RecordHeader header = record.header();
+        WriteHistory history = header.history();
         for (int i = 1; i <= writes; i++) {
-            lineage = lineage.push(new AppliedOp(OpId.once(98L << 32 | i), version(100 + i), false));
+            history = history.push(new AppliedOp(OpId.once(98L << 32 | i), version(100 + i), false));
         }
-        return new StoredRecord(new RecordHeader(ballot(100 + writes), version(100 + writes), false, RecordHeader.NEVER, lineage),
+        return new StoredRecord(new RecordHeader(ballot(100 + writes), version(100 + writes), false, RecordHeader.NEVER, history),
                 body("later"));
     }
 
@@ -295,7 +295,7 @@ class OperationTest {
         Propose propose = propose(write(appending("b")), held(there), held(record(2, "old")));
         assertThat(propose.record().body()).isEqualTo(body("ab"));
         assertThat(applied(propose).value()).isEqualTo(body("ab"));
-        assertThat(propose.record().outline().expiresAtMillis()).isEqualTo(there.outline().expiresAtMillis());
+        assertThat(propose.record().header().expiresAtMillis()).isEqualTo(there.header().expiresAtMillis());
         assertThat(propose(write(appending("b")), ReplicaValue.NOTHING).record().body()).isEqualTo(body("b"));
     }
 
@@ -313,7 +313,7 @@ class OperationTest {
     private static long expiryWithInitialTtl(ReplicaValue present) {
         Effect update = new Effect.Update(_ -> new Next.Value(body("1")), Duration.ofSeconds(60), true);
         return propose(new Write(new Mutation(OP, Conditions.NONE, update), VERSION,
-                Optional.of(NOW.plusSeconds(60))), present).record().outline().expiresAtMillis();
+                Optional.of(NOW.plusSeconds(60))), present).record().header().expiresAtMillis();
     }
 
     /** What was proposed before may still be there, so one version would name two values. */
@@ -323,7 +323,7 @@ class OperationTest {
         StoredRecord first = propose(operation, held(record(1, "a"))).record();
         Propose second = (Propose) operation.decide(promises(held(record(2, "c"))), ballot(200), TIME);
         assertThat(second.record().body()).isEqualTo(body("cb"));
-        assertThat(second.record().outline().version()).isNotEqualTo(first.outline().version())
+        assertThat(second.record().header().version()).isNotEqualTo(first.header().version())
                 .isEqualTo(operation.version());
     }
 
@@ -338,7 +338,7 @@ class OperationTest {
 
     @Test
     void aFunctionNeedsTheBody() {
-        assertThat(write(appending("b")).decide(promises(outlineOnly(record(1, "a"))), BALLOT, TIME))
+        assertThat(write(appending("b")).decide(promises(headerOnly(record(1, "a"))), BALLOT, TIME))
                 .isEqualTo(new Decision.NeedsBody());
     }
 

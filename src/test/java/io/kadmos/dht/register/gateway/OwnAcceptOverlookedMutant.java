@@ -11,7 +11,7 @@ final class OwnAcceptOverlookedMutant {
 
     static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
-        boolean isNothing = promises.held().stream().allMatch(held -> held.outline() == null);
+        boolean isNothing = promises.held().stream().allMatch(held -> held.header() == null);
         return isNothing && decision instanceof Decision.Propose(_, Result.Failed failed)
                 ? new Decision.Answer(failed)
                 : decision;

@@ -9,7 +9,7 @@ import static io.kadmos.dht.register.gateway.Samples.OP;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.body;
 import static io.kadmos.dht.register.gateway.Samples.held;
-import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.headerOnly;
 import static io.kadmos.dht.register.gateway.Samples.put;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static io.kadmos.dht.register.gateway.Samples.version;
@@ -129,9 +129,9 @@ class ProposalRunTest {
     void aLargeUpdateThatARivalHasTakenOverStillTellsItsValue() {
         write(update(_ -> new Next.Value(LARGE.body())));
         StoredRecord taken = outbidTheAccept().at(RIVAL);
-        gateway.answer(current(outlineOnly(taken)), A, B);
+        gateway.answer(current(headerOnly(taken)), A, B);
         gateway.pass(PAUSE);
-        gateway.answer(promised(outlineOnly(taken)), A, B);
+        gateway.answer(promised(headerOnly(taken)), A, B);
         gateway.grant(promised(held(taken)));
         assertThat(told).singleElement().isInstanceOfSatisfying(Ending.Succeeded.class,
                 end -> assertThat(((Operation.Result.Done) end.result()).applied().value()).isEqualTo(LARGE.body()));
@@ -160,7 +160,7 @@ class ProposalRunTest {
     void anUpdateOfALargeValueThatGetsNoPermitEndsAsOverloaded() {
         gateway.takePermits(PERMITS);
         write(update(_ -> new Next.Value(body("new"))));
-        gateway.answer(promised(outlineOnly(LARGE)), A, B);
+        gateway.answer(promised(headerOnly(LARGE)), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.NothingDone(Reason.OVERLOADED));
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
@@ -236,10 +236,10 @@ class ProposalRunTest {
     }
 
     private static StoredRecord fullOfKeyedWrites() {
-        WriteHistory lineage = WriteHistory.beginningIn(EPOCH);
+        WriteHistory history = WriteHistory.beginningIn(EPOCH);
         for (int i = 1; i <= WriteHistory.REMEMBERED; i++) {
-            lineage = lineage.push(new AppliedOp(new OpId(1, i), version(i), i == 1));
+            history = history.push(new AppliedOp(new OpId(1, i), version(i), i == 1));
         }
-        return new StoredRecord(record(WriteHistory.REMEMBERED, "old").outline().with(lineage), body("old"));
+        return new StoredRecord(record(WriteHistory.REMEMBERED, "old").header().with(history), body("old"));
     }
 }

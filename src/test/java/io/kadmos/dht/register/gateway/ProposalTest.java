@@ -59,11 +59,11 @@ class ProposalTest {
     void aMemberOfAnotherConfigurationHasNoVote() {
         proposal.promiseAnswered(A, PROMISED, TIME);
         StoredRecord foreign = record(3, "foreign");
-        Response promised = new Response.Promised(foreign.outline(), foreign.body(), false);
+        Response promised = new Response.Promised(foreign.header(), foreign.body(), false);
         assertThat(proposal.promiseAnswered(STRANGER, promised, TIME)).isEqualTo(new Step.Wait());
         assertThat(proposal.failed(STRANGER)).isEqualTo(new Step.Wait());
         assertThat(proposal.promiseAnswered(B, PROMISED, TIME)).isInstanceOfSatisfying(Step.Accept.class,
-                accept -> assertThat(accept.record().outline().lineage().chainCount()).isEqualTo(1));
+                accept -> assertThat(accept.record().header().history().chainCount()).isEqualTo(1));
         proposal.acceptAnswered(A, new Response.Accepted());
         assertThat(proposal.acceptAnswered(STRANGER, new Response.Accepted())).isEqualTo(new Step.Wait());
     }
@@ -118,7 +118,7 @@ class ProposalTest {
         assertThat(givingUp.promiseAnswered(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.promiseAnswered(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.promiseAnswered(C, new Response.Damaged(), TIME)).isInstanceOfSatisfying(Step.Accept.class,
-                accept -> assertThat(accept.record().outline().tombstone()).isTrue());
+                accept -> assertThat(accept.record().header().tombstone()).isTrue());
     }
 
     @Test

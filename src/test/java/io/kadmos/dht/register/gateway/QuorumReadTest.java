@@ -9,7 +9,7 @@ import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.Samples.STRANGER;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.held;
-import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.headerOnly;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,13 +32,13 @@ class QuorumReadTest {
     @Test
     void aQuorumThatHoldsTheSameAgrees() {
         assertThat(read.answered(A, current(record(1, "one")))).isEqualTo(new Step.Wait());
-        assertThat(read.answered(B, outline(record(1, "one"))))
+        assertThat(read.answered(B, header(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(held(record(1, "one")), Set.of(A, B)));
     }
 
     @Test
     void theBodyMayComeFromAnyOfThem() {
-        read.answered(A, outline(record(1, "one")));
+        read.answered(A, header(record(1, "one")));
         assertThat(read.answered(B, current(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(held(record(1, "one")), Set.of(A, B)));
     }
@@ -51,9 +51,9 @@ class QuorumReadTest {
 
     @Test
     void theBodyIsMissingIfNoMemberSentIt() {
-        read.answered(A, outline(record(1, "one")));
-        assertThat(read.answered(B, outline(record(1, "one"))))
-                .isEqualTo(new Step.Agreed(outlineOnly(record(1, "one")), Set.of(A, B)));
+        read.answered(A, header(record(1, "one")));
+        assertThat(read.answered(B, header(record(1, "one"))))
+                .isEqualTo(new Step.Agreed(headerOnly(record(1, "one")), Set.of(A, B)));
     }
 
     @Test
@@ -120,10 +120,10 @@ class QuorumReadTest {
     }
 
     private static Response.Current current(StoredRecord record) {
-        return new Response.Current(record.outline(), record.body());
+        return new Response.Current(record.header(), record.body());
     }
 
-    private static Response.Current outline(StoredRecord record) {
-        return new Response.Current(record.outline(), null);
+    private static Response.Current header(StoredRecord record) {
+        return new Response.Current(record.header(), null);
     }
 }

@@ -5,7 +5,7 @@ import static io.kadmos.dht.register.gateway.Samples.B;
 import static io.kadmos.dht.register.gateway.Samples.C;
 import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.Samples.held;
-import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.headerOnly;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.gateway.ScriptedGateway.EXPIRED;
@@ -43,7 +43,7 @@ class ReadRunTest {
     void theQuickestMemberAloneSendsALargeValueWithItsFirstAnswer() {
         read();
         gateway.answer(current(held(LARGE)), A);
-        gateway.answer(current(outlineOnly(LARGE)), B);
+        gateway.answer(current(headerOnly(LARGE)), B);
         assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.ALWAYS);
         assertThat(bodiesAskedOf(B)).containsExactly(Bodies.IF_SMALL);
@@ -54,7 +54,7 @@ class ReadRunTest {
     void withoutASparePermitALargeValueIsFetchedWhenAQuorumAgrees() {
         gateway.takePermits(PERMITS / 2);
         read();
-        gateway.answer(current(outlineOnly(LARGE)), A, B);
+        gateway.answer(current(headerOnly(LARGE)), A, B);
         assertThat(hasMadeWay).isTrue();
         gateway.answer(current(held(LARGE)), A);
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.IF_SMALL, Bodies.ALWAYS);
@@ -65,7 +65,7 @@ class ReadRunTest {
     void aReadOfALargeValueThatGetsNoPermitEndsAsOverloaded() {
         gateway.takePermits(PERMITS);
         read();
-        gateway.answer(current(outlineOnly(LARGE)), A, B);
+        gateway.answer(current(headerOnly(LARGE)), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.Failed(Reason.OVERLOADED));
     }
@@ -75,7 +75,7 @@ class ReadRunTest {
         ReplicaValue newer = held(record(3, "newer"));
         gateway.takePermits(PERMITS / 2);
         read();
-        gateway.answer(current(outlineOnly(LARGE)), A, B);
+        gateway.answer(current(headerOnly(LARGE)), A, B);
         gateway.answer(current(newer), A);
         gateway.answer(current(newer), A, B);
         assertThat(told).containsExactly(new Ending.Agreed(newer));
@@ -86,7 +86,7 @@ class ReadRunTest {
         read();
         gateway.answer(new NotActive(), B);
         gateway.pass(OVERDUE.plus(PAUSE));
-        gateway.answer(current(outlineOnly(LARGE)), A, B);
+        gateway.answer(current(headerOnly(LARGE)), A, B);
         gateway.answer(current(held(LARGE)), A);
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.ALWAYS, Bodies.IF_SMALL);
         assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
@@ -117,7 +117,7 @@ class ReadRunTest {
         read();
         for (int look = 0; look < 3; look++) {
             gateway.answer(NOTHING, A);
-            gateway.answer(current(outlineOnly(LARGE)), B);
+            gateway.answer(current(headerOnly(LARGE)), B);
             gateway.answer(NOTHING, C);
             gateway.pass(PAUSE);
         }

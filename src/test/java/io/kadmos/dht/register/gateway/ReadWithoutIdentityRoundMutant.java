@@ -22,8 +22,8 @@ final class ReadWithoutIdentityRoundMutant {
     static Step answered(QuorumRead read, Member member, Response response) {
         Step step = read.answered(member, response);
         List<ReplicaValue> answers = ANSWERS.computeIfAbsent(read, _ -> new ArrayList<>());
-        if (response instanceof Response.Current(var outline, var body)) {
-            answers.add(new ReplicaValue(outline, body));
+        if (response instanceof Response.Current(var header, var body)) {
+            answers.add(new ReplicaValue(header, body));
         }
         boolean undecided = step instanceof Step.Wait || step instanceof Step.Disagreement;
         return undecided && read.hasQuorum()

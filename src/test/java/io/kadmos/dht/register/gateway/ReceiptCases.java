@@ -5,7 +5,7 @@ import static io.kadmos.dht.register.gateway.Samples.TIME;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.body;
 import static io.kadmos.dht.register.gateway.Samples.held;
-import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.headerOnly;
 import static io.kadmos.dht.register.gateway.Samples.promises;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static io.kadmos.dht.register.gateway.Samples.tombstone;
@@ -58,7 +58,7 @@ public final class ReceiptCases {
     public static Optional<Boolean> appliedBetweenTwoRounds(long seed) {
         OpId op = new OpId(1, seed);
         Write retry = write(op, new Conditions(null, new Tags.Any()));
-        Promises before = promises(outlineOnly(record(WRITES, "there")));
+        Promises before = promises(headerOnly(record(WRITES, "there")));
         boolean isSought = retry.decide(before, ballot(WRITES), TIME).equals(new Decision.FindReceipt(op));
         retry.learn(known -> known.read(op, ReplicaValue.NOTHING, ballot(WRITES)));
         if (!isSought || !(retry.decide(before, ballot(WRITES), TIME) instanceof Decision.NeedsBody)) {
@@ -70,7 +70,7 @@ public final class ReceiptCases {
 
     /** A record that has room for no other write, and remembers this one as its oldest. */
     static StoredRecord rememberedLast(OpId op) {
-        List<AppliedOp> others = record(WriteHistory.REMEMBERED - 1, "newest").outline().lineage().newest();
+        List<AppliedOp> others = record(WriteHistory.REMEMBERED - 1, "newest").header().history().newest();
         List<AppliedOp> all = Stream.concat(others.stream(), Stream.of(new AppliedOp(op, version(0), true))).toList();
         return new StoredRecord(new RecordHeader(ballot(WRITES), all.getFirst().version(), false, RecordHeader.NEVER,
                 new WriteHistory(WriteHistory.REMEMBERED, EPOCH, all)), body("newest"));

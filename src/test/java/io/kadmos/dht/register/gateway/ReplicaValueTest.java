@@ -5,7 +5,7 @@ import static io.kadmos.dht.register.gateway.Samples.TIME;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.body;
 import static io.kadmos.dht.register.gateway.Samples.held;
-import static io.kadmos.dht.register.gateway.Samples.outlineOnly;
+import static io.kadmos.dht.register.gateway.Samples.headerOnly;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static io.kadmos.dht.register.gateway.Samples.tombstone;
 import static io.kadmos.dht.register.gateway.Samples.version;
@@ -36,15 +36,15 @@ class ReplicaValueTest {
 
     @Test
     void aValueHasItsVersionUntilItEnds() {
-        assertThat(outlineOnly(record(ballot(3), 3, "there", NOW.toEpochMilli() + 1)).version(TIME))
+        assertThat(headerOnly(record(ballot(3), 3, "there", NOW.toEpochMilli() + 1)).version(TIME))
                 .contains(version(3));
-        assertThat(outlineOnly(record(ballot(3), 3, "ended", NOW.toEpochMilli())).version(TIME)).isEmpty();
+        assertThat(headerOnly(record(ballot(3), 3, "ended", NOW.toEpochMilli())).version(TIME)).isEmpty();
     }
 
     @Test
     void aValueIsNeitherReadNorAcceptedAgainWithoutItsBody() {
-        assertThatIllegalStateException().isThrownBy(() -> outlineOnly(record(3, "there")).read());
+        assertThatIllegalStateException().isThrownBy(() -> headerOnly(record(3, "there")).read());
         assertThat(held(record(3, "there")).record(ballot(4))).isEqualTo(record(3, "there").at(ballot(4)));
-        assertThatIllegalStateException().isThrownBy(() -> outlineOnly(record(3, "there")).record(ballot(4)));
+        assertThatIllegalStateException().isThrownBy(() -> headerOnly(record(3, "there")).record(ballot(4)));
     }
 }

@@ -63,21 +63,21 @@ public final class Samples {
     }
 
     public static StoredRecord record(Ballot accepted, int counter, String text, long expiresAtMillis) {
-        WriteHistory lineage = WriteHistory.beginningIn(EPOCH);
+        WriteHistory history = WriteHistory.beginningIn(EPOCH);
         for (int i = 1; i <= counter; i++) {
-            lineage = lineage.push(new AppliedOp(OpId.once(99L << 32 | i), version(i), i == 1));
+            history = history.push(new AppliedOp(OpId.once(99L << 32 | i), version(i), i == 1));
         }
-        return new StoredRecord(new RecordHeader(accepted, version(counter), false, expiresAtMillis, lineage), body(text));
+        return new StoredRecord(new RecordHeader(accepted, version(counter), false, expiresAtMillis, history), body(text));
     }
 
     public static StoredRecord tombstone(int counter) {
-        RecordHeader value = record(counter, "").outline();
-        return new StoredRecord(new RecordHeader(value.accepted(), value.version(), true, RecordHeader.NEVER, value.lineage()),
+        RecordHeader value = record(counter, "").header();
+        return new StoredRecord(new RecordHeader(value.accepted(), value.version(), true, RecordHeader.NEVER, value.history()),
                 Body.NONE);
     }
 
     public static ReplicaValue held(StoredRecord record) {
-        return new ReplicaValue(record.outline(), record.body());
+        return new ReplicaValue(record.header(), record.body());
     }
 
     /** What a quorum promises whose members hold this. */
@@ -85,7 +85,7 @@ public final class Samples {
         return new Promises(List.of(held), false);
     }
 
-    public static ReplicaValue outlineOnly(StoredRecord record) {
-        return new ReplicaValue(record.outline(), null);
+    public static ReplicaValue headerOnly(StoredRecord record) {
+        return new ReplicaValue(record.header(), null);
     }
 }

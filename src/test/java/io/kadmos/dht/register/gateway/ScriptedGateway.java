@@ -88,11 +88,11 @@ final class ScriptedGateway {
     }
 
     static Response current(ReplicaValue held) {
-        return new Response.Current(held.outline(), held.body());
+        return new Response.Current(held.header(), held.body());
     }
 
     static Response promised(ReplicaValue held) {
-        return new Response.Promised(held.outline(), held.body(), false);
+        return new Response.Promised(held.header(), held.body(), false);
     }
 
     static KeyEntry row(String key, StoredRecord stored) {

@@ -66,7 +66,7 @@ class ReplicaServerTest {
         server.query(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS), answers::add);
         assertThat(answers).isEmpty();
         node.disk.sync();
-        assertThat(answers).containsExactly(new Response.Current(value.outline(), value.body()));
+        assertThat(answers).containsExactly(new Response.Current(value.header(), value.body()));
     }
 
     @Test
@@ -76,7 +76,7 @@ class ReplicaServerTest {
         server.prepare(new Prepare(FIRST_EPOCH, KEY, trio.value(1).accepted(), Bodies.ALWAYS), answers::add);
         assertThat(answers).isEmpty();
         node.disk.sync();
-        assertThat(answers).containsExactly(new Response.Promised(value.outline(), value.body(), false));
+        assertThat(answers).containsExactly(new Response.Promised(value.header(), value.body(), false));
     }
 
     @Test
@@ -124,7 +124,7 @@ class ReplicaServerTest {
         List<Response> waiting = prepare(trio.value(1));
         assertThat(waiting).isEmpty();
         assertThat(accept(earlier)).containsExactly(new Response.Accepted());
-        assertThat(waiting).containsExactly(new Response.Promised(earlier.outline(), earlier.body(), false));
+        assertThat(waiting).containsExactly(new Response.Promised(earlier.header(), earlier.body(), false));
     }
 
     /** An earlier record raises the promise ceiling, so that nothing but the record waits for the disk. */
@@ -136,7 +136,7 @@ class ReplicaServerTest {
     }
 
     private StoredRecord valueOf(int bytes) {
-        return new StoredRecord(trio.value(1).outline(), new Body("text/plain", Bytes.wrap(new byte[bytes])));
+        return new StoredRecord(trio.value(1).header(), new Body("text/plain", Bytes.wrap(new byte[bytes])));
     }
 
     private List<Response> prepare(StoredRecord record) {

@@ -35,7 +35,7 @@ class DamageRepairTest {
     void theRowIsReplacedAtOnceAndThenLeftAlone() {
         trio.pass(ofSeconds(1));
         StoredRecord mended = node.held(KEY).orElseThrow();
-        assertThat(mended.outline().version()).isEqualTo(value.outline().version());
+        assertThat(mended.header().version()).isEqualTo(value.header().version());
         trio.pass(ofMinutes(1));
         assertThat(node.held(KEY)).contains(mended);
     }
@@ -46,6 +46,6 @@ class DamageRepairTest {
         trio.pass(ofSeconds(20));
         trio.third.refused.clear();
         trio.pass(ofSeconds(15));
-        assertThat(node.held(KEY).orElseThrow().outline().version()).isEqualTo(value.outline().version());
+        assertThat(node.held(KEY).orElseThrow().header().version()).isEqualTo(value.header().version());
     }
 }

@@ -58,7 +58,7 @@ class OldTombstonesTest {
     void anEpochFollowsTheDelete() {
         table.adopt(new Formation(List.of(SELF), 1, SlotSpace.DEFAULT));
         store(KEY, tombstone(1));
-        ConfigurationTransition second = succession(2);
+        ConfigurationTransition second = transition(2);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
         disk.sync();
@@ -80,7 +80,7 @@ class OldTombstonesTest {
 
     @Test
     void concludesNothingOnceItsOwnEpochIsOver() {
-        table.learn(SLOT, succession(3));
+        table.learn(SLOT, transition(3));
         tombstones.forgetLike(SECOND, null, NOTHING_LEFT);
         assertThat(record(KEY)).isPresent();
     }
@@ -142,7 +142,7 @@ class OldTombstonesTest {
                 WriteHistory.beginningIn(1)), Body.NONE);
     }
 
-    private static ConfigurationTransition succession(int epoch) {
+    private static ConfigurationTransition transition(int epoch) {
         return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF)), new Configuration(epoch, List.of(SELF)));
     }
 }

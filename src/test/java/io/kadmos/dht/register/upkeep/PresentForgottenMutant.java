@@ -9,6 +9,6 @@ final class PresentForgottenMutant {
     private PresentForgottenMutant() {}
 
     static boolean isForgettable(OldTombstones forgetting, SlotEpoch where, StoredRecord row) {
-        return row.outline().tombstone();
+        return row.header().tombstone();
     }
 }

@@ -92,7 +92,7 @@ class SlotPullTest {
         node.holdDamaged(KEY, newest);
         source.hold(KEY, newest);
         pull(FIRST_EPOCH);
-        assertThat(node.held(KEY).orElseThrow().outline().version()).isEqualTo(newest.outline().version());
+        assertThat(node.held(KEY).orElseThrow().header().version()).isEqualTo(newest.header().version());
         assertAllAgreeIn(1);
     }
 

@@ -39,7 +39,7 @@ class ChangeRunTest {
     void theProposerLearnsTheDecisionAndTellsItOnceToTheMembersOfBothEpochs() {
         propose(cluster.successors);
         assertThat(ended).containsExactly(decision);
-        assertThat(cluster.state(SLOT).succession()).isEqualTo(moved);
+        assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
         assertThat(List.of(cluster.self, cluster.second, cluster.third, cluster.newcomer))
                 .allSatisfy(member -> assertThat(told(member)).containsExactly(new TellSuccessions(decision)));
     }
@@ -47,7 +47,7 @@ class ChangeRunTest {
     @Test
     void oneOfTwoNextMembersIsToldThePresentOnesFirst() {
         cluster.move(SLOT, cluster.present);
-        ConfigurationTransition present = cluster.state(SLOT).succession();
+        ConfigurationTransition present = cluster.state(SLOT).transition();
         cluster.silence(cluster.newcomer);
         propose(List.of(cluster.self, cluster.newcomer));
         cluster.pass(ofSeconds(5));
@@ -76,7 +76,7 @@ class ChangeRunTest {
     void aProposerThatIsBehindLearnsItAndEndsAtOnce() {
         answerPrepares(new ChangeVerdict.Moved(SLOT, moved));
         propose(cluster.present);
-        assertThat(cluster.state(SLOT).succession()).isEqualTo(moved);
+        assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
         assertThat(ended).containsExactly(List.of());
         assertThat(told(cluster.second)).isEmpty();
     }
@@ -112,7 +112,7 @@ class ChangeRunTest {
     void aProposerLearnsFromAListingThatItIsBehind() {
         cluster.answer(ListRows.class, _ -> new Response.WrongEpoch(moved));
         propose(cluster.present, cluster.second);
-        assertThat(cluster.state(SLOT).succession()).isEqualTo(moved);
+        assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
     }
 
     private void propose(List<Member> next, Member... staying) {

@@ -29,7 +29,7 @@ class DrainTest {
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
     private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
-    private final Retirement retirement = new Retirement(cluster.context, cluster.facts, warmUps, _ -> {});
+    private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, warmUps, _ -> {});
     private final Releases releases = new Releases(cluster.context, Stream::empty);
     private final AtomicInteger begun = new AtomicInteger();
     private final Drain drain = drainOf(cluster.membership);

@@ -32,7 +32,7 @@ class RetirementTest {
     private final HandedRows rows = new HandedRows(cluster);
     private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
     private final List<Integer> toGo = new ArrayList<>();
-    private final Retirement retirement = new Retirement(cluster.context, cluster.facts, warmUps, toGo::add);
+    private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, warmUps, toGo::add);
 
     @BeforeEach
     void start() {

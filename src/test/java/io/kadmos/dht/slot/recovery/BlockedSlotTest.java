@@ -70,7 +70,7 @@ class BlockedSlotTest {
     }
 
     private void says(Member member, ReplicaState replica, int epoch) {
-        surveys.put(member.node(), new SlotSurvey(SLOT, cluster.state(SLOT).succession(), replica, epoch));
+        surveys.put(member.node(), new SlotSurvey(SLOT, cluster.state(SLOT).transition(), replica, epoch));
     }
 
     private int recoveredSlots() {

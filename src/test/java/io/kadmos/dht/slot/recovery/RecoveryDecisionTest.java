@@ -83,7 +83,7 @@ class RecoveryDecisionTest {
     }
 
     private List<List<Member>> successors() {
-        return decide(Ended.Decided.class).successions().stream().map(each -> each.succession().current().members())
+        return decide(Ended.Decided.class).transitions().stream().map(each -> each.transition().current().members())
                 .toList();
     }
 

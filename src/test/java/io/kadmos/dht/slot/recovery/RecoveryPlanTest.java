@@ -76,7 +76,7 @@ final class RecoveryPlanTest {
         says(A, ReplicaState.SEALED, 4);
         says(B, ReplicaState.SEALED, 4);
         Loss loss = plan.losses(Set.of(C, D, E)).getFirst();
-        assertThat(plan.succession(loss, List.of(A, B)).succession().previous())
+        assertThat(plan.transition(loss, List.of(A, B)).transition().previous())
                 .isEqualTo(new Configuration(4, List.of(A, B)));
     }
 

@@ -22,19 +22,19 @@ class RecoveryServerTest {
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final ReplicaFixture node = trio.first;
-    private final PeerWriteWatermarks marks = new PeerWriteWatermarks(node.disk, trio);
+    private final PeerWriteWatermarks watermarks = new PeerWriteWatermarks(node.disk, trio);
 
     @BeforeEach
     void register() {
-        new RecoveryServer(node.context.table(), marks).register(node);
+        new RecoveryServer(node.context.table(), watermarks).register(node);
     }
 
     @Test
     void givesUpEveryNamedDiskButItsOwn() {
         assertThat(node.ask(new GiveUpDisks(List.of(node.member, trio.second.member))))
                 .containsExactly(new Response.DisksGivenUp());
-        assertThat(marks.isGivenUp(trio.second.member)).isTrue();
-        assertThat(marks.isGivenUp(node.member)).isFalse();
+        assertThat(watermarks.isGivenUp(trio.second.member)).isTrue();
+        assertThat(watermarks.isGivenUp(node.member)).isFalse();
     }
 
     @Test

@@ -44,7 +44,7 @@ class RecoveryStepsTest {
 
     @BeforeEach
     void allNodesConsent() {
-        SlotSurvey survey = new SlotSurvey(slot, cluster.state(slot).succession(), ReplicaState.INACTIVE, 1);
+        SlotSurvey survey = new SlotSurvey(slot, cluster.state(slot).transition(), ReplicaState.INACTIVE, 1);
         cluster.answer(SurveySlots.class, _ -> new Response.Surveyed(List.of(survey)));
         cluster.answer(GiveUpDisks.class, _ -> new Response.DisksGivenUp());
     }
@@ -55,8 +55,8 @@ class RecoveryStepsTest {
         assertThat(outcomes).singleElement().isInstanceOf(Report.class);
         assertThat(cluster.asked(cluster.second, Request.class)).hasExactlyElementsOfTypes(SurveySlots.class,
                 GiveUpDisks.class, PrepareChange.class, AcceptChange.class, TellSuccessions.class);
-        assertThat(cluster.asked(cluster.second, TellSuccessions.class).getFirst().successions())
-                .containsExactly(new SlotTransition(slot, cluster.state(slot).succession()));
+        assertThat(cluster.asked(cluster.second, TellSuccessions.class).getFirst().transitions())
+                .containsExactly(new SlotTransition(slot, cluster.state(slot).transition()));
     }
 
     @Test

@@ -28,9 +28,9 @@ class SoleReplicaCheckTest {
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final SlotContext context = trio.first.context;
-    private final NodeMetadata facts = new NodeMetadata(trio.first.disk);
+    private final NodeMetadata metadata = new NodeMetadata(trio.first.disk);
     private final List<Consumer<CallResult>> questions = new ArrayList<>();
-    private final SoleReplicaCheck solitude = new SoleReplicaCheck(context, facts,
+    private final SoleReplicaCheck solitude = new SoleReplicaCheck(context, metadata,
             new ConfigurationGossip(context, List::of, (_, _, _, done) -> questions.add(done)));
 
     @Test
@@ -75,7 +75,7 @@ class SoleReplicaCheckTest {
     }
 
     private void startAmongOthers() {
-        facts.rememberPeers(List.of(PEER));
+        metadata.rememberPeers(List.of(PEER));
         solitude.start();
     }
 
