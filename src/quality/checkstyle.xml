@@ -21,8 +21,11 @@
         <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     </module>
 
-    <module name="FileLength">
-        <property name="max" value="400"/>
+    <!-- Comments do not count, so that none is shortened to fit. -->
+    <module name="RegexpSingleline">
+        <property name="format" value="^(?!\s*(/\*|\*|//))"/>
+        <property name="maximum" value="400"/>
+        <property name="message" value="The file has more than 400 lines, not counting comments."/>
     </module>
     <module name="LineLength">
         <property name="max" value="120"/>
