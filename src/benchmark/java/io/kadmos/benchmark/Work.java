@@ -24,7 +24,9 @@ enum Work {
     CHURN(0, ""),
     /** A page of up to 1 000 keys, which begins anywhere. */
     LIST(0, ""),
-    /** A write through one node, and the time from its answer until a client hears of it that follows at another one. */
+    /**
+     * A write through one node, and the time from its answer until a client hears of it that follows at another one.
+     */
     FOLLOW(100, "");
 
     private static final int PERCENT = 100;

@@ -118,7 +118,8 @@ public final class Operations implements AutoCloseable {
                 .thenApply(outcome -> room.tryTake(valueBytes(outcome)) ? outcome : NO_MEMORY);
     }
 
-    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer, MemoryBudget room) {
+    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer,
+            MemoryBudget room) {
         return new Underway<>(answer, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
                 outcome -> room.give(valueBytes(outcome)), Operations::overloaded);
     }

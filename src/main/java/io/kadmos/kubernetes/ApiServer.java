@@ -91,10 +91,12 @@ public final class ApiServer {
             case 200 -> parsed(pod, answer.body());
             case 404 -> new PodTerminationKind.Kept("the StatefulSet is deleted");
             case 401 ->
-                new PodTerminationKind.Unknown("the API server answers 401: it does not take the token of the service account,"
-                        + " because the account is deleted (as by helm uninstall) or the token is too old");
-            case 403 -> new PodTerminationKind.Unknown("the API server answers 403: the service account needs the verb get on the"
-                    + " StatefulSet " + pod.statefulSet());
+                new PodTerminationKind.Unknown(
+                        "the API server answers 401: it does not take the token of the service account,"
+                                + " because the account is deleted (as by helm uninstall) or the token is too old");
+            case 403 -> new PodTerminationKind.Unknown(
+                    "the API server answers 403: the service account needs the verb get on the"
+                            + " StatefulSet " + pod.statefulSet());
             default -> new PodTerminationKind.Unknown("the API server answers " + answer.statusCode());
         };
     }

@@ -27,10 +27,12 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
     /** What becomes of one of its pods. */
     PodTerminationKind fateOf(Pod pod) {
         if (isBeingDeleted) {
-            return new PodTerminationKind.Kept("the whole StatefulSet is being deleted, so no node is left to take over the slots");
+            return new PodTerminationKind.Kept(
+                    "the whole StatefulSet is being deleted, so no node is left to take over the slots");
         }
         if (replicas == 0) {
-            return new PodTerminationKind.Kept("the StatefulSet is scaled to 0, so no node is left to take over the slots");
+            return new PodTerminationKind.Kept(
+                    "the StatefulSet is scaled to 0, so no node is left to take over the slots");
         }
         long lastOrdinal = (long) firstOrdinal + replicas - 1;
         String wanted = "the StatefulSet wants the ordinals " + firstOrdinal + " to " + lastOrdinal;

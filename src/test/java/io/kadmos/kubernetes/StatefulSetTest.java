@@ -33,7 +33,8 @@ final class StatefulSetTest {
 
     @Test
     void handsNothingOverWhenAllPodsGo() {
-        assertThat(new StatefulSet(3, 0, true).fateOf(new Pod("kadmos", 3))).isInstanceOf(PodTerminationKind.Kept.class);
+        assertThat(new StatefulSet(3, 0, true).fateOf(new Pod("kadmos", 3)))
+                .isInstanceOf(PodTerminationKind.Kept.class);
     }
 
     @Test

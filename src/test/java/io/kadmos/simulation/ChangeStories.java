@@ -69,22 +69,23 @@ final class ChangeStories {
     /** Two of three members cannot take over for a while, and the third one has reason for another change. */
     static Ending changeBeforeTheTakeover(long seed) {
         int newcomer = 3;
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), List.of(newcomer, 2), story -> {
-            int late = story.nearest().stream().filter(machine -> machine < newcomer).findFirst().orElseThrow();
-            RowName row = new RowName(DurableRows.nameOf(story.slot(), Key.of(story.key())));
-            story.put(0, "hello");
-            story.machine(late).disk().wear(row);
-            story.boot(newcomer);
-            story.within(Duration.ofSeconds(20), hasWritten(newcomer));
-            story.machine(newcomer).disk().wear(row);
-            story.within(Duration.ofSeconds(5), hasBegun(2));
-            story.boot(4);
-            story.drain(late);
-            story.pass(Duration.ofSeconds(10));
-            story.cluster().machines().forEach(machine -> machine.disk().wear(null));
-            story.pass(Duration.ofSeconds(20));
-            story.mustRead(newcomer, "hello");
-        });
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), List.of(newcomer, 2),
+                story -> {
+                    int late = story.nearest().stream().filter(machine -> machine < newcomer).findFirst().orElseThrow();
+                    RowName row = new RowName(DurableRows.nameOf(story.slot(), Key.of(story.key())));
+                    story.put(0, "hello");
+                    story.machine(late).disk().wear(row);
+                    story.boot(newcomer);
+                    story.within(Duration.ofSeconds(20), hasWritten(newcomer));
+                    story.machine(newcomer).disk().wear(row);
+                    story.within(Duration.ofSeconds(5), hasBegun(2));
+                    story.boot(4);
+                    story.drain(late);
+                    story.pass(Duration.ofSeconds(10));
+                    story.cluster().machines().forEach(machine -> machine.disk().wear(null));
+                    story.pass(Duration.ofSeconds(20));
+                    story.mustRead(newcomer, "hello");
+                });
     }
 
     private static boolean isPair(int from, int to, int a, int b) {
@@ -156,15 +157,16 @@ final class ChangeStories {
      */
     static Ending newcomerLost(long seed) {
         int newcomer = 2;
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1), story -> {
-            story.put(0, "hello");
-            story.boot(newcomer);
-            story.within(Duration.ofSeconds(30), hasBegun(2));
-            story.loseDisk(newcomer);
-            story.passUntil(areActive(List.of(0, 1), 3), Duration.ofSeconds(40));
-            story.mustRead(0, "hello");
-            story.mustRead(1, "hello");
-        });
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1),
+                story -> {
+                    story.put(0, "hello");
+                    story.boot(newcomer);
+                    story.within(Duration.ofSeconds(30), hasBegun(2));
+                    story.loseDisk(newcomer);
+                    story.passUntil(areActive(List.of(0, 1), 3), Duration.ofSeconds(40));
+                    story.mustRead(0, "hello");
+                    story.mustRead(1, "hello");
+                });
     }
 
     /**
@@ -173,23 +175,24 @@ final class ChangeStories {
      */
     static Ending newcomerGone(long seed) {
         int newcomer = 2;
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1), story -> {
-            story.put(0, "hello");
-            story.boot(newcomer);
-            story.slowDisk(0, SLOW_SYNC);
-            story.within(Duration.ofSeconds(30), hasAccepted(1));
-            story.expect(hasBegun(1));
-            story.freeze(0);
-            story.freeze(1);
-            story.crash(newcomer);
-            story.pass(Duration.ofSeconds(65));
-            story.goodDisk(0);
-            story.wake(0);
-            story.wake(1);
-            story.passUntil(areActive(List.of(0, 1), 3), Duration.ofSeconds(40));
-            story.mustRead(0, "hello");
-            story.mustRead(1, "hello");
-        });
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(1, 2), List.of(newcomer, 0, 1),
+                story -> {
+                    story.put(0, "hello");
+                    story.boot(newcomer);
+                    story.slowDisk(0, SLOW_SYNC);
+                    story.within(Duration.ofSeconds(30), hasAccepted(1));
+                    story.expect(hasBegun(1));
+                    story.freeze(0);
+                    story.freeze(1);
+                    story.crash(newcomer);
+                    story.pass(Duration.ofSeconds(65));
+                    story.goodDisk(0);
+                    story.wake(0);
+                    story.wake(1);
+                    story.passUntil(areActive(List.of(0, 1), 3), Duration.ofSeconds(40));
+                    story.mustRead(0, "hello");
+                    story.mustRead(1, "hello");
+                });
     }
 
     /**

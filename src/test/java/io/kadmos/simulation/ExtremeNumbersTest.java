@@ -136,7 +136,8 @@ class ExtremeNumbersTest {
         Ballot ballot = new Ballot(1, now() + tried, 7);
         StoredRecord record = new StoredRecord(new RecordHeader(ballot, new Version(now(), 7), false, now() >>> 16,
                 WriteHistory.beginningIn(1)), Scenario.body("x"));
-        ConfigurationTransition next = new ConfigurationTransition(new Configuration(1, members), new Configuration(2, members));
+        ConfigurationTransition next = new ConfigurationTransition(new Configuration(1, members),
+                new Configuration(2, members));
         SlotTransition told = new SlotTransition(SLOT, next);
         Member stranger = new Member(Id.ofNode(Cluster.NAME, "insider"), new DiskId(1, 2));
         return Stream.of(

@@ -146,7 +146,8 @@ enum Mutant {
     /** A node takes an older succession for a newer one. */
     ANY_SUCCESSION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
     /** After a recovery not all survivors are asked for what they have. */
-    SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant", "record.ConfigurationTransition#isOfRecovery"),
+    SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant",
+            "record.ConfigurationTransition#isOfRecovery"),
     /** A member that answers twice counts as two. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.gateway.MemberCountedTwiceMutant",
             "register.gateway.Proposal#acceptAnswered",

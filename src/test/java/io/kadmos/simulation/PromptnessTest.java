@@ -179,7 +179,8 @@ class PromptnessTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aRoundWaitsForASlowDiskWhileANewcomerRefuses(long seed) {
-        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(seed, 3).withSpares(1, 3), List.of(3, 0, 1, 2));
+        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(seed, 3).withSpares(1, 3),
+                List.of(3, 0, 1, 2));
         story.put(0, "old");
         story.boot(3);
         story.within(Duration.ofSeconds(40), Facts.hasBegun(2));

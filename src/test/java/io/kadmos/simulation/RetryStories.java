@@ -27,7 +27,8 @@ final class RetryStories {
         int replica = 0;
         int newcomer = 1;
         int gateway = 2;
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 1).withSpares(2, 1), List.of(newcomer, replica, gateway),
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 1).withSpares(2, 1),
+                List.of(newcomer, replica, gateway),
                 story -> {
                     story.boot(gateway);
                     story.within(Duration.ofSeconds(60), isReady(gateway));
@@ -70,16 +71,17 @@ final class RetryStories {
     static Ending retryBehindOthers(long seed) {
         int replica = 0;
         int gateway = 1;
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
-            Unheard write = beginUnheard(story, gateway, replica);
-            for (int i = 0; i <= WriteHistory.REMEMBERED; i++) {
-                story.put(replica, "later-" + i);
-            }
-            story.restart(replica);
-            story.heal(write.silence);
-            story.within(Duration.ofSeconds(20), write.writing.isAnswered());
-            story.mayOnlyRead(replica, "later-" + WriteHistory.REMEMBERED);
-        });
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway),
+                story -> {
+                    Unheard write = beginUnheard(story, gateway, replica);
+                    for (int i = 0; i <= WriteHistory.REMEMBERED; i++) {
+                        story.put(replica, "later-" + i);
+                    }
+                    story.restart(replica);
+                    story.heal(write.silence);
+                    story.within(Duration.ofSeconds(20), write.writing.isAnswered());
+                    story.mayOnlyRead(replica, "later-" + WriteHistory.REMEMBERED);
+                });
     }
 
     /**
@@ -89,18 +91,19 @@ final class RetryStories {
     static Ending seenBeforeItCame(long seed) {
         int replica = 0;
         int gateway = 1;
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway), story -> {
-            Unheard first = beginUnheard(story, gateway, replica);
-            Conditions ifSecond = new Conditions(new Tags.OneOf(Set.of(story.put(replica, "second"))), null);
-            ScriptedScenario.Writing third = story.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
-            story.pass(Duration.ofMillis(10));
-            story.heal(first.silence);
-            story.within(Duration.ofSeconds(20), first.writing.isAnswered());
-            story.within(Duration.ofSeconds(20), third.isAnswered());
-            if (!third.isAcknowledged().isTrueIn(story)) {
-                story.contradict(third.write() + " ends as " + third.outcome().getNow(null));
-            }
-        });
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway),
+                story -> {
+                    Unheard first = beginUnheard(story, gateway, replica);
+                    Conditions ifSecond = new Conditions(new Tags.OneOf(Set.of(story.put(replica, "second"))), null);
+                    ScriptedScenario.Writing third = story.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
+                    story.pass(Duration.ofMillis(10));
+                    story.heal(first.silence);
+                    story.within(Duration.ofSeconds(20), first.writing.isAnswered());
+                    story.within(Duration.ofSeconds(20), third.isAnswered());
+                    if (!third.isAcknowledged().isTrueIn(story)) {
+                        story.contradict(third.write() + " ends as " + third.outcome().getNow(null));
+                    }
+                });
     }
 
     /** A node is started again, and its clock shows the very moment of an earlier write. */

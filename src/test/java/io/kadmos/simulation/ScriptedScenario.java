@@ -66,7 +66,8 @@ final class ScriptedScenario {
 
     /** Tells a story of machines that have not been booted yet. */
     static Ending runFromBootstrap(SimulationOptions options, Consumer<ScriptedScenario> tale) {
-        return ending(() -> new ScriptedScenario(Scenario.beforeForming(options), Neighbourhood.of(options, List.of())), tale);
+        return ending(() -> new ScriptedScenario(Scenario.beforeForming(options), Neighbourhood.of(options, List.of())),
+                tale);
     }
 
     private static Ending ending(Supplier<ScriptedScenario> beginning, Consumer<ScriptedScenario> tale) {

@@ -27,7 +27,8 @@ class WornSlotTest {
     }
 
     private static void goesOn(int members, int worn, Consumer<ScriptedScenario> change) {
-        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(3, members).withSpares(0, members), List.of());
+        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(3, members).withSpares(0, members),
+                List.of());
         story.put(0, "hello");
         story.otherKeys(3).forEach(key -> story.put(0, key, "other"));
         story.pass(SimulatedNodes.SLOTS.forgetAfter());

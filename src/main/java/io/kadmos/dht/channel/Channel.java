@@ -39,7 +39,8 @@ public final class Channel {
     private final InboundMessages inbound;
     private final Alarm alarm;
     private final AddressProofs proofs = new AddressProofs();
-    private final UnauthenticatedRateLimit strangerLimit = new UnauthenticatedRateLimit(UnauthenticatedRateLimit.MAX_PER_SECOND);
+    private final UnauthenticatedRateLimit strangerLimit = new UnauthenticatedRateLimit(
+            UnauthenticatedRateLimit.MAX_PER_SECOND);
     private final WrongKeyNotices notices = new WrongKeyNotices();
     private Consumer<WrongKey> wrongKeys = datagram -> {};
     private Consumer<Contact> strangers = contact -> {};

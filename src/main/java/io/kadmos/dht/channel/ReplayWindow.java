@@ -5,7 +5,8 @@ import java.util.Arrays;
 /**
  * Remembers which of the last 1 024 packet numbers of one sender instance arrived, so that no packet counts twice
  * (protocol.md W3). A number behind the window counts as repeated, and so does one that no instance reaches
- * ({@link DatagramCipher#MAX_PACKETS}): a node with the secret, but hostile or broken, could otherwise move the window anywhere.
+ * ({@link DatagramCipher#MAX_PACKETS}): a node with the secret, but hostile or broken, could otherwise move the window
+ * anywhere.
  */
 final class ReplayWindow {
 

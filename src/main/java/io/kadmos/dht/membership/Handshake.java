@@ -27,8 +27,9 @@ import io.kadmos.dht.rpc.CallResult;
 /**
  * Sends and answers greetings (protocol.md W12). The answer to a greeting proves an address, because the question was
  * sent there. A greeting of another node proves nothing, so this node greets it back. Another process with a known name
- * takes the place of the known one only when that one does not answer any more; see {@link IdentityConflictResolver}. At most
- * {@link #MAX_GREETINGS} greetings are under way. More are dropped; this node greets again at the next occasion.
+ * takes the place of the known one only when that one does not answer any more; see {@link IdentityConflictResolver}.
+ * At most {@link #MAX_GREETINGS} greetings are under way. More are dropped; this node greets again at the next
+ * occasion.
  */
 final class Handshake {
 
@@ -131,7 +132,9 @@ final class Handshake {
         }
         met.accept(new HandshakeResult.Rivalled(theirs.advertised()));
         boolean wasHereFirst = own.state() != NodeState.JOINING && theirs.state() == NodeState.JOINING;
-        return wasHereFirst ? IdentityConflictResolver.diskTaken(new Contact(self.id(), own.advertised())) : new Response.Busy();
+        return wasHereFirst
+                ? IdentityConflictResolver.diskTaken(new Contact(self.id(), own.advertised()))
+                : new Response.Busy();
     }
 
     private void greetedBy(Contact advertised, Introduction theirs, Consumer<Response> answer) {

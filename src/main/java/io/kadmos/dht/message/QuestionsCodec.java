@@ -66,7 +66,8 @@ final class QuestionsCodec {
         }
         Slot slot = in.slot();
         Configuration previous = new Configuration(in.u32(), first.previous().members());
-        ConfigurationTransition transition = new ConfigurationTransition(previous, new Configuration(in.u32(), first.current().members()));
+        ConfigurationTransition transition = new ConfigurationTransition(previous,
+                new Configuration(in.u32(), first.current().members()));
         Bounds.epoch(transition.epoch());
         return new ListTakeover(new SlotTransition(slot, transition), in.optional(Reader::key));
     }

@@ -80,7 +80,8 @@ final class RunningNode {
         participation = new Participation(self, membership, table, events);
         MemberCalls calls = new MemberCalls(rpc, loop, membership::contactOrOwn);
         SlotContext context = new SlotContext(table, rows,
-                new ClosedTimestamps(metadata, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop, ports.random(),
+                new ClosedTimestamps(metadata, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop,
+                ports.random(),
                 clock, settings.slots(), events);
         slots = new SlotParts(context, membership, rpc,
                 new RollbackDetector.OwnDisk(disk, metadata, stored.watermarks()), participation::rolledBack);

@@ -9,7 +9,8 @@ import java.util.Objects;
  * @param version names the write that set the value
  * @param expiresAtMillis milliseconds since 1970 at which the value expires, or {@link #NEVER}
  */
-public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis, WriteHistory history) {
+public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis,
+        WriteHistory history) {
 
     /** The expiry of a value that does not expire. */
     public static final long NEVER = 0;

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the proposal for the next members that this node accepted in this epoch and whose decision it does
  * not know
  */
-public record SlotState(ConfigurationTransition transition, ReplicaState replica, int replicaEpoch, @Nullable Ballot promised,
+public record SlotState(ConfigurationTransition transition, ReplicaState replica, int replicaEpoch,
+        @Nullable Ballot promised,
         @Nullable Decree accepted) {
 
     /** The state of a slot in its first epoch: active if this node is a member with this disk (protocol.md C2, F8). */
     public static SlotState first(Configuration configuration, Member self) {
         ReplicaState replica = configuration.contains(self) ? ReplicaState.ACTIVE : ReplicaState.INACTIVE;
-        return new SlotState(new ConfigurationTransition(null, configuration), replica, configuration.epoch(), null, null);
+        return new SlotState(new ConfigurationTransition(null, configuration), replica, configuration.epoch(), null,
+                null);
     }
 
     /** The newest configuration that this node knows. */

@@ -27,8 +27,8 @@ import io.kadmos.dht.runtime.EventLoop;
 /**
  * Calls between this node and the others (protocol.md §11). A received request goes to the server of this node, a
  * received response to its client; every call of this node goes through the client. This class adopts the clock of
- * every message (protocol.md W11), and drops what is malformed, or unaddressed and no {@code Handshake} (protocol.md W6).
- * Event loop only.
+ * every message (protocol.md W11), and drops what is malformed, or unaddressed and no {@code Handshake}
+ * (protocol.md W6). Event loop only.
  */
 public final class Rpc implements Caller, HandlerRegistry {
 

@@ -12,7 +12,8 @@ import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.Rows;
 
 /** What the classes of the slot packages share on one node. Event loop only. */
-public record SlotContext(SlotTable table, Rows rows, ClosedTimestamps closedTimestamps, MemberCalls calls, EventLoop loop,
+public record SlotContext(SlotTable table, Rows rows, ClosedTimestamps closedTimestamps, MemberCalls calls,
+        EventLoop loop,
         RandomGenerator random, HybridClock clock, SlotSettings settings, Consumer<NodeEvent> events) {
 
     /** This node with its disk (protocol.md C2). */

@@ -33,7 +33,8 @@ public final class ClosedTimestamps {
      *
      * @param forgetAfter the age from which gateways refuse a position
      */
-    public ClosedTimestamps(NodeMetadata metadata, PromiseCeiling ceiling, HybridClock clock, EventLoop loop, Duration forgetAfter) {
+    public ClosedTimestamps(NodeMetadata metadata, PromiseCeiling ceiling, HybridClock clock, EventLoop loop,
+            Duration forgetAfter) {
         this.metadata = metadata;
         this.ceiling = ceiling;
         this.clock = clock;

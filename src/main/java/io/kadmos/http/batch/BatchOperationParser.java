@@ -76,7 +76,8 @@ final class BatchOperationParser {
         Optional<String> idempotencyKey = members.text("idempotencyKey").map(OperationIds::checked);
         Optional<String> ifMatch = members.text("ifMatch");
         Conditions conditions = EntityTags.conditions(ifMatch, members.text("ifNoneMatch"));
-        return new BatchOperation.Write(key, new Mutation(operationIds.of(idempotencyKey, kind, key), conditions, effect),
+        return new BatchOperation.Write(key,
+                new Mutation(operationIds.of(idempotencyKey, kind, key), conditions, effect),
                 idempotencyKey.isPresent(), ifMatch);
     }
 

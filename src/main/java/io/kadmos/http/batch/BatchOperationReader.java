@@ -53,7 +53,8 @@ final class BatchOperationReader {
     @Component
     record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission) {}
 
-    BatchOperationReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations, KeyAccess.Client client) {
+    BatchOperationReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations,
+            KeyAccess.Client client) {
         this.lines = lines;
         this.limits = limits;
         this.parts = parts;

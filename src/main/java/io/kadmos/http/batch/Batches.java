@@ -39,7 +39,8 @@ final class Batches implements KeyHandlers.Handler {
     private final BatchListener listener;
     private final Spools spools;
 
-    Batches(BatchLimits limits, BatchOperationReader.Parts parts, KeyAccess access, BatchListener listener, Spools spools) {
+    Batches(BatchLimits limits, BatchOperationReader.Parts parts, KeyAccess access, BatchListener listener,
+            Spools spools) {
         this.limits = limits;
         this.parts = parts;
         this.spools = spools;

@@ -33,7 +33,8 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         response.setHeader("ETag", EntityTags.of(value.version()));
         response.setHeader("Kadmos-Version", value.version().text());
         response.setHeader("Cache-Control", "no-cache");
-        lastModified(conditions, modified).ifPresent(time -> response.setHeader("Last-Modified", HttpDate.format(time)));
+        lastModified(conditions, modified)
+                .ifPresent(time -> response.setHeader("Last-Modified", HttpDate.format(time)));
         if (value.expiresAt() != null) {
             response.setHeader("Kadmos-Expires-At", value.expiresAt().toString());
         }

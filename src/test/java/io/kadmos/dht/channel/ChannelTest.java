@@ -169,7 +169,8 @@ class ChannelTest {
         stranger.channel().send(Contact.unidentified(bob.contact().endpoint()), message(10).array());
         stage.run(SECOND);
         assertThat(stage.sent()).hasSize(2);
-        byte[] expected = Arrays.copyOf(Arrays.copyOf(stage.sent().getFirst(), DatagramCipher.HEADER_BYTES), DatagramCipher.OVERHEAD_BYTES);
+        byte[] expected = Arrays.copyOf(Arrays.copyOf(stage.sent().getFirst(), DatagramCipher.HEADER_BYTES),
+                DatagramCipher.OVERHEAD_BYTES);
         expected[0] = (byte) DatagramCipher.MAGIC_ADDRESSED;
         assertThat(stage.sent().getLast()).isEqualTo(expected);
         assertThat(stranger.drops()).containsExactly(DropReason.NOT_AUTHENTIC);
@@ -197,8 +198,10 @@ class ChannelTest {
         }
         alice.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);
-        assertThat(bob.drops()).filteredOn(DropReason.NOT_AUTHENTIC::equals).hasSize(UnauthenticatedRateLimit.MAX_PER_SECOND);
-        assertThat(bob.drops()).filteredOn(DropReason.OVERLOAD::equals).hasSize(UnauthenticatedRateLimit.MAX_PER_SECOND);
+        assertThat(bob.drops()).filteredOn(DropReason.NOT_AUTHENTIC::equals)
+                .hasSize(UnauthenticatedRateLimit.MAX_PER_SECOND);
+        assertThat(bob.drops()).filteredOn(DropReason.OVERLOAD::equals)
+                .hasSize(UnauthenticatedRateLimit.MAX_PER_SECOND);
         assertThat(bob.messages()).hasSize(2);
     }
 
@@ -301,7 +304,8 @@ class ChannelTest {
     private void arriveFromAlice(Station to, Consumer<ByteBuffer> write) {
         ByteBuffer frames = ByteBuffer.allocate(1_100);
         write.accept(frames);
-        DatagramCipher seal = new DatagramCipher(new Credentials(Station.CLUSTER, alice.contact().id(), Station.KEYRING),
+        DatagramCipher seal = new DatagramCipher(
+                new Credentials(Station.CLUSTER, alice.contact().id(), Station.KEYRING),
                 WireVersions.CURRENT, stage.random());
         byte[] datagram = seal.seal(to.contact().id(), frames.flip(), stage.uptime());
         stage.wire(to.contact().endpoint()).arrive(alice.contact().endpoint(), datagram);

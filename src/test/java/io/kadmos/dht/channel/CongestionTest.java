@@ -99,7 +99,8 @@ class CongestionTest {
     }
 
     private static FakeNetwork narrow(long seed) {
-        return new FakeNetwork(seed).latency(LATENCY, Duration.ZERO).links(() -> new Link(MEGABITS_PER_SECOND, QUEUE_BYTES));
+        return new FakeNetwork(seed).latency(LATENCY, Duration.ZERO)
+                .links(() -> new Link(MEGABITS_PER_SECOND, QUEUE_BYTES));
     }
 
     /** The rate at which eight of the largest values travel to one peer. */

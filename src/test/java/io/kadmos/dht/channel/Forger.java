@@ -39,7 +39,8 @@ public final class Forger {
      */
     public boolean alter(byte[] datagram, Id destination, Consumer<ByteBuffer> frames) {
         try {
-            byte[] opened = cipher(Cipher.DECRYPT_MODE, datagram, destination).doFinal(datagram, DatagramCipher.HEADER_BYTES,
+            byte[] opened = cipher(Cipher.DECRYPT_MODE, datagram, destination).doFinal(datagram,
+                    DatagramCipher.HEADER_BYTES,
                     datagram.length - DatagramCipher.HEADER_BYTES);
             frames.accept(ByteBuffer.wrap(opened, Id.BYTES, opened.length - Id.BYTES).slice());
             cipher(Cipher.ENCRYPT_MODE, datagram, destination).doFinal(opened, 0, opened.length, datagram,
@@ -57,8 +58,9 @@ public final class Forger {
         SecretKey key = keys.computeIfAbsent(header.getLong(INSTANCE_OFFSET),
                 instance -> sessionKeys.derive(keyring.primary(), instance));
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(DatagramCipher.TAG_BYTES * Byte.SIZE, ByteBuffer.allocate(NONCE_BYTES)
-                .putLong(NONCE_BYTES - Long.BYTES, header.getLong(PACKET_NUMBER_OFFSET)).array()));
+        cipher.init(mode, key,
+                new GCMParameterSpec(DatagramCipher.TAG_BYTES * Byte.SIZE, ByteBuffer.allocate(NONCE_BYTES)
+                        .putLong(NONCE_BYTES - Long.BYTES, header.getLong(PACKET_NUMBER_OFFSET)).array()));
         cipher.updateAAD(datagram, 0, DatagramCipher.HEADER_BYTES);
         cipher.updateAAD(clusterHash);
         boolean isAddressed = Byte.toUnsignedInt(datagram[0]) == DatagramCipher.MAGIC_ADDRESSED;

@@ -53,7 +53,8 @@ class BoundsTest {
     static Stream<Message> endless() {
         return Stream.concat(Stream.of((1L << 62) + 1, Long.MAX_VALUE).map(count -> accept(BALLOT, VERSION, 0, count)),
                 Stream.of(-1, -2, Bounds.MAX_EPOCH + 1).map(epoch -> new Request.TellSuccessions(List.of(
-                        new SlotTransition(new Slot(1), new ConfigurationTransition(null, new Configuration(epoch, MEMBERS)))))));
+                        new SlotTransition(new Slot(1),
+                                new ConfigurationTransition(null, new Configuration(epoch, MEMBERS)))))));
     }
 
     @ParameterizedTest

@@ -49,12 +49,14 @@ final class Examples {
     private static final SlotEpoch WHERE = new SlotEpoch(SLOT, 7);
     private static final Ballot BALLOT = new Ballot(7, 0x0190_0000_0000_0001L, 0x1122334455667788L);
     private static final Version VERSION = new Version(0x0190_0000_0000_0000L, 0x99aabbccddeeff00L);
-    private static final WriteHistory LINEAGE = new WriteHistory(12, 6, List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
+    private static final WriteHistory LINEAGE = new WriteHistory(12, 6,
+            List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
     private static final RecordHeader OUTLINE = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L, LINEAGE);
     private static final Body BODY = new Body("text/plain", Bytes.wrap("hello".getBytes(StandardCharsets.US_ASCII)));
     private static final Member MEMBER = new Member(NODE, DISK);
     private static final Configuration CONFIGURATION = new Configuration(7, List.of(MEMBER));
-    private static final ConfigurationTransition SUCCESSION = new ConfigurationTransition(new Configuration(6, List.of(MEMBER)), CONFIGURATION);
+    private static final ConfigurationTransition SUCCESSION = new ConfigurationTransition(
+            new Configuration(6, List.of(MEMBER)), CONFIGURATION);
     private static final Decree DECREE = new Decree(Decree.ballot(0x0190_0000_0000_0001L, 5), List.of(MEMBER));
     private static final Formation FORMATION = new Formation(List.of(MEMBER), 3, SlotSpace.DEFAULT);
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);

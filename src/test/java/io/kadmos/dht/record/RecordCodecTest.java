@@ -15,7 +15,8 @@ class RecordCodecTest {
 
     private static final Ballot BALLOT = new Ballot(-1, 5, 6);
     private static final Version VERSION = new Version(7, 8);
-    private static final WriteHistory LINEAGE = WriteHistory.beginningIn(3).push(new AppliedOp(new OpId(1, 2), VERSION, true));
+    private static final WriteHistory LINEAGE = WriteHistory.beginningIn(3)
+            .push(new AppliedOp(new OpId(1, 2), VERSION, true));
 
     @Test
     void readsARecordOfExactlyTheSizeItTold() {

@@ -11,8 +11,10 @@ class SlotStateTest {
 
     private static final Member SELF = new Member(new Id(1, 2, 3), new DiskId(4, 5));
     private static final Configuration FIRST = new Configuration(1, List.of(SELF));
-    private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST, new Configuration(2, List.of(SELF)));
-    private static final ConfigurationTransition THIRD = new ConfigurationTransition(SECOND.current(), new Configuration(3, List.of(SELF)));
+    private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST,
+            new Configuration(2, List.of(SELF)));
+    private static final ConfigurationTransition THIRD = new ConfigurationTransition(SECOND.current(),
+            new Configuration(3, List.of(SELF)));
 
     @Test
     void aSealedReplicaIsUndecidedUntilItKnowsWhatFollows() {

@@ -29,7 +29,8 @@ class RangePageTest {
     }
 
     private static RangePage.Found endingAt(long millis) {
-        RecordHeader header = new RecordHeader(new Ballot(1, 2, 3), new Version(2, 3), false, millis, WriteHistory.beginningIn(1));
+        RecordHeader header = new RecordHeader(new Ballot(1, 2, 3), new Version(2, 3), false, millis,
+                WriteHistory.beginningIn(1));
         return RangePage.Found.of(Key.of("a"), new Summary(header, "", 0));
     }
 }

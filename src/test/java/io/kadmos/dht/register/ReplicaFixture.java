@@ -69,7 +69,8 @@ public final class ReplicaFixture implements HandlerRegistry {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, trio);
         HybridClock clock = new HybridClock(HybridClock.at(trio.wallTime()));
-        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, trio, SlotSettings.DEFAULT.forgetAfter());
+        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, trio,
+                SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(member, new SlotStates(disk), rows, new DiskTrust(member, 0));
         context = new SlotContext(table, rows, closedTimestamps, calls, trio, new SplittableRandom(number), clock,

@@ -90,8 +90,10 @@ public final class ThreeReplicaFixture extends FakeLoop {
     private StoredRecord record(int epoch, boolean isTombstone, long expiresAtMillis) {
         long now = third.context.clock().tick(wallTime());
         long gateway = random.nextLong();
-        return new StoredRecord(new RecordHeader(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
-                expiresAtMillis, WriteHistory.beginningIn(1)), Body.NONE);
+        return new StoredRecord(
+                new RecordHeader(new Ballot(epoch, now, gateway), new Version(now, gateway), isTombstone,
+                        expiresAtMillis, WriteHistory.beginningIn(1)),
+                Body.NONE);
     }
 
     public void allHold(Key key, StoredRecord record) {

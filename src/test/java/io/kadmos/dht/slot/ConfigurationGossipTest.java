@@ -27,7 +27,8 @@ import io.kadmos.dht.slot.transfer.LoneReplica;
 
 class ConfigurationGossipTest {
 
-    private static final ConfigurationTransition MOVED = new ConfigurationTransition(new Configuration(1, List.of(LoneReplica.SELF)),
+    private static final ConfigurationTransition MOVED = new ConfigurationTransition(
+            new Configuration(1, List.of(LoneReplica.SELF)),
             new Configuration(2, List.of(LoneReplica.OTHER)));
 
     private final LoneReplica asker = new LoneReplica(_ -> new Response.Busy());
@@ -79,7 +80,8 @@ class ConfigurationGossipTest {
     @Test
     void aComparisonWithANodeThatIsFarBehindEnds() {
         move(other, 0, 1024);
-        ConfigurationTransition later = new ConfigurationTransition(MOVED.current(), new Configuration(3, List.of(LoneReplica.OTHER)));
+        ConfigurationTransition later = new ConfigurationTransition(MOVED.current(),
+                new Configuration(3, List.of(LoneReplica.OTHER)));
         IntStream.range(0, 1024).forEach(index -> asker.context.table().learn(new Slot(index), later));
         compare();
         assertThat(compared).hasValue(1);

@@ -54,8 +54,8 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 /**
- * The slots and rows of one node of a {@link FormedClusterFixture}, in virtual time. All answers about slots are played, its own
- * too: unless a test says otherwise, every node is warm, grants everything, is active and has no rows.
+ * The slots and rows of one node of a {@link FormedClusterFixture}, in virtual time. All answers about slots are
+ * played, its own too: unless a test says otherwise, every node is warm, grants everything, is active and has no rows.
  */
 public final class PlayedCluster {
 
@@ -115,7 +115,8 @@ public final class PlayedCluster {
     /** The node learns the members of the next epoch. */
     public void move(Slot slot, List<Member> members) {
         Configuration before = state(slot).current();
-        context.table().learn(slot, new ConfigurationTransition(before, new Configuration(before.epoch() + 1, members)));
+        context.table().learn(slot,
+                new ConfigurationTransition(before, new Configuration(before.epoch() + 1, members)));
     }
 
     public void change(Slot slot, UnaryOperator<SlotState> step) {

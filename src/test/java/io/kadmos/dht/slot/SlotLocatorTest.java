@@ -34,7 +34,8 @@ class SlotLocatorTest {
         cluster.successors.forEach(member -> locatorOf(member).register(cluster.village.server(member)));
         SlotLocator locator = new SlotLocator(cluster.context.table(), cluster.membership);
         for (int epoch = 2; epoch <= 3; epoch++) {
-            ConfigurationTransition next = new ConfigurationTransition(cluster.state(SLOT).current(), new Configuration(epoch, cluster.present));
+            ConfigurationTransition next = new ConfigurationTransition(cluster.state(SLOT).current(),
+                    new Configuration(epoch, cluster.present));
             others.context.table().learn(SLOT, next);
             locator.locate(SLOT);
             cluster.pass(TICK);

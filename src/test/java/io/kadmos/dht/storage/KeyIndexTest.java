@@ -137,8 +137,10 @@ class KeyIndexTest {
         counter++;
         Ballot ballot = new Ballot(1, CLOCK + counter, 42);
         Body body = tombstone ? Body.NONE : new Body("text/plain", Bytes.wrap("x".repeat(bytes).getBytes(UTF_8)));
-        return new StoredRecord(new RecordHeader(ballot, new Version(CLOCK + counter, 42), tombstone, RecordHeader.NEVER,
-                WriteHistory.beginningIn(1)), body);
+        return new StoredRecord(
+                new RecordHeader(ballot, new Version(CLOCK + counter, 42), tombstone, RecordHeader.NEVER,
+                        WriteHistory.beginningIn(1)),
+                body);
     }
 
     private static SlotState state() {

@@ -32,8 +32,9 @@ final class BatchOperationParserTest {
     @Test
     void readsWhatARequestOfItsOwnWouldSay() {
         assertThat(parse("{\"get\":\"a/b\"}")).isEqualTo(new BatchOperation.Get(Key.of("a/b")));
-        BatchOperation.Write put = write("{\"ttl\":5,\"contentType\":\"a/b\",\"contentEncoding\":\"gzip\",\"value\":\"AAE=\","
-                + "\"ifMatch\":\"*\",\"idempotencyKey\":\"i\",\"put\":\"k\"}");
+        BatchOperation.Write put = write(
+                "{\"ttl\":5,\"contentType\":\"a/b\",\"contentEncoding\":\"gzip\",\"value\":\"AAE=\","
+                        + "\"ifMatch\":\"*\",\"idempotencyKey\":\"i\",\"put\":\"k\"}");
         assertThat(put.key()).isEqualTo(Key.of("k"));
         assertThat(put.method()).isEqualTo("PUT");
         assertThat(put.isKeyed()).isTrue();

@@ -33,6 +33,7 @@ final class BatchResultFormatTest {
         };
         SequencedMap<String, Object> answer = new LinkedHashMap<>();
         answer.put("value", new byte[valueBytes]);
-        assertThatThrownBy(() -> format.write(1, new BatchOperation.Get(Key.of("k")), () -> answer, connection)).isSameAs(gone);
+        assertThatThrownBy(() -> format.write(1, new BatchOperation.Get(Key.of("k")), () -> answer, connection))
+                .isSameAs(gone);
     }
 }

@@ -15,7 +15,8 @@ import io.kadmos.dht.storage.NodeMetadata;
  * @param metadata the durable facts of this node; they are loaded before membership starts
  * @param datagramMessageBytes the longest message that travels in one datagram, in bytes
  */
-public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata, RandomGenerator random,
+public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata,
+        RandomGenerator random,
         int datagramMessageBytes) {
 
     public Caller caller() {

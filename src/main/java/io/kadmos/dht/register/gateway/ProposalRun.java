@@ -325,7 +325,8 @@ final class ProposalRun {
         }
 
         /** Goes on at the same ballot when a receipt is known; without it, the mutation is not applied. */
-        private void goOn(IdempotencyRecords.Answer answer, BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
+        private void goOn(IdempotencyRecords.Answer answer,
+                BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
             switch (answer) {
                 case IdempotencyRecords.Answer.Known(var held) when !deadline.hasPassed() -> {
                     learn(known -> update.apply(held, known));

@@ -71,7 +71,8 @@ public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
         Version version = header == null
                 ? new Version(ballot.hlc(), ballot.proposer())
                 : Version.ofExpiry(ballot.hlc());
-        return new ReplicaValue(new RecordHeader(ballot, version, true, RecordHeader.NEVER, history(ballot.epoch())), Body.NONE);
+        return new ReplicaValue(new RecordHeader(ballot, version, true, RecordHeader.NEVER, history(ballot.epoch())),
+                Body.NONE);
     }
 
     /** The write history of the record; a new one that starts in this epoch if the key is absent. */

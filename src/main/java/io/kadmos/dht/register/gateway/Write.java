@@ -239,7 +239,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     private boolean needsReceipt(AppliedOp leaving, TrustedTime now) {
-        return leaving.op().isKeyed() && !leaving.op().equals(receipts.written()) && IdempotencyRecords.isYoung(leaving, now);
+        return leaving.op().isKeyed() && !leaving.op().equals(receipts.written())
+                && IdempotencyRecords.isYoung(leaving, now);
     }
 
     /**

@@ -110,7 +110,8 @@ public final class ReplicaServer {
                 case Verdict.Refuse(var refusal) -> answer.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
                 case Verdict.Grant() when closedTimestamps.isTooLate(record) -> // protocol.md R22
-                    answer.accept(new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
+                    answer.accept(
+                            new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
                     rows.store(row, record, accepted);
                     turns.end(row.key());

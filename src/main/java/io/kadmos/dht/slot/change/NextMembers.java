@@ -106,7 +106,8 @@ final class NextMembers {
      * None is suspect, unless a member wants to leave. A lost member may stay until its own turn to be replaced.
      */
     private boolean isSafe(Configuration current, List<Member> next, boolean isLeft) {
-        ConfigurationTransition transition = new ConfigurationTransition(current, new Configuration(current.epoch() + 1, next));
+        ConfigurationTransition transition = new ConfigurationTransition(current,
+                new Configuration(current.epoch() + 1, next));
         Votes known = Votes.deciding(transition);
         next.stream().filter(member -> isAlive(member) && current.contains(member)).forEach(known::grant);
         return (isLeft || next.stream().noneMatch(member -> condition(member) == Condition.SUSPECT))

@@ -237,7 +237,8 @@ public final class Rebalancing {
 
     /** Whether this node has wanted the same members for so long that it is this node's turn. */
     private boolean isDue(Slot slot, Configuration current, List<Member> next, Map<Member, Condition> conditions) {
-        PendingReconfiguration wish = wishes.computeIfAbsent(slot, _ -> new PendingReconfiguration(context.settings().tick()));
+        PendingReconfiguration wish = wishes.computeIfAbsent(slot,
+                _ -> new PendingReconfiguration(context.settings().tick()));
         Duration now = context.loop().uptime();
         boolean isUrgent = isAnyLeaving(current.members(), conditions);
         if (wish.change(next, now) && isUrgent) {

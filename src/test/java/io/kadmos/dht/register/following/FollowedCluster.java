@@ -123,7 +123,8 @@ final class FollowedCluster {
 
     /** The gateway learns that the newcomer alone serves both slots in the second epoch. */
     void moveSlots() {
-        ConfigurationTransition moved = new ConfigurationTransition(null, new Configuration(2, List.of(newcomer.member)));
+        ConfigurationTransition moved = new ConfigurationTransition(null,
+                new Configuration(2, List.of(newcomer.member)));
         BOTH_SLOTS.forEach(where -> table.learn(where.slot(), moved));
     }
 

@@ -78,7 +78,8 @@ class IdempotencyRecordsTest {
     @Test
     void aReceiptTellsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
-        StoredRecord receipt = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record();
+        StoredRecord receipt = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING)
+                .record();
         assertThat(receipt.header().tombstone()).isTrue();
         Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
         Promises later = promises(held(record(20, "later")));
@@ -93,8 +94,10 @@ class IdempotencyRecordsTest {
     void aWriteThatWasTakenForANewOneHasANewReceipt() {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
-        ReplicaValue old = held(propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record());
-        assertThat(propose(new IdempotencyRecordWrite(first), old).record().header().history().newest()).containsExactly(first);
+        ReplicaValue old = held(
+                propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING).record());
+        assertThat(propose(new IdempotencyRecordWrite(first), old).record().header().history().newest())
+                .containsExactly(first);
         assertThat(propose(new IdempotencyRecordWrite(second), old).record().header().history().find(first.op()))
                 .contains(second);
     }

@@ -29,7 +29,8 @@ public final class LoneGateway {
     public final RegisterClient registers;
 
     /** It has not heard of its cluster yet. */
-    public LoneGateway(FakeNetwork stage, HybridClock clock, Caller others, RegisterSettings settings, TrustedTime time) {
+    public LoneGateway(FakeNetwork stage, HybridClock clock, Caller others, RegisterSettings settings,
+            TrustedTime time) {
         SlotContext node = new LoneReplica(_ -> new NotActive()).context;
         Endpoint anywhere = LoneReplica.OTHER_CONTACT.endpoint();
         MemberCalls calls = new MemberCalls(others, stage, id -> Optional.of(new Contact(id, anywhere)));

@@ -6,8 +6,8 @@ import static io.kadmos.dht.register.gateway.Samples.OP;
 import static io.kadmos.dht.register.gateway.Samples.TIME;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.body;
-import static io.kadmos.dht.register.gateway.Samples.held;
 import static io.kadmos.dht.register.gateway.Samples.headerOnly;
+import static io.kadmos.dht.register.gateway.Samples.held;
 import static io.kadmos.dht.register.gateway.Samples.promises;
 import static io.kadmos.dht.register.gateway.Samples.put;
 import static io.kadmos.dht.register.gateway.Samples.record;
@@ -75,7 +75,8 @@ class OperationTest {
     @Test
     void aDeleteSetsATombstone() {
         Write delete = write(new Mutation(OP, Conditions.NONE, new Effect.Delete()));
-        assertThat(propose(delete, held(record(1, "old")), ReplicaValue.NOTHING).record().header().tombstone()).isTrue();
+        assertThat(propose(delete, held(record(1, "old")), ReplicaValue.NOTHING).record().header().tombstone())
+                .isTrue();
     }
 
     @Test
@@ -88,7 +89,8 @@ class OperationTest {
     @Test
     void aFailedConditionOverNothingAtAllIsToldAtOnce() {
         Conditions onlyReplace = new Conditions(new Tags.Any(), null);
-        assertThat(write(put("new", onlyReplace)).decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), BALLOT, TIME))
+        assertThat(write(put("new", onlyReplace)).decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), BALLOT,
+                TIME))
                 .isEqualTo(new Decision.Answer(new Result.Failed(Optional.empty())));
     }
 
@@ -285,7 +287,8 @@ class OperationTest {
         for (int i = 1; i <= writes; i++) {
             history = history.push(new AppliedOp(OpId.once(98L << 32 | i), version(100 + i), false));
         }
-        return new StoredRecord(new RecordHeader(ballot(100 + writes), version(100 + writes), false, RecordHeader.NEVER, history),
+        return new StoredRecord(
+                new RecordHeader(ballot(100 + writes), version(100 + writes), false, RecordHeader.NEVER, history),
                 body("later"));
     }
 

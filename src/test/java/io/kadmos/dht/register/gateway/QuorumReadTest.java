@@ -8,8 +8,8 @@ import static io.kadmos.dht.register.gateway.Samples.EPOCH;
 import static io.kadmos.dht.register.gateway.Samples.NEWER;
 import static io.kadmos.dht.register.gateway.Samples.STRANGER;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
-import static io.kadmos.dht.register.gateway.Samples.held;
 import static io.kadmos.dht.register.gateway.Samples.headerOnly;
+import static io.kadmos.dht.register.gateway.Samples.held;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static org.assertj.core.api.Assertions.assertThat;
 

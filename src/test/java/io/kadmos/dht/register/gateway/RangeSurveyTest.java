@@ -105,7 +105,8 @@ class RangeSurveyTest {
     }
 
     private void giveASlotToTheStranger() {
-        gateway.context.table().learn(SLOT, new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(STRANGER))));
+        gateway.context.table().learn(SLOT,
+                new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(STRANGER))));
     }
 
     private static KeysListed serving(int epoch) {

@@ -4,8 +4,8 @@ import static io.kadmos.dht.register.gateway.Samples.NOW;
 import static io.kadmos.dht.register.gateway.Samples.TIME;
 import static io.kadmos.dht.register.gateway.Samples.ballot;
 import static io.kadmos.dht.register.gateway.Samples.body;
-import static io.kadmos.dht.register.gateway.Samples.held;
 import static io.kadmos.dht.register.gateway.Samples.headerOnly;
+import static io.kadmos.dht.register.gateway.Samples.held;
 import static io.kadmos.dht.register.gateway.Samples.record;
 import static io.kadmos.dht.register.gateway.Samples.tombstone;
 import static io.kadmos.dht.register.gateway.Samples.version;
@@ -31,7 +31,8 @@ class ReplicaValueTest {
 
     @Test
     void aTombstoneIsReadAsNothing() {
-        assertThat(held(tombstone(3)).read()).isEqualTo(ReplicaValue.NOTHING.read()).isEqualTo(new Read(Optional.empty()));
+        assertThat(held(tombstone(3)).read()).isEqualTo(ReplicaValue.NOTHING.read())
+                .isEqualTo(new Read(Optional.empty()));
     }
 
     @Test

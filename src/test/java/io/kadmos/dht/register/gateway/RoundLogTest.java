@@ -63,7 +63,8 @@ class RoundLogTest {
     void allRoundsAreCountedAndOnlyTheFirstAreExplained() {
         gateway.registers.explain(KEY, CALL, told::add);
         for (int i = 1; i <= RoundLog.MAX_ROUNDS; i++) {
-            gateway.answer(new WrongEpoch(new ConfigurationTransition(null, new Configuration(EPOCH + i, List.of(A)))), A);
+            gateway.answer(new WrongEpoch(new ConfigurationTransition(null, new Configuration(EPOCH + i, List.of(A)))),
+                    A);
         }
         gateway.answer(NOTHING, A);
         assertThat(told.getFirst().rounds()).hasSize(RoundLog.MAX_ROUNDS);

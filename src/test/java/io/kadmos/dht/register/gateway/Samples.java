@@ -36,7 +36,8 @@ public final class Samples {
     public static final Member C = new Member(Id.ofNode("c", "c"), new DiskId(3, 3));
     public static final Member STRANGER = new Member(Id.ofNode("c", "stranger"), new DiskId(4, 4));
     public static final Configuration CONFIGURATION = new Configuration(EPOCH, List.of(A, B, C));
-    public static final ConfigurationTransition NEWER = new ConfigurationTransition(CONFIGURATION, new Configuration(EPOCH + 1, List.of(A, B)));
+    public static final ConfigurationTransition NEWER = new ConfigurationTransition(CONFIGURATION,
+            new Configuration(EPOCH + 1, List.of(A, B)));
     public static final OpId OP = OpId.once(2);
 
     private Samples() {}
@@ -67,12 +68,14 @@ public final class Samples {
         for (int i = 1; i <= counter; i++) {
             history = history.push(new AppliedOp(OpId.once(99L << 32 | i), version(i), i == 1));
         }
-        return new StoredRecord(new RecordHeader(accepted, version(counter), false, expiresAtMillis, history), body(text));
+        return new StoredRecord(new RecordHeader(accepted, version(counter), false, expiresAtMillis, history),
+                body(text));
     }
 
     public static StoredRecord tombstone(int counter) {
         RecordHeader value = record(counter, "").header();
-        return new StoredRecord(new RecordHeader(value.accepted(), value.version(), true, RecordHeader.NEVER, value.history()),
+        return new StoredRecord(
+                new RecordHeader(value.accepted(), value.version(), true, RecordHeader.NEVER, value.history()),
                 Body.NONE);
     }
 

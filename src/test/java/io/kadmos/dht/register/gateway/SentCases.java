@@ -39,6 +39,7 @@ public final class SentCases {
             return Optional.empty();
         }
         return Optional
-                .of(write.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), ballot(3), TIME) instanceof Decision.Answer);
+                .of(write.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), ballot(3),
+                        TIME) instanceof Decision.Answer);
     }
 }

@@ -143,6 +143,7 @@ class OldTombstonesTest {
     }
 
     private static ConfigurationTransition transition(int epoch) {
-        return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF)), new Configuration(epoch, List.of(SELF)));
+        return new ConfigurationTransition(new Configuration(epoch - 1, List.of(SELF)),
+                new Configuration(epoch, List.of(SELF)));
     }
 }

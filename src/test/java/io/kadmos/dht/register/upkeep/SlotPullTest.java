@@ -102,7 +102,8 @@ class SlotPullTest {
         trio.beginSecondEpoch();
         pull(SECOND_EPOCH);
         assertAllAgreeIn(2);
-        assertThat(node.events).containsOnlyOnce(new NodeEvent.ValueDiscarded(ThreeReplicaFixture.SLOT.index(), Discard.ROUND));
+        assertThat(node.events)
+                .containsOnlyOnce(new NodeEvent.ValueDiscarded(ThreeReplicaFixture.SLOT.index(), Discard.ROUND));
     }
 
     @Test

@@ -86,7 +86,8 @@ class ChangeAcceptorTest {
 
     @Test
     void hasNoSayInAnotherEpochAndTellsANewerOne() {
-        ConfigurationTransition second = new ConfigurationTransition(new Configuration(1, List.of(SELF)), new Configuration(2, List.of(OTHER)));
+        ConfigurationTransition second = new ConfigurationTransition(new Configuration(1, List.of(SELF)),
+                new Configuration(2, List.of(OTHER)));
         table.learn(SLOT, second);
         prepare(FIRST, 5);
         prepare(new SlotEpoch(SLOT, 3), 5);

@@ -41,7 +41,8 @@ class ChangeProposalTest {
         proposal.acceptAnswered(C, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.DECIDED);
         assertThat(proposal.decision())
-                .isEqualTo(new SlotTransition(SLOT, new ConfigurationTransition(PRESENT, new Configuration(5, WANTED))));
+                .isEqualTo(
+                        new SlotTransition(SLOT, new ConfigurationTransition(PRESENT, new Configuration(5, WANTED))));
     }
 
     @Test

@@ -68,7 +68,8 @@ final class HandedRows {
 
     private void store(Slot slot, Key key, boolean isTombstone) {
         StoredRecord record = new StoredRecord(
-                new RecordHeader(ACCEPTED, new Version(1, 7), isTombstone, RecordHeader.NEVER, WriteHistory.beginningIn(1)),
+                new RecordHeader(ACCEPTED, new Version(1, 7), isTombstone, RecordHeader.NEVER,
+                        WriteHistory.beginningIn(1)),
                 Body.NONE);
         Rows rows = cluster.context.rows();
         rows.cover(record, () -> rows.load(slot, key, row -> rows.store(row, record, () -> {})));

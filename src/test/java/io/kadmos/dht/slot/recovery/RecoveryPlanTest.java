@@ -28,7 +28,8 @@ final class RecoveryPlanTest {
     private static final Member D = member("d");
     private static final Member E = member("e");
     private static final Slot SLOT = new Slot(3);
-    private static final ConfigurationTransition MOVING = new ConfigurationTransition(new Configuration(4, List.of(A, B, C)),
+    private static final ConfigurationTransition MOVING = new ConfigurationTransition(
+            new Configuration(4, List.of(A, B, C)),
             new Configuration(5, List.of(C, D, E)));
 
     private final RecoveryPlan plan = new RecoveryPlan(new SlotSpace(4));
@@ -112,7 +113,8 @@ final class RecoveryPlanTest {
     @Test
     void ofANodeThatLostTwoDisksBothAreMissing() {
         Member otherDisk = new Member(A.node(), new DiskId(2, 2));
-        says(B, new ConfigurationTransition(new Configuration(4, List.of(A, B)), new Configuration(5, List.of(otherDisk, B))),
+        says(B, new ConfigurationTransition(new Configuration(4, List.of(A, B)),
+                new Configuration(5, List.of(otherDisk, B))),
                 ReplicaState.SEALED, 4);
         assertThat(plan.missing()).containsExactlyInAnyOrder(A, otherDisk);
     }

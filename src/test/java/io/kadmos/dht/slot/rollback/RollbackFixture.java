@@ -61,13 +61,16 @@ final class RollbackFixture {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         HybridClock clock = new HybridClock(0);
-        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());
+        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop,
+                SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
         table = new SlotTable(SELF, new SlotStates(disk), rows, trust);
         MemberCalls calls = new MemberCalls(this::call, loop, node -> Optional.of(new Contact(node, ANYWHERE)));
-        SlotContext context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1), clock,
+        SlotContext context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1),
+                clock,
                 SlotSettings.DEFAULT, event -> {});
-        witnesses = new RollbackDetector(context, new RollbackDetector.OwnDisk(disk, metadata, new PeerWriteWatermarks(disk, loop)),
+        witnesses = new RollbackDetector(context,
+                new RollbackDetector.OwnDisk(disk, metadata, new PeerWriteWatermarks(disk, loop)),
                 node -> silent.stream().anyMatch(member -> member.node().equals(node)), contradictions::put);
         table.onChange(witnesses::changed);
     }

@@ -20,7 +20,10 @@ import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
-/** Two nodes of a {@link ThreeReplicaFixture}: the giver is the only member of all slots, and hands their rows to a newcomer. */
+/**
+ * Two nodes of a {@link ThreeReplicaFixture}: the giver is the only member of all slots, and hands their rows to a
+ * newcomer.
+ */
 final class Handover {
 
     final ThreeReplicaFixture trio;
@@ -52,8 +55,9 @@ final class Handover {
 
     /** The newcomer learns that it follows the giver in an epoch. */
     void appoint(Slot slot, int epoch) {
-        newcomer.context.table().learn(slot, new ConfigurationTransition(new Configuration(epoch - 1, List.of(giver.member)),
-                new Configuration(epoch, List.of(newcomer.member))));
+        newcomer.context.table().learn(slot,
+                new ConfigurationTransition(new Configuration(epoch - 1, List.of(giver.member)),
+                        new Configuration(epoch, List.of(newcomer.member))));
     }
 
     void untilRecordsAreOnTheirWay() {

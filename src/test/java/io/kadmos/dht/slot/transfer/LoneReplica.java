@@ -55,7 +55,8 @@ public final class LoneReplica {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         HybridClock clock = new HybridClock(0);
-        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop, SlotSettings.DEFAULT.forgetAfter());
+        ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop,
+                SlotSettings.DEFAULT.forgetAfter());
         Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
         DiskTrust trust = new DiskTrust(SELF, 0);
         trust.seen(OTHER, 0);
@@ -63,7 +64,8 @@ public final class LoneReplica {
         MemberCalls calls = new MemberCalls((to, request, call, done) -> loop.execute(
                 () -> done.accept(new CallResult.Answered(others.apply(request), loop.uptime()))), loop,
                 node -> Optional.of(OTHER_CONTACT));
-        context = new SlotContext(new SlotTable(SELF, new SlotStates(disk), rows, trust), rows, closedTimestamps, calls, loop,
+        context = new SlotContext(new SlotTable(SELF, new SlotStates(disk), rows, trust), rows, closedTimestamps, calls,
+                loop,
                 new SplittableRandom(1), clock, SlotSettings.DEFAULT, event -> {});
         replica = new ReplicaContext(SELF, context.table(), rows, ceiling, closedTimestamps);
     }

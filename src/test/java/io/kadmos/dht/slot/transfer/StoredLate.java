@@ -65,7 +65,9 @@ public final class StoredLate {
     }
 
     private static StoredRecord record(int epoch) {
-        return new StoredRecord(new RecordHeader(new Ballot(epoch, epoch, 1), new Version(epoch, 1), true, RecordHeader.NEVER,
-                WriteHistory.beginningIn(1)), Body.NONE);
+        return new StoredRecord(
+                new RecordHeader(new Ballot(epoch, epoch, 1), new Version(epoch, 1), true, RecordHeader.NEVER,
+                        WriteHistory.beginningIn(1)),
+                Body.NONE);
     }
 }

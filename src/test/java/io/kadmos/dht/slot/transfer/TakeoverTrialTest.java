@@ -54,7 +54,8 @@ class TakeoverTrialTest {
 
     private boolean isBlocked(List<Member> next, Response second) {
         cluster.answer(ListTakeover.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
-        ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present), new Configuration(2, next));
+        ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present),
+                new Configuration(2, next));
         List<Boolean> told = new ArrayList<>();
         new TakeoverTrial(new SlotTransition(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
                 .run(cluster.context.calls(), told::add);

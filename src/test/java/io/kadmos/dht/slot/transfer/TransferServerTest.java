@@ -27,7 +27,8 @@ import io.kadmos.dht.storage.Rows;
 class TransferServerTest {
 
     private static final Configuration FIRST = new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER));
-    private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST, new Configuration(2, List.of(LoneReplica.OTHER)));
+    private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST,
+            new Configuration(2, List.of(LoneReplica.OTHER)));
     private static final ListTakeover QUESTION = takingOver(SECOND);
     private static final Key KEY = Key.of("key");
     private static final StoredRecord RECORD = Samples.record(1, "value");
@@ -110,7 +111,8 @@ class TransferServerTest {
     @Test
     void handsOverNothingForAnEpochThatIsOver() {
         replica.context.table().adopt(LoneReplica.FORMATION);
-        ConfigurationTransition third = new ConfigurationTransition(SECOND.current(), new Configuration(3, FIRST.members()));
+        ConfigurationTransition third = new ConfigurationTransition(SECOND.current(),
+                new Configuration(3, FIRST.members()));
         replica.context.table().learn(LoneReplica.SLOT, third);
         ask(QUESTION);
         replica.pass();

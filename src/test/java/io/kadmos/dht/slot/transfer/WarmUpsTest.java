@@ -55,7 +55,8 @@ class WarmUpsTest {
     @Test
     void whoHasTheRowsFromTheEpochBeforeIsWarmAtOnce() {
         replica.context.table().adopt(LoneReplica.FORMATION);
-        ConfigurationTransition second = new ConfigurationTransition(new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER)),
+        ConfigurationTransition second = new ConfigurationTransition(
+                new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER)),
                 new Configuration(2, List.of(LoneReplica.OTHER)));
         replica.context.table().learn(SLOTS.getFirst(), second);
         assertThat(warm(2, LoneReplica.OTHER)).contains(SLOTS.getFirst());
