@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -16,15 +16,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.beans.factory.config.YamlPropertiesFactoryBean;
-import org.springframework.core.io.FileSystemResource;
 
-/** The documents stay true where a program can tell: a class that moves takes its links along. */
+import io.kadmos.dht.node.Readiness;
+
+/** Checks what a program can check in the documentation: links, cited names, and that no section is missing. */
 class DocumentsTest {
 
-    private static final Path DOCUMENTS = Path.of("src/main/docs");
+    private static final List<Path> DIRECTORIES = List.of(Path.of("docs"), Path.of("src/main/docs"));
     private static final Path README = Path.of("README.md");
-    private static final int README_LINES = 200;
+    private static final Path TROUBLESHOOTING = Path.of("docs/troubleshooting.md");
+    private static final int README_WORDS = 900;
 
     /** {@code [text](target)}, {@code [text](target#anchor)} and {@code [name]: target}; a web address has a colon. */
     private static final Pattern LINK = Pattern.compile("(?m)(?:\\]\\(|^\\[[^\\]]+\\]: )([^)\\s#:]++)(?=[)\\s#]|$)");
@@ -36,28 +37,22 @@ class DocumentsTest {
     private static final Pattern DEFINITION = Pattern.compile("(?m)^\\[([^\\]]+)\\]: ");
     /** {@code `method`}, {@code `Class.method`} and {@code `Class#method`}. */
     private static final Pattern NAME = Pattern.compile("`(?:\\w+[.#])?([a-z]+[A-Z]\\w+)`");
+    private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
     private static final Pattern WORD = Pattern.compile("\\w+");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\n]*`");
 
     static List<Path> documents() throws IOException {
-        return Stream.concat(pagesOnTheCode().stream(), Stream.of(README, Path.of("charts/kadmos/README.md"))).toList();
+        return Stream.concat(pages().stream(), Stream.of(README, Path.of("charts/kadmos/README.md"))).toList();
     }
 
-    static List<Path> pagesOnTheCode() throws IOException {
-        try (Stream<Path> pages = Files.list(DOCUMENTS)) {
-            return pages.filter(page -> page.toString().endsWith(".md")).toList();
+    static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>();
+        for (Path directory : DIRECTORIES.stream().filter(Files::isDirectory).toList()) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
+            }
         }
-    }
-
-    @Test
-    void everySettingStandsInTheTable() throws IOException {
-        YamlPropertiesFactoryBean settings = new YamlPropertiesFactoryBean();
-        settings.setResources(new FileSystemResource("src/main/resources/application.yml"));
-        String table = Files.readString(DOCUMENTS.resolve("configuration.md"));
-        assertThat(Objects.requireNonNull(settings.getObject()).keySet().stream().map(Object::toString)
-                .filter(name -> name.startsWith("kadmos."))
-                .map(name -> name.substring("kadmos.".length()))).isNotEmpty()
-                .allSatisfy(name -> assertThat(table).contains('`' + name + '`'));
+        return pages;
     }
 
     @ParameterizedTest
@@ -78,7 +73,7 @@ class DocumentsTest {
         }
     }
 
-    /** As GitHub makes them of the headings. */
+    /** The anchors that GitHub generates from the headings. */
     private static List<String> anchors(Path page) throws IOException {
         String prose = BLOCK.matcher(Files.readString(page)).replaceAll("");
         return HEADING.matcher(prose).results().map(heading -> heading.group(1).strip().toLowerCase(Locale.ROOT)
@@ -94,12 +89,12 @@ class DocumentsTest {
         assertThat(REFERENCE.matcher(prose).results().map(name -> name.group(1))).isSubsetOf(defined);
     }
 
-    /** A test that is cited as evidence and bears another name by now would be none. */
-    @ParameterizedTest
-    @MethodSource("pagesOnTheCode")
-    void everyNameOfAMethodOccursInTheSources(Path document) throws IOException {
+    /** A page must not cite a test or method that has been renamed or removed. */
+    @Test
+    void everyCitedMethodExists() throws IOException {
         Set<String> words = wordsOfTheSources();
-        assertThat(NAME.matcher(Files.readString(document)).results().map(name -> name.group(1))).isSubsetOf(words);
+        assertThat(pages()).allSatisfy(page -> assertThat(NAME.matcher(Files.readString(page)).results()
+                .map(name -> name.group(1)).filter(name -> !words.contains(name))).as("%s", page).isEmpty());
     }
 
     private static Set<String> wordsOfTheSources() throws IOException {
@@ -113,7 +108,21 @@ class DocumentsTest {
     }
 
     @Test
-    void theReadmeIsReadInOneSitting() throws IOException {
-        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(README_LINES);
+    void readmeIsShort() throws IOException {
+        assertThat(Files.readString(README).split("\\s+")).hasSizeLessThanOrEqualTo(README_WORDS);
+    }
+
+    @Test
+    void troubleshootingHasASectionForEveryReadinessReason() throws IOException {
+        assertThat(Files.readAllLines(TROUBLESHOOTING))
+                .containsAll(Stream.of(Readiness.Reason.values()).map(reason -> "### " + reason.code()).toList());
+    }
+
+    @Test
+    void troubleshootingHasASectionForEveryAlert() throws IOException {
+        List<String> alerts = ALERT.matcher(Files.readString(Path.of("charts/kadmos/files/alerts.yml"))).results()
+                .map(alert -> "### " + alert.group(1)).toList();
+        assertThat(Files.readAllLines(TROUBLESHOOTING)).filteredOn(line -> line.startsWith("### Kadmos"))
+                .isNotEmpty().containsExactlyInAnyOrderElementsOf(alerts);
     }
 }

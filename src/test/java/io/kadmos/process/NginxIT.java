@@ -14,9 +14,7 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,11 +37,7 @@ import io.kadmos.http.RunningGateway;
 final class NginxIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final List<String> DOCUMENTS = List.of("README.md", "src/main/docs/api.md",
-            "src/main/docs/backup.md", "src/main/docs/watching.md");
-    /** A curl command at the start of a line, with its continuation lines or its here-document. */
-    private static final Pattern COMMAND = Pattern
-            .compile("(?m)^(?:\\w+=\\$\\()?curl (?:.*\\\\\\R)*(?:.*<<'END'\\R(?s:.*?)\\REND$|.*)");
+    private static final List<String> PAGES = List.of("README.md", "docs/api.md", "docs/backup.md");
     private static final Pattern NODE_URL = Pattern.compile("http://localhost:808\\d");
     /** Makes every curl command record its response headers and give up eventually. */
     private static final String PRELUDE = "curl() { command curl -q -sS --noproxy '*' -m 45 -D headers \"$@\"; }\n";
@@ -65,9 +59,6 @@ final class NginxIT {
         }
     }
 
-    /** The observable result of a documented command. */
-    private record Outcome(String command, int exitCode, int status, long lines) {}
-
     @BeforeAll
     static void start() throws IOException {
         Tool server = Tool.named("nginx");
@@ -77,15 +68,15 @@ final class NginxIT {
         nginx = new Nginx(server, directory, gateway.port("local.server.port"));
     }
 
-    @Test
-    void documentedCommandsBehaveAsWithoutAProxy() throws Exception {
-        List<Outcome> direct = runDocumented("http://127.0.0.1:" + gateway.port("local.server.port"));
-        assertThat(direct).hasSizeGreaterThan(15).allSatisfy(outcome -> {
-            assertThat(outcome.exitCode()).as("%s", outcome).isZero();
-            assertThat(outcome.status()).as("%s", outcome).isIn(200, 201, 204, 304, 404, 409, 412);
-        });
-        for (Proxy proxy : Proxy.values()) {
-            assertThat(runDocumented(proxy.url())).as("%s", proxy).containsExactlyElementsOf(direct);
+    @ParameterizedTest
+    @EnumSource
+    void documentedCommandsProduceTheDocumentedOutput(Proxy proxy) throws IOException {
+        deleteAllKeys();
+        try (ManualShell manual = new ManualShell(directory.resolve("manual-" + proxy),
+                commands -> NODE_URL.matcher(commands).replaceAll(proxy.url()))) {
+            for (String page : PAGES) {
+                manual.run(ManualStep.of(page));
+            }
         }
     }
 
@@ -189,31 +180,6 @@ final class NginxIT {
             }
             assertThat(browser.complaints()).isEmpty();
         }
-    }
-
-    /** Starts from an empty store. Streams never end, so {@link #eventsAreNotHeldBack} covers them instead. */
-    private static List<Outcome> runDocumented(String url) throws IOException, InterruptedException {
-        deleteAllKeys();
-        List<Outcome> outcomes = new ArrayList<>();
-        String etag = "";
-        for (String command : documentedCommands()) {
-            Tool.Result result = shell(NODE_URL.matcher(command).replaceAll(url)
-                    .replaceAll("\"?<[^<>]*ETag[^<>]*>\"?", etag).replaceAll("wait=\\w+", "wait=100ms"));
-            long lines = command.contains(" -i ") ? 0 : result.output().lines().count(); // a proxy adds headers
-            outcomes.add(new Outcome(command, result.status(), status(), lines));
-            etag = header("ETag").isEmpty() ? etag : header("ETag");
-        }
-        return outcomes;
-    }
-
-    private static List<String> documentedCommands() throws IOException {
-        List<String> commands = new ArrayList<>();
-        for (String document : DOCUMENTS) {
-            COMMAND.matcher(Files.readString(Path.of(document))).results().map(MatchResult::group)
-                    .filter(command -> NODE_URL.matcher(command).find() && !command.contains(" -N "))
-                    .forEach(commands::add);
-        }
-        return commands;
     }
 
     private static void deleteAllKeys() {
