@@ -1,0 +1,84 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows the tutorial with real bash and curl, including the commands that start and kill nodes, and runs the other
+ * pages' examples against the tutorial's cluster. Only the ports and the path of the jar are replaced.
+ */
+final class ManualIT {
+
+    /** A documented port, such as 8081, or {@code 808$i} in a loop over the nodes. */
+    private static final Pattern PORT = Pattern.compile("\\b(808|908|740)(\\d\\b|\\$i)");
+    private static final int NODES = 3;
+
+    /** For the first three digits of a documented port, the free port of each node. */
+    private final Map<String, List<Integer>> ports = Map.of("808", draw(), "908", draw(), "740", draw());
+
+    @Test
+    void commandsProduceTheOutputThatThePagesShow(@TempDir Path directory) throws IOException {
+        List<ManualStep> tutorial = ManualStep.of("docs/getting-started.md");
+        List<ManualStep> api = ManualStep.of("docs/api.md");
+        assertThat(tutorial).hasSizeGreaterThan(10);
+        assertThat(api).hasSizeGreaterThan(25);
+        Files.createDirectory(directory.resolve("target"));
+
+        try (ManualShell shell = new ManualShell(directory, this::relocate)) {
+            shell.send(prelude(directory));
+            shell.run(tutorial.subList(0, tutorial.size() - 1));
+            shell.run(ManualStep.of("README.md"));
+            shell.run(api);
+            shell.run(ManualStep.of("docs/backup.md"));
+            shell.run(List.of(tutorial.getLast())); // stops the cluster
+        }
+    }
+
+    /** Moves the default ports, keeps the nodes on loopback, and makes them start quickly and tolerate slowness. */
+    private String prelude(Path directory) {
+        List<String> java = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx160m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + directory));
+        java.addAll(AotCache.options());
+        String arrays = ports.entrySet().stream()
+                .map(entry -> "ports" + entry.getKey() + "=(" + words(entry.getValue()) + ")\n")
+                .collect(Collectors.joining());
+        return arrays + "java() { exec " + words(java) + " \"$@\"; }\n" + relocate("""
+                export SERVER_PORT=8080 MANAGEMENT_SERVER_PORT=9080 KADMOS_PEER_PORT=7400
+                export SERVER_ADDRESS=127.0.0.1 MANAGEMENT_SERVER_ADDRESS=127.0.0.1 KADMOS_PEER_BINDHOST=127.0.0.1
+                export KADMOS_NODE_STOPDELAY=0s KADMOS_HTTP_REQUESTDEADLINE=30s
+                """);
+    }
+
+    private String relocate(String commands) {
+        return PORT.matcher(commands).replaceAll(port -> Matcher.quoteReplacement(freePort(port)))
+                .replace("target/kadmos-*.jar", words(List.of(ProcessNode.jar())));
+    }
+
+    private String freePort(MatchResult port) {
+        return port.group(2).equals("$i")
+                ? "${ports" + port.group(1) + "[i]}"
+                : ports.getOrDefault(port.group(1), List.of()).get(Integer.parseInt(port.group(2))).toString();
+    }
+
+    private static String words(List<?> values) {
+        return values.stream().map(value -> "'" + value.toString().replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+
+    private static List<Integer> draw() {
+        return Stream.generate(FreePorts::draw).limit(NODES).toList();
+    }
+}
