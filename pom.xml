@@ -70,6 +70,8 @@
             junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
             junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
         </tests.side-by-side>
+        <!-- Tests that need more than a JDK, or minutes: the profile "long" runs them. -->
+        <excludedGroups>long</excludedGroups>
         <!-- Tools that instrument the tests (a coverage agent) put their argument here. -->
         <argLine/>
     </properties>
@@ -592,7 +594,7 @@
             <id>fast</id>
             <properties>
                 <build.folder>${project.basedir}/target/fast/target</build.folder>
-                <excludedGroups>seeds</excludedGroups>
+                <excludedGroups>seeds,long</excludedGroups>
                 <license.skipAddThirdParty>true</license.skipAddThirdParty>
             </properties>
             <build>
@@ -749,7 +751,33 @@
                 </plugins>
             </build>
         </profile>
-        <!-- A test that is named is wanted, whatever its tags. -->
+        <!--
+          ./mvnw verify -Plong runs exactly the tests that ./mvnw verify leaves out: containers, the browser, proxies,
+          disk faults, scaling and more seeds. It does not repeat the format checks.
+        -->
+        <profile>
+            <id>long</id>
+            <properties>
+                <groups>long</groups>
+                <excludedGroups/>
+                <spotless.check.skip>true</spotless.check.skip>
+                <checkstyle.skip>true</checkstyle.skip>
+                <!-- Otherwise the shade plugin would merge the libraries into the shaded jar of an earlier build. -->
+                <maven.jar.forceCreation>true</maven.jar.forceCreation>
+            </properties>
+        </profile>
+        <!-- A test that is named runs whatever its tags. -->
+        <profile>
+            <id>named-integration-test</id>
+            <activation>
+                <property>
+                    <name>it.test</name>
+                </property>
+            </activation>
+            <properties>
+                <excludedGroups/>
+            </properties>
+        </profile>
         <profile>
             <id>named-test</id>
             <activation>

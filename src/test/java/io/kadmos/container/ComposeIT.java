@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.testcontainers.junit.jupiter.Testcontainers;
@@ -29,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Testcontainers(disabledWithoutDocker = true)
 @Isolated("five nodes start at once, and Docker gives up on one that is not ready within the image's start period")
+@Tag("long")
 final class ComposeIT {
 
     /** Apart from a cluster that a developer may have here. */

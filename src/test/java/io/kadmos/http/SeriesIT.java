@@ -11,9 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever clients choose, it becomes no label: the number of series does not grow with keys, paths and methods. */
+@Tag("long")
 final class SeriesIT {
 
     private static final int KEYS = 20_000;

@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.StorageException;
 
 /** A real database on a volume that fills up. */
+@Tag("long")
 final class FullVolumeIT {
 
     private static final int VALUE_BYTES = 1 << 20;

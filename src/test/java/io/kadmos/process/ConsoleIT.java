@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import io.kadmos.container.HostNetwork;
 /** The console in a real browser, before five nodes in processes. */
 @ResourceLock(HostNetwork.LOCK)
 @Order(HostNetwork.FIRST_TURN - 1)
+@Tag("long")
 final class ConsoleIT {
 
     private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "node-4", "node-5");

@@ -11,10 +11,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node is killed, and its write-ahead log is then torn or corrupt. LogRecoveryIT tries every byte of a log. */
+@Tag("long")
 final class CorruptLogIT {
 
     private static final String PATIENT = "--kadmos.http.request-deadline=8s";

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -19,6 +20,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.platform.StoredRows;
 
 /** A node alone with one damaged row: no other copy can mend it, so an operator decides. */
+@Tag("long")
 final class DamagedRecordIT {
 
     private static final List<String> SOUND = IntStream.range(0, 20).mapToObj(i -> "key-" + i).toList();

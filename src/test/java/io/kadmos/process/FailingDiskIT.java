@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
 /** A node alone whose device fails for a while: a write reaches the page cache, and its fsync ends with EIO. */
+@Tag("long")
 final class FailingDiskIT {
 
     private static final int MEBIBYTES = 96;

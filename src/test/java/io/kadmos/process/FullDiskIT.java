@@ -19,12 +19,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
 /** A node alone on a small volume, which first a neighbour fills, and then its clients with the largest values. */
+@Tag("long")
 final class FullDiskIT {
 
     private static final int MEBIBYTES = Integer.getInteger("volume.mebibytes", 96);

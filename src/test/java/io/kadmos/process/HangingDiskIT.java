@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
 /** A node alone whose volume stops: on a frozen file system a write neither ends nor fails. */
+@Tag("long")
 final class HangingDiskIT {
 
     private static final int MEBIBYTES = 96;

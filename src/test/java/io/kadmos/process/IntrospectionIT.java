@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -14,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 
 /** What a cluster of processes tells about itself: lookups, reads, events, and a node that the others left alone. */
 @Isolated("its requests have two seconds")
+@Tag("long")
 final class IntrospectionIT {
 
     private static final List<String> NAMES = List.of("alice", "bob", "carol");

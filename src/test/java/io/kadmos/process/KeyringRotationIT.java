@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import io.kadmos.http.MountedSecret;
 
 /** The peer secret is changed in three steps while clients read and write: no request fails. */
 @Order(3)
+@Tag("long")
 final class KeyringRotationIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

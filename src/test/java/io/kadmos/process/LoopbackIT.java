@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is told to listen on loopback only has no socket that other machines reach, of any library either. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
+@Tag("long")
 final class LoopbackIT {
 
     private static final List<String> TABLES = List.of("udp", "udp6", "tcp", "tcp6");

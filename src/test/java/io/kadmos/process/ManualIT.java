@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the tutorial with real bash and curl, including the commands that start and kill nodes, and runs the other
  * pages' examples against the tutorial's cluster. Only the ports and the path of the jar are replaced.
  */
+@Tag("long")
 final class ManualIT {
 
     /** A documented port, such as 8081, or {@code 808$i} in a loop over the nodes. */

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An initial member that is restarted without a secret after other nodes have joined it, as 0.1.0 allowed. */
+@Tag("long")
 final class MissingSecretIT {
 
     private static final String INSECURE = "--kadmos.peer.insecure=true";

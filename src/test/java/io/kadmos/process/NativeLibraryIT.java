@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
 /** Where a node unpacks the native library of RocksDB. A node's temporary directory contains its data directory. */
+@Tag("long")
 final class NativeLibraryIT {
 
     /** Large enough for the data directory to be the first choice. Only used pages take memory. */

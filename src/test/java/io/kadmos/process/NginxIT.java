@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -34,6 +35,7 @@ import io.kadmos.http.RunningGateway;
 /** Runs the documented commands with curl, and the console with Chromium, through a real nginx. */
 @ResourceLock(HostNetwork.LOCK)
 @Order(HostNetwork.FIRST_TURN - 2)
+@Tag("long")
 final class NginxIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -2,6 +2,7 @@ package io.kadmos.process;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
  * SIGSTOP under load, until the others suspect the node. It wakes with old requests, old datagrams and old rows, and
  * then has to make the majority while the next node is stopped.
  */
+@Tag("long")
 final class PausedNodeIT {
 
     @TempDir

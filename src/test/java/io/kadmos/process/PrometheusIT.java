@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -21,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A real Prometheus scrapes a running cluster, answers the queries of the dashboard, and follows the alerts. */
 @Order(3)
+@Tag("long")
 final class PrometheusIT {
 
     private static final List<String> NAMES = List.of("alice", "bob", "carol");

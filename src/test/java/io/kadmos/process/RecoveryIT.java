@@ -6,12 +6,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Two of four machines burn down, and an operator begins anew with what the other two have. */
+@Tag("long")
 final class RecoveryIT {
 
     private static final List<String> KEYS = IntStream.range(0, 200).mapToObj(i -> "key-" + i).toList();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The data directory and the backup that each release wrote open whole. The release exported the backup just before it
  * was killed, so the backup also describes the data directory. See developing.md for how to add a release.
  */
+@Tag("long")
 final class ReleasedDataIT {
 
     private static final Path RELEASES = Path.of("src/test/resources/releases");

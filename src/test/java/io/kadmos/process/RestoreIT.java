@@ -6,12 +6,14 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Fencing tokens across a restore into a new cluster (protocol.md R24). */
+@Tag("long")
 final class RestoreIT {
 
     private static final String PATIENT = "--kadmos.http.request-deadline=20s";

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Random requests on both ports: none ends the node, makes it say that it has failed, or writes a line into its log.
  * {@code -Dstrange.requests=200000} sends more of them, and {@code -Dstrange.seed} the same ones again.
  */
+@Tag("long")
 final class StrangeRequestIT {
 
     private static final int REQUESTS = Integer.getInteger("strange.requests", 4000);

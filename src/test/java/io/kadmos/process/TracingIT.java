@@ -16,12 +16,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.process.SpanCollector.Received;
 
 /** What real nodes tell a collector about the requests of clients. */
+@Tag("long")
 final class TracingIT {
 
     private static final String CLIENT_SPAN = "00f067aa0ba902b7";

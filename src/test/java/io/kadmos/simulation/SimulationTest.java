@@ -28,10 +28,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 class SimulationTest {
 
     private static final long FIXED_SEEDS = 100;
-    /** A build tries so many, or as many as it can in the time: a longer search is asked for by its minutes. */
-    private static final long DEFAULT_SEEDS = 4_000;
-
-    private static final long DEFAULT_MINUTES = 4;
+    /** A build tries this many fresh seeds, or as many as fit in its time. */
+    private static final long DEFAULT_SEEDS = 500;
+    private static final long DEFAULT_MINUTES = 1;
+    /** The profile "long" continues with the seeds after those. */
+    private static final long LONG_SEEDS = 3_500;
+    private static final Duration LONG_BUDGET = Duration.ofMinutes(4);
     private static final List<Path> SOURCES = List.of(Path.of("src/main/java/io/kadmos/dht"),
             Path.of("src/test/java/io/kadmos/simulation"));
 
@@ -53,6 +55,14 @@ class SimulationTest {
         long atMost = isChosen() ? 1 : Long.getLong("simulation.seeds", isBuild ? DEFAULT_SEEDS : Long.MAX_VALUE);
         Duration budget = Duration.ofMinutes(Long.getLong("simulation.minutes", DEFAULT_MINUTES));
         check("fresh seeds from " + first, new SeedRuns(Simulation::run).from(first, atMost, budget));
+    }
+
+    @Test
+    @Tag("long")
+    void moreFreshSeedsPass() throws IOException {
+        long first = seedOfSources() + DEFAULT_SEEDS;
+        check("more fresh seeds from " + first,
+                new SeedRuns(Simulation::run).from(first, isChosen() ? 0 : LONG_SEEDS, LONG_BUDGET));
     }
 
     private static long seedOfSources() throws IOException {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -21,6 +22,7 @@ import io.kadmos.http.RunningGateway;
 
 /** Two clients follow the events of a node over real connections. One reads; the other one does not. */
 @Isolated("it measures the heap")
+@Tag("long")
 final class SlowFollowerIT {
 
     /** What the buffer of a follower holds easily, and what happens before the next round. */
