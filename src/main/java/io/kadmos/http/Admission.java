@@ -37,7 +37,8 @@ public final class Admission implements MemoryBudget {
     public void enter() {
         if (inFlight.incrementAndGet() > max) {
             inFlight.decrementAndGet();
-            throw new Problem(Kind.NOT_APPLIED, "this node works on " + max + " requests already")
+            throw new Problem(Kind.NOT_APPLIED, "this node has reached its limit of " + max + " concurrent requests"
+                    + " (kadmos.http.max-in-flight)")
                     .withHeader("Retry-After", "1").with("retryable", true);
         }
     }

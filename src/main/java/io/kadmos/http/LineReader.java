@@ -112,14 +112,14 @@ public final class LineReader {
             indent++;
             if (buffer[position++] == '\n') {
                 if (++empty > MAX_EMPTY_LINES) {
-                    throw end("more than " + MAX_EMPTY_LINES + " empty lines");
+                    throw end("the body must not have more than " + MAX_EMPTY_LINES + " empty lines in a row");
                 }
                 indent = 0;
                 number++;
                 startNanos = nanoTime.getAsLong();
             }
             if (skipped > maxLineBytes) {
-                throw end("more than " + maxLineBytes + " bytes of white space");
+                throw end("the body must not have more than " + maxLineBytes + " bytes of white space in a row");
             }
         }
         return indent;
@@ -159,7 +159,7 @@ public final class LineReader {
                 }
             }
             if (length > maxLineBytes) {
-                throw new Problem(Kind.VALUE_TOO_LARGE, "longer than " + maxLineBytes + " bytes");
+                throw new Problem(Kind.VALUE_TOO_LARGE, "a line must not be longer than " + maxLineBytes + " bytes");
             }
             reserve();
             return count == 0 && most > 0 ? -1 : count;
@@ -213,7 +213,7 @@ public final class LineReader {
         } catch (SocketTimeoutException e) {
             throw tooSlow();
         } catch (IOException e) {
-            throw end("the stream broke off");
+            throw end("the request body is truncated");
         }
         isOver = limit <= 0;
         if (!isOver && nanoTime.getAsLong() - startNanos > MAX_LINE_TIME.toNanos()) {
@@ -224,7 +224,7 @@ public final class LineReader {
     }
 
     private Problem tooSlow() {
-        return end("it took more than " + MAX_LINE_TIME.toSeconds() + " seconds to arrive");
+        return end("a line must arrive within " + MAX_LINE_TIME.toSeconds() + " seconds");
     }
 
     private Problem end(String detail) {

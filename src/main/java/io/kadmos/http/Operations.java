@@ -264,8 +264,8 @@ public final class Operations implements AutoCloseable {
     /** The routing table of another node. @throws Problem if this node does not know it, or it does not answer */
     public RoutingReport routingTable(Id other) {
         return await(node.routingTable(other, call), Operations::overloaded)
-                .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND, "node " + other + " is not known here, or does not"
-                        + " answer: see /cluster/nodes"));
+                .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND, "node " + other + " is unknown to this node or does"
+                        + " not respond; see /cluster/nodes"));
     }
 
     /**
@@ -274,8 +274,8 @@ public final class Operations implements AutoCloseable {
      */
     public RecoveryOutcome recover(RecoveryOrder order) {
         return await(node.recover(order), LONGEST_RECOVERY, () -> new Problem(Kind.RECOVERY_REFUSED,
-                "the recovery takes more than " + LONGEST_RECOVERY.toSeconds() + " seconds, and goes on:"
-                        + " ask again later"));
+                "the recovery is still running after " + LONGEST_RECOVERY.toSeconds() + " seconds; repeat the"
+                        + " request later"));
     }
 
     /** Raises the fencing tokens of the cluster for a restore. Returns whether all live nodes confirmed it in time. */
@@ -329,8 +329,8 @@ public final class Operations implements AutoCloseable {
             if (e.getCause() instanceof Error error) {
                 throw error;
             }
-            LOG.error("an operation failed in the node", e.getCause());
-            throw new Problem(Kind.INTERNAL, "see the log of this node");
+            LOG.error("operation failed in the node", e.getCause());
+            throw new Problem(Kind.INTERNAL, "unexpected error; see the log of this node");
         }
     }
 

@@ -38,18 +38,16 @@ public final class Outcomes {
     public static Problem notApplied(NotApplied.Reason reason) {
         Kind kind = reason == NotApplied.Reason.STORAGE_FULL ? Kind.STORAGE_FULL : Kind.NOT_APPLIED;
         return new Problem(kind, switch (reason) {
-            case NO_QUORUM -> "no majority of the key's replicas answered in time";
-            case NO_INDEX -> "some nodes still make the index of their keys that a listing needs, and tell how far"
-                    + " they are by kadmos_storage_indexed";
-            case NO_CONFIGURATION -> "no reachable node knows the members of the key's slot";
+            case NO_QUORUM -> "no majority of the key's replicas responded in time";
+            case NO_INDEX -> "some nodes are still building the key index that listings require; see the metric"
+                    + " kadmos_storage_indexed";
+            case NO_CONFIGURATION -> "no reachable node knows the replicas of the key's slot";
             case NOT_JOINED -> "this node has not joined its cluster yet";
-            case OVERLOADED -> "too many operations wait for this key or this node";
-            case NO_MEMORY -> "this node holds as many bytes for clients as its memory allows; smaller requests still"
-                    + " work";
-            case STORAGE_FULL -> "the replicas' disks have too little room; delete keys, or give them more";
+            case OVERLOADED -> "too many operations are queued for this key or on this node";
+            case NO_MEMORY -> "this node's memory budget for client data is exhausted; smaller requests still work";
+            case STORAGE_FULL -> "the replicas have too little free disk space; delete keys or add disk space";
             case CLOCK_SKEW ->
-                "this node takes no write that expires while its clock is too far off, or no other node has"
-                        + " confirmed the time yet";
+                "this node rejects writes with a TTL while its clock is skewed or no other node has confirmed the time";
             case CLOSED -> "this node is shutting down";
         }).withHeader("Retry-After", "1").with("retryable", true);
     }
@@ -64,7 +62,7 @@ public final class Outcomes {
     public static Problem preconditionFailed(PreconditionFailed failed) {
         Problem problem = new Problem(Kind.PRECONDITION_FAILED, failed.current().isPresent()
                 ? "the current ETag does not satisfy If-Match or If-None-Match"
-                : "there is no value under this key");
+                : "the key does not exist");
         failed.current().ifPresent(current -> problem.withHeader("ETag", EntityTags.of(current))
                 .with("etag", current.text()));
         return problem;

@@ -133,7 +133,7 @@ final class BackupIT {
                 .getBytes(US_ASCII);
         Thread slow = Thread.startVirtualThread(() -> hold(unfinished));
         String refused = awaitImport(503);
-        assertThat(refused).contains("/problems/not-applied", "another import runs on this node");
+        assertThat(refused).contains("/problems/not-applied", "another import is running on this node");
         slow.join();
         assertThat(awaitImport(400)).contains("a backup must begin with its header");
     }

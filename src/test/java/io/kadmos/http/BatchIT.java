@@ -157,7 +157,7 @@ final class BatchIT {
             List<JsonNode> answers = batch("{\"get\":\"a\"}\n".repeat(3));
             assertThat(answers).hasSize(1);
             assertThat(answers.getFirst().get("status").asInt()).isEqualTo(503);
-            assertThat(answers.getFirst().get("detail").asString()).contains("those behind it");
+            assertThat(answers.getFirst().get("detail").asString()).contains("all later lines");
         } finally {
             gateway.admission().give(taken);
         }

@@ -74,7 +74,7 @@ final class ConnectionIT {
             for (Future<Duration> body : bodies) {
                 assertThat(body.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
             }
-            assertThat(said.get()).startsWith("HTTP/1.1 400").contains("a body must be complete within 30 seconds");
+            assertThat(said.get()).startsWith("HTTP/1.1 400").contains("body must arrive within 30 seconds");
             assertThat(answer.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
         }
     }

@@ -59,7 +59,7 @@ final class LineReaderTest {
         gone.close();
         LineReader lines = reader(new SequenceInputStream(stream("whole\nha"), gone));
         assertThat(next(lines)).isEqualTo("whole");
-        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("the stream broke off");
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("the request body is truncated");
         assertThat(next(lines)).isNull();
         assertThat(admission.bytes()).isZero();
     }

@@ -92,7 +92,7 @@ final class MalformedRequestIT {
             "PUT /kv/a HTTP/1.1|Host: x|Transfer-Encoding: chunked||zz|abc|0| ~ 400 ~ the chunks of the body",
             "PUT /kv/a HTTP/1.1|Host: x|Transfer-Encoding: gzip ~ 501 ~ the only transfer coding",
             "PUT /kv/a HTTP/1.1|Host: x|Expect: miracles ~ 417 ~ the only expectation",
-            "CONNECT y:80 HTTP/1.1|Host: y:80 ~ 405 ~ this node is no proxy",
+            "CONNECT y:80 HTTP/1.1|Host: y:80 ~ 405 ~ this node is not a proxy",
             "PUT /kv/a HTTP/1.0||hello ~ 411 ~ needs the header Content-Length",
             "PUT /kv/a HTTP/1.0|Connection: keep-alive||hello ~ 411 ~ needs the header Content-Length",
             "POST /cluster/import HTTP/1.0||hello ~ 411 ~ needs the header Content-Length"})

@@ -24,7 +24,7 @@ import io.kadmos.platform.StoredRows;
 final class DamagedRecordIT {
 
     private static final List<String> SOUND = IntStream.range(0, 20).mapToObj(i -> "key-" + i).toList();
-    private static final String DECISION = "An operator gave up the damaged copies of a key";
+    private static final String DECISION = "operator discarded the corrupt copies of a key";
 
     private final JsonMapper json = new JsonMapper();
 

@@ -67,7 +67,7 @@ final class LogIT {
             assertThat(lines).allSatisfy(line -> assertThat(line.has("@timestamp") && line.has("level")
                     && line.has("message") && line.has("logger_name")).as(line.toString()).isTrue());
             assertThat(lines).extracting(line -> line.get("message").asString())
-                    .contains("Import failed: line 3: the export failed here: \\n2026 WARN\\u001b[31m\\u2028"
+                    .contains("import failed: line 3: the export failed here: \\n2026 WARN\\u001b[31m\\u2028"
                             + " imported=1 skipped=0 failed=0");
             assertThat(lines).filteredOn(line -> line.get("message").asString().startsWith("readiness=ready"))
                     .hasSize(1);

@@ -13,7 +13,8 @@ record AccessRule(String prefix, Set<Right> allowed) {
     AccessRule {
         allowed = Set.copyOf(allowed);
         if (allowed.contains(Right.ADMIN) && !prefix.isEmpty()) {
-            throw new IllegalArgumentException("admin is about the whole cluster: it needs the prefix \"\"");
+            throw new IllegalArgumentException("the permission admin applies to the whole cluster, so its prefix must"
+                    + " be \"\"");
         }
     }
 

@@ -26,8 +26,8 @@ public final class RateLimit {
     /** Counts a request. @throws Problem if it is one too many; the client has its whole share again after a second */
     public void count(ClientNetwork client) {
         if (isOn() && !limiter.admits(client)) {
-            throw new Problem(Kind.RATE_LIMITED, "this node answers " + requestsPerSecond
-                    + " requests a second from one address").withHeader("Retry-After", "1").with("retryable", true);
+            throw new Problem(Kind.RATE_LIMITED, "this node accepts at most " + requestsPerSecond + " requests per"
+                    + " second from one address").withHeader("Retry-After", "1").with("retryable", true);
         }
     }
 }

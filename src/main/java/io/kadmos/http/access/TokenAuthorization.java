@@ -61,7 +61,7 @@ public final class TokenAuthorization {
         }
         AccessToken token = find(bearer(request));
         if (!path.startsWith(KeyPath.PREFIX)) {
-            require(token.isAdmin(), "this path needs a token with the right admin");
+            require(token.isAdmin(), "this path requires a token with the admin permission");
             return;
         }
         Set<Right> needed = rights(request.getMethod());
@@ -90,11 +90,12 @@ public final class TokenAuthorization {
     static String bearer(HttpServletRequest request) {
         Enumeration<String> headers = request.getHeaders("Authorization");
         if (!headers.hasMoreElements()) {
-            throw unauthenticated("a header \"Authorization: Bearer <token>\" is needed", "Bearer");
+            throw unauthenticated("the request must have the header \"Authorization: Bearer <token>\"", "Bearer");
         }
         Matcher bearer = BEARER.matcher(headers.nextElement());
         if (!bearer.matches() || headers.hasMoreElements()) {
-            throw unauthenticated("there must be one header Authorization, \"Bearer\" and a token", "Bearer");
+            throw unauthenticated("the request must have exactly one Authorization header, of the form \"Bearer"
+                    + " <token>\"", "Bearer");
         }
         return bearer.group(1);
     }
@@ -102,7 +103,7 @@ public final class TokenAuthorization {
     /** The token that is in force now. @throws Problem if there is none */
     private AccessToken find(String bearer) {
         return tokens.find(bearer)
-                .orElseThrow(() -> unauthenticated("the token is not known", "Bearer error=\"invalid_token\""));
+                .orElseThrow(() -> unauthenticated("the token is unknown", "Bearer error=\"invalid_token\""));
     }
 
     /** The rights that a method needs; none for one that no key has. A change tells something of the value. */

@@ -54,7 +54,8 @@ final class BackupController {
     @Parameters("partial")
     void export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (request.getMethod().equals("HEAD")) {
-            throw new Problem(Kind.METHOD_NOT_ALLOWED, "only GET makes an export").withHeader("Allow", "GET");
+            throw new Problem(Kind.METHOD_NOT_ALLOWED, "an export must be requested with GET").withHeader("Allow",
+                    "GET");
         }
         boolean mayBePartial = new Query(request.getQueryString()).flag("partial");
         boolean succeeded = false;
@@ -128,10 +129,11 @@ final class BackupController {
     }
 
     private static Conditions conditions(Query query) {
-        return switch (query.once("existing").orElse("replace")) {
+        String existing = query.once("existing").orElse("replace");
+        return switch (existing) {
             case "replace" -> Conditions.NONE;
             case "keep" -> new Conditions(null, new Tags.Any());
-            default -> throw new Problem(Kind.BAD_REQUEST, "existing is replace or keep");
+            default -> throw Problem.invalid(Kind.BAD_REQUEST, "existing", existing, "replace or keep");
         };
     }
 

@@ -106,7 +106,7 @@ public final class BackupFormat {
                     members.path("damaged").valueStream().map(key -> key.asString("")).toList(),
                     members.path("gaps").valueStream().map(slot -> slot.asInt(0)).toList());
         }
-        throw bad("neither a header, nor a key, nor the end of a backup");
+        throw bad("a line must be the header, a key or the last line of a backup");
     }
 
     private JsonNode tree(InputStream line) {
@@ -118,12 +118,12 @@ public final class BackupFormat {
         } catch (JacksonException e) {
             throw bad(JsonInput.describeInLine(e));
         }
-        throw bad("not a JSON object");
+        throw bad("a line must be a JSON object");
     }
 
     private static Header header(JsonNode members) {
         if (members.path("kadmos").asInt(0) != VERSION) {
-            throw bad("the format of this backup is not known here");
+            throw bad("the format version of this backup is not supported; \"kadmos\" must be " + VERSION);
         }
         return new Header(text(members, "cluster"), text(members, "clusterId"), time(members, "startedAt"));
     }
@@ -134,11 +134,11 @@ public final class BackupFormat {
         String contentType = label[0];
         String embeddedEncoding = label.length > 1 ? label[1] : Body.NOT_ENCODED;
         if (!ContentTypes.isValid(contentType)) {
-            throw bad("\"contentType\" is not a media type");
+            throw bad("\"contentType\" must be a media type");
         }
         String contentEncoding = members.has("contentEncoding") ? text(members, "contentEncoding") : embeddedEncoding;
         if (!contentEncoding.isEmpty() && !ContentEncodings.isValid(contentEncoding)) {
-            throw bad("\"contentEncoding\" is not a list of codings like gzip");
+            throw bad("\"contentEncoding\" must be a list of content codings, such as gzip");
         }
         Instant expiresAt = members.has("expiresAt") ? time(members, "expiresAt") : null;
         Body body = new Body(contentType, contentEncoding, value(text(members, "value")));
@@ -149,11 +149,11 @@ public final class BackupFormat {
         try {
             byte[] bytes = Base64.getDecoder().decode(base64);
             if (bytes.length > maxValueBytes) {
-                throw bad("a value has at most " + maxValueBytes + " bytes");
+                throw bad("a value must be at most " + maxValueBytes + " bytes");
             }
             return Bytes.wrap(bytes);
         } catch (IllegalArgumentException e) {
-            throw bad("\"value\" is not Base64");
+            throw bad("\"value\" must be Base64");
         }
     }
 
@@ -161,14 +161,14 @@ public final class BackupFormat {
         try {
             return Instant.parse(text(members, name));
         } catch (DateTimeException e) {
-            throw bad("\"" + name + "\" is not a time of RFC 3339");
+            throw bad("\"" + name + "\" must be an RFC 3339 timestamp");
         }
     }
 
     private static String text(JsonNode members, String name) {
         JsonNode member = members.path(name);
         if (!member.isString()) {
-            throw bad("\"" + name + "\" must be a text");
+            throw bad("\"" + name + "\" must be a string");
         }
         return member.stringValue();
     }

@@ -72,20 +72,20 @@ public final class Backups {
         try {
             NodeStatus status = operations.status();
             Header header = new Header(status.clusterName(), clusterId(status).toString(), Instant.now());
-            LOG.debug("Export started");
+            LOG.debug("export started");
             OutputStream out = opening.open(header);
             Export export = new Export(source(), format, values, out);
             long keys = export.write(header, status.slots().total());
             out.close();
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
             if (!isWhole) {
-                LOG.warn("Export lacks {} keys, because too many copies of their values are damaged, and maybe others"
-                        + " of {} slots: see GET /cluster/damaged", export.missing(), export.gaps().size());
+                LOG.warn("export is partial because values are corrupt: missingKeys={} incompleteSlots={}; see GET"
+                        + " /cluster/damaged", export.missing(), export.gaps().size());
             }
-            LOG.debug("Export complete: keys={}", keys); // it has changed nothing
+            LOG.debug("export complete: keys={}", keys); // it has changed nothing
             return isWhole;
         } catch (Problem problem) {
-            LOG.warn("Export failed: {}", problem.getMessage());
+            LOG.warn("export failed: {}", problem.getMessage());
             throw problem;
         } finally {
             exports.release();
@@ -106,14 +106,14 @@ public final class Backups {
         Import running = new Import(rules, operations::write, insistence, values, operations::time);
         try {
             Id own = clusterId(operations.status());
-            LOG.debug("Import started");
+            LOG.debug("import started");
             running.read(new BackupReader(intake.open(), format), header -> raiseFences(header, own));
             return complete(running.tally());
         } catch (Problem problem) {
             Import.Tally tally = running.tally();
             // A body that is no backup changes nothing, so it is nothing that an operator needs to know.
             LOG.atLevel(tally.isEmpty() ? Level.DEBUG : Level.INFO).log(
-                    "Import failed: {} imported={} skipped={} failed={}", problem.getMessage(), tally.imported(),
+                    "import failed: {} imported={} skipped={} failed={}", problem.getMessage(), tally.imported(),
                     tally.skipped(), tally.failed());
             tally.partial().ifPresent(end -> problem.with("missing", end.missing()).with("damaged", end.damaged())
                     .with("gaps", end.gaps()));
@@ -127,18 +127,18 @@ public final class Backups {
     /** Resources that the other cluster protected reject every token below its own (protocol.md R24). */
     private void raiseFences(Header header, Id ownCluster) {
         if (!header.clusterId().equals(ownCluster.toString()) && !operations.announceRestore()) {
-            LOG.warn("Not all nodes confirmed the restore in time: a node before 0.3.0, or one that this node cannot"
-                    + " reach, may issue fencing tokens below those of the cluster that wrote the backup");
+            LOG.warn("not all nodes confirmed the restore in time: a node older than 0.3.0, or one that this node"
+                    + " cannot reach, may issue fencing tokens below those of the cluster that wrote the backup");
         }
     }
 
     private static Import.Tally complete(Import.Tally tally) {
         tally.firstFailure().ifPresent(why -> {
-            throw new Problem(Kind.INCOMPLETE, tally.failed() + " keys could not be written; the first: " + why);
+            throw new Problem(Kind.INCOMPLETE, tally.failed() + " keys could not be written; first failure: " + why);
         });
-        LOG.info("Import complete: imported={} skipped={}", tally.imported(), tally.skipped());
-        tally.partial().ifPresent(end -> LOG.warn("The imported backup is partial: it lacks {} corrupt keys, and"
-                + " possibly more keys of {} slots", end.missing(), end.gaps().size()));
+        LOG.info("import complete: imported={} skipped={}", tally.imported(), tally.skipped());
+        tally.partial().ifPresent(end -> LOG.warn("imported backup is partial because values were corrupt:"
+                + " missingKeys={} incompleteSlots={}", end.missing(), end.gaps().size()));
         return tally;
     }
 
@@ -174,7 +174,7 @@ public final class Backups {
 
     private static void enter(Semaphore one, String what) {
         if (!one.tryAcquire()) {
-            throw new Problem(Kind.NOT_APPLIED, "another " + what + " runs on this node")
+            throw new Problem(Kind.NOT_APPLIED, "another " + what + " is running on this node")
                     .withHeader("Retry-After", "10");
         }
     }

@@ -57,7 +57,8 @@ final class Compression {
             return request.getInputStream();
         }
         if (codings.size() > 1 || !(codings.getFirst().equals(GZIP) || codings.getFirst().equals(ALIAS))) {
-            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "send it plain, or with Content-Encoding: gzip")
+            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "the body must be uncompressed or have"
+                    + " Content-Encoding: gzip")
                     .withHeader("Accept-Encoding", GZIP);
         }
         try {
@@ -65,7 +66,7 @@ final class Compression {
         } catch (SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            throw new Problem(Kind.BAD_REQUEST, "the body is not gzip");
+            throw new Problem(Kind.BAD_REQUEST, "Content-Encoding is gzip, but the body is not valid gzip data");
         }
     }
 

@@ -157,7 +157,7 @@ final class Import {
         BackupLine line = lines.next();
         while (line instanceof Entry entry && tally.failed < MAX_FAILURES) {
             if (isTooFar(entry.expiresAt())) {
-                throw lines.bad("\"expiresAt\" is more than 10 years ahead");
+                throw lines.bad("\"expiresAt\" must be at most 10 years in the future");
             }
             keys++;
             writes.add(() -> write(entry));
@@ -169,9 +169,9 @@ final class Import {
                 end(lines, keys, end.keys());
                 tally.end = end;
             }
-            case Header _ -> throw lines.bad("a second header");
+            case Header _ -> throw lines.bad("a backup must have only one header");
             case Broken(var error) -> throw lines.bad("the export failed here: " + error);
-            case null -> throw lines.bad("the backup is cut off behind " + keys + " keys");
+            case null -> throw lines.bad("the backup is truncated after " + keys + " keys");
         }
     }
 
@@ -182,10 +182,10 @@ final class Import {
 
     private static void end(BackupReader lines, long keys, long count) {
         if (count != keys) {
-            throw lines.bad("the end of a backup of " + count + " keys, behind " + keys);
+            throw lines.bad("the last line says that the backup has " + count + " keys, but it has " + keys);
         }
         if (lines.next() != null) {
-            throw lines.bad("something behind the end of the backup");
+            throw lines.bad("nothing must follow the last line of a backup");
         }
     }
 
@@ -207,7 +207,7 @@ final class Import {
         return switch (target.write(entry.key(), mutation)) {
             case Written _ -> new Ending.Imported();
             case PreconditionFailed _ -> new Ending.Skipped();
-            case Refused _ -> throw new IllegalStateException("an import applies no function");
+            case Refused _ -> throw new IllegalStateException("an import must not apply an update function");
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
             case OutcomeUnknown _ -> throw Outcomes.unknown(op, true);
         };

@@ -62,7 +62,7 @@ final class Batch {
                 isComplete = true;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the client has taken too long");
+                throw new InterruptedIOException("the client exceeded the time limit");
             } catch (ExecutionException e) {
                 throw new IllegalStateException("the lines could not be read", e.getCause());
             } finally {

@@ -13,7 +13,7 @@ public record BatchLimits(int operations, long bytes) {
 
     /** The problem of a batch above a bound; {@code outcome} says what became of it. */
     Problem exceeded(String outcome) {
-        return new Problem(Kind.BATCH_TOO_LARGE, "a batch has at most " + operations + " operations and " + bytes
-                + " bytes: " + outcome).with("operations", operations).with("bytes", bytes);
+        return new Problem(Kind.BATCH_TOO_LARGE, "a batch must have at most " + operations + " operations and " + bytes
+                + " bytes; " + outcome).with("operations", operations).with("bytes", bytes);
     }
 }

@@ -34,7 +34,7 @@ final class BatchOperationReader {
 
     /** What a line takes besides its bytes until its answer is taken: its key, its futures, or its problem. */
     private static final int LINE_OVERHEAD_BYTES = 1024;
-    private static final String REST_UNDONE = "nothing was done for this line and those behind it";
+    private static final String REST_UNDONE = "this line and all later lines were not applied";
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
     private final LineReader lines;
@@ -104,8 +104,8 @@ final class BatchOperationReader {
         try {
             if (overhead == 0) {
                 isOver = true;
-                return refusal("PUT", new Problem(Kind.NOT_APPLIED, "this node holds as many bytes for clients as its"
-                        + " memory allows: " + REST_UNDONE).with("retryable", true));
+                return refusal("PUT", new Problem(Kind.NOT_APPLIED, "this node's memory budget for client data is"
+                        + " exhausted; " + REST_UNDONE).with("retryable", true));
             }
             Reply reply = begun.get();
             over = reply.over();

@@ -70,10 +70,10 @@ final class Batches implements KeyHandlers.Handler {
                 return true;
             });
         } catch (Problem unsent) {
-            throw unsent.withDetail(unsent.getMessage() + "; the batch was applied in part or in whole")
+            throw unsent.withDetail(unsent.getMessage() + "; the batch was applied partly or completely")
                     .with("outcome", "unknown");
         } catch (InterruptedIOException e) {
-            LOG.debug("a client took too long over a batch, and its connection is closed", e);
+            LOG.debug("closing the connection of a batch that exceeded the time limit", e);
             ServedConnection.close(request);
         } finally {
             listener.ended(isComplete, batch.answered());
@@ -83,16 +83,16 @@ final class Batches implements KeyHandlers.Handler {
     private void check(HttpServletRequest request) {
         var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
         if (!ContentTypes.is(CONTENT_TYPE, request) || request.getHeader("Content-Encoding") != null) {
-            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "send \"Content-Type: " + CONTENT_TYPE + "\", a line an"
-                    + " operation, without Content-Encoding").withHeader("Accept-Post", CONTENT_TYPE);
+            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "a batch must have \"Content-Type: " + CONTENT_TYPE
+                    + "\", one operation per line, and no Content-Encoding").withHeader("Accept-Post", CONTENT_TYPE);
         }
         OF_LINES.stream().filter(name -> request.getHeader(name) != null).findFirst().ifPresent(name -> {
-            throw new Problem(Kind.BAD_REQUEST, name + " is for one operation: each line of a batch has its own, like"
-                    + " \"ifMatch\"");
+            throw new Problem(Kind.BAD_REQUEST, name + " is not supported on a batch; set it per line, with a member"
+                    + " such as \"ifMatch\"");
         });
         BodyRules.requireLength(request);
         if (request.getContentLengthLong() > limits.bytes()) {
-            throw limits.exceeded("nothing was done").with("size", request.getContentLengthLong());
+            throw limits.exceeded("no operation was applied").with("size", request.getContentLengthLong());
         }
     }
 

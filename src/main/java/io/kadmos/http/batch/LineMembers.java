@@ -39,16 +39,16 @@ final class LineMembers {
         LineMembers read = new LineMembers();
         try (JsonParser parser = json.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw bad("not a JSON object");
+                throw bad("a line must be a JSON object");
             }
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 if (read.members.put(name, member(name, parser)) != null) {
-                    throw bad("\"" + name + "\" stands there twice");
+                    throw bad("\"" + name + "\" must appear only once");
                 }
             }
             if (parser.nextToken() != null) {
-                throw bad("more than one JSON object: give each a line");
+                throw bad("a line must contain only one JSON object");
             }
             return read;
         } catch (JacksonException e) {
@@ -59,7 +59,7 @@ final class LineMembers {
     private static Object member(String name, JsonParser parser) {
         JsonToken token = parser.nextToken();
         if (token != JsonToken.VALUE_STRING && !(token == JsonToken.VALUE_NUMBER_INT && name.equals(TIME_TO_LIVE))) {
-            throw bad("\"" + name + "\" must be a text");
+            throw bad("\"" + name + "\" must be a string");
         }
         if (!name.equals(VALUE)) {
             return parser.getString();
@@ -67,7 +67,7 @@ final class LineMembers {
         try {
             return Bytes.wrap(parser.getBinaryValue(BASE64));
         } catch (JacksonException e) {
-            throw bad("\"value\" is not Base64; " + JsonInput.describeInLine(e));
+            throw bad("\"value\" must be Base64; " + JsonInput.describeInLine(e));
         }
     }
 
@@ -84,7 +84,8 @@ final class LineMembers {
     /** Requires that everything was taken. @throws Problem that names what has no meaning here */
     void requireNone() {
         if (!members.isEmpty()) {
-            throw bad("not known here: " + members.keySet().stream().sorted().collect(Collectors.joining(", ")));
+            throw bad("unknown members for this operation: "
+                    + members.keySet().stream().sorted().collect(Collectors.joining(", ")));
         }
     }
 

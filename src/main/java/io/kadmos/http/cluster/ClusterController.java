@@ -63,7 +63,7 @@ final class ClusterController {
     @Parameters("key")
     PlacementView placement(HttpServletRequest request) {
         Key key = new Query(request.getQueryString()).once("key").map(keys::of)
-                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is missing"));
+                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
         admission.enter();
         try {
             return PlacementView.of(key, operations.placement(key));

@@ -105,7 +105,7 @@ final class DamageController {
             }
         } catch (NumberFormatException _) { // answered below
         }
-        throw new Problem(Kind.BAD_REQUEST, "from is the number of a slot, 0 to " + (slots - 1));
+        throw Problem.invalid(Kind.BAD_REQUEST, "from", text, "a slot number between 0 and " + (slots - 1));
     }
 
     /** Adds the keys of a slot that have damaged copies. Returns whether all its keys were listed. */
@@ -142,8 +142,8 @@ final class DamageController {
         }
         List<Key> keys = keys(request);
         if (!confirmed.equals(clusterId)) {
-            throw new Problem(Kind.RECOVERY_REFUSED, "confirm has to be the id of this cluster: a value of which no"
-                    + " copy can be read is lost then");
+            throw new Problem(Kind.RECOVERY_REFUSED, "\"confirm\" must be the ID of this cluster; if no copy of a value"
+                    + " is readable, confirming loses the value");
         }
         Decided decided = new Decided(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
@@ -161,7 +161,7 @@ final class DamageController {
         switch (operations.giveUpDamage(key)) {
             case Read(var value) -> {
                 (value.isPresent() ? decided.kept : decided.lost).add(key.text());
-                LOG.warn("An operator gave up the damaged copies of a key: key={} value={}", key.id(),
+                LOG.warn("operator discarded the corrupt copies of a key: key={} value={}", key.id(),
                         value.isPresent() ? "kept" : "lost");
             }
             case NotApplied _ -> decided.undecided.add(key.text());

@@ -50,7 +50,7 @@ final class DamagedKeys {
     }
 
     private static Problem malformed(String cause) {
-        return new Problem(Kind.BAD_REQUEST, cause + "; the body is {\"keys\":[\"a key\"]}, with 1 to "
+        return new Problem(Kind.BAD_REQUEST, cause + "; the body must be {\"keys\":[\"a key\"]}, with 1 to "
                 + DamageController.MAX_KEYS + " keys");
     }
 }

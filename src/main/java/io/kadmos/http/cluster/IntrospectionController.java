@@ -49,7 +49,7 @@ final class IntrospectionController {
     @Parameters("key")
     ExplainView explain(HttpServletRequest request) {
         Key key = new Query(request.getQueryString()).once("key").map(keys::of)
-                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is missing"));
+                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
         return admitted(() -> ExplainView.of(key, operations.explain(key)));
     }
 
@@ -62,7 +62,7 @@ final class IntrospectionController {
         Optional<Id> ofKey = query.once("key").map(keys::of).map(Key::id);
         Optional<Id> given = query.id("id");
         if (ofKey.isPresent() == given.isPresent()) {
-            throw new Problem(Kind.BAD_REQUEST, "give either the query parameter \"key\" or \"id\"");
+            throw new Problem(Kind.BAD_REQUEST, "the query must have exactly one of the parameters \"key\" and \"id\"");
         }
         return ofKey.or(() -> given).orElseThrow();
     }

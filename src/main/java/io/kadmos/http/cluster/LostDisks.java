@@ -20,7 +20,7 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 record LostDisks(Set<Member> members) {
 
-    private static final String SHAPE = "the body is {\"lost\":[{\"node\":\"40 hex characters\","
+    private static final String SHAPE = "the body must be {\"lost\":[{\"node\":\"40 hex characters\","
             + "\"disk\":\"32 hex characters\"}]}";
 
     LostDisks {

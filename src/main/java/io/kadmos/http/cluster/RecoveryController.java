@@ -75,8 +75,8 @@ final class RecoveryController {
         Set<Member> disks = run(Set.of(), Intent.PREVIEW_GIVE_UP).missing().stream()
                 .filter(member -> member.node().equals(node)).collect(Collectors.toSet());
         if (disks.isEmpty() && intent == Intent.GIVE_UP) {
-            throw new Problem(Kind.NODE_NOT_FOUND, "no silent node is known as " + node.hex()
-                    + ": it is alive, has left, or never was a member");
+            throw new Problem(Kind.NODE_NOT_FOUND, "node " + node.hex() + " is not an unreachable member: it is alive,"
+                    + " has left, or never was a member");
         }
         RecoveryOutcome.Report report = run(disks, intent);
         return RecoveryView.of(new RecoveryOutcome.Report(report.clusterId(), List.copyOf(disks), report.losses(), 0),
@@ -87,13 +87,14 @@ final class RecoveryController {
         try {
             return Id.parse(id);
         } catch (IllegalArgumentException e) {
-            throw new Problem(Kind.BAD_REQUEST, "the id of a node has 40 hexadecimal digits");
+            throw Problem.invalid(Kind.BAD_REQUEST, "the node ID", id, "40 hexadecimal digits");
         }
     }
 
     private static boolean isConfirmed(Optional<String> confirmed, NodeStatus status) {
         if (confirmed.isPresent() && !confirmed.equals(status.clusterId().map(Id::hex))) {
-            throw new Problem(Kind.RECOVERY_REFUSED, "confirm is not the id of this cluster");
+            throw new Problem(Kind.RECOVERY_REFUSED, "\"confirm\" must be the ID of this cluster; see cluster.id in GET"
+                    + " /cluster");
         }
         return confirmed.isPresent();
     }

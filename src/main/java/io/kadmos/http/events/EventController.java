@@ -46,7 +46,8 @@ final class EventController {
     @GetMapping("/cluster/events")
     void events(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (request.getMethod().equals("HEAD")) {
-            throw new Problem(Kind.METHOD_NOT_ALLOWED, "only GET follows events").withHeader("Allow", "GET");
+            throw new Problem(Kind.METHOD_NOT_ALLOWED, "an event stream must be requested with GET")
+                    .withHeader("Allow", "GET");
         }
         EventBuffer buffer = feed.follow(ClientNetwork.of(request.getRemoteAddr()))
                 .orElseThrow(() -> new Problem(Kind.NOT_APPLIED,
@@ -59,7 +60,7 @@ final class EventController {
             EventStreamWriter.start(request, response, new EventStream(json, feed, buffer, snapshot));
             isStarted = true;
         } catch (IOException e) {
-            LOG.debug("a follower has left", e);
+            LOG.debug("subscriber disconnected", e);
         } finally {
             if (!isStarted) {
                 feed.leave(buffer);

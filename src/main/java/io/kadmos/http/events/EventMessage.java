@@ -73,9 +73,9 @@ record EventMessage(String name, Object content) {
                 new EventMessage("reconfiguration",
                         new Reconfiguration(word(reason), slots, decided, elapsed.toMillis()));
             case NodeEvent.RecordDamaged(var slot) -> trouble("damaged-record", "in slot " + slot);
-            case NodeEvent.DiskRolledBack() -> trouble("rolled-back", "the disk was put back to an earlier state");
+            case NodeEvent.DiskRolledBack() -> trouble("rolled-back", "the disk was rolled back to an earlier state");
             case NodeEvent.BugCaught(var where) -> trouble("bug", where);
-            default -> throw new IllegalArgumentException("too frequent for a follower: " + event);
+            default -> throw new IllegalArgumentException("event is too frequent for the event stream: " + event);
         };
     }
 

@@ -50,7 +50,7 @@ record FollowQuery(@Nullable Key key, String prefix, boolean hasValues, boolean 
         }
         KeyRanges ranges = KeyRanges.of(KeyRange.of(prefix, ""), readable);
         if (ranges.isEmpty()) {
-            throw new Problem(Kind.FORBIDDEN, "the token allows to read none of these keys")
+            throw new Problem(Kind.FORBIDDEN, "the token does not allow reading any of these keys")
                     .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
         }
         return new Followed.Many(ranges);
@@ -59,7 +59,7 @@ record FollowQuery(@Nullable Key key, String prefix, boolean hasValues, boolean 
     private static boolean flag(Query query, String name) {
         Optional<String> value = query.once(name);
         if (value.filter(text -> !text.isEmpty() && !text.equals("true")).isPresent()) {
-            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" stands alone or is \"true\"");
+            throw Problem.invalid(Kind.BAD_REQUEST, name, value.get(), "true or have no value");
         }
         return value.isPresent();
     }

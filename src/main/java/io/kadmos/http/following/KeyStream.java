@@ -83,7 +83,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         try {
             sendChanges(out);
         } catch (Problem e) {
-            LOG.debug("a follower may not continue: {}", e.getMessage());
+            LOG.debug("ending a change stream: {}", e.getMessage());
         }
     }
 
@@ -130,7 +130,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     /** The client may read what it could read at the beginning. @throws Problem if it may not, or may read more */
     private void requireRights() {
         if (!client.readable().equals(readable)) {
-            throw new Problem(Problem.Kind.FORBIDDEN, "its token has other rights than before");
+            throw new Problem(Problem.Kind.FORBIDDEN, "the permissions of the token have changed");
         }
     }
 

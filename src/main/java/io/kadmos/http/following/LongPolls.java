@@ -135,10 +135,11 @@ final class LongPolls implements KeyHandlers.WaitingReads {
 
     private static Duration patience(Query query) {
         if (query.once("consistency").filter("local"::equals).isPresent()) {
-            throw new Problem(Kind.BAD_REQUEST, "\"wait\" needs the majority: it goes with no \"consistency=local\"");
+            throw new Problem(Kind.BAD_REQUEST, "\"wait\" cannot be combined with \"consistency=local\"");
         }
-        return query.once("wait").flatMap(LengthOfTime::parse).filter(each -> each.compareTo(MAX) <= 0)
-                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "\"wait\" is like 500ms, 30s or 5m, at most "
-                        + MAX.toMinutes() + "m"));
+        String text = query.once("wait").orElse("");
+        return LengthOfTime.parse(text).filter(each -> each.compareTo(MAX) <= 0)
+                .orElseThrow(() -> Problem.invalid(Kind.BAD_REQUEST, "wait", text,
+                        "a duration such as 500ms, 30s or 5m, and at most " + MAX.toMinutes() + "m"));
     }
 }

@@ -44,7 +44,8 @@ final class Streams implements KeyHandlers.Handler {
     public void answer(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         if (request.getMethod().equals("HEAD")) {
-            throw new Problem(Kind.METHOD_NOT_ALLOWED, "only GET follows keys").withHeader("Allow", "GET");
+            throw new Problem(Kind.METHOD_NOT_ALLOWED, "a change stream must be requested with GET")
+                    .withHeader("Allow", "GET");
         }
         FollowQuery query = FollowQuery.parse(request, keys);
         KeyAccess.Client client = access.of(request);

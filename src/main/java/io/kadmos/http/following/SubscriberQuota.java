@@ -60,7 +60,7 @@ public final class SubscriberQuota implements SmartLifecycle {
 
     /** The problem of a client for which there is no place. */
     static Problem tooMany() {
-        return new Problem(Kind.NOT_APPLIED, "too many followers on this node; see kadmos.http.max-followers and the"
+        return new Problem(Kind.NOT_APPLIED, "too many subscribers on this node; see kadmos.http.max-followers and the"
                 + " heap size").withHeader("Retry-After", "10").with("retryable", true);
     }
 

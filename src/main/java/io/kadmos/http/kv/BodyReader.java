@@ -55,7 +55,7 @@ public final class BodyReader {
         } catch (SocketTimeoutException e) {
             throw tooSlow();
         } catch (IOException e) {
-            throw new Problem(Kind.BAD_REQUEST, "the body is broken");
+            throw new Problem(Kind.BAD_REQUEST, "the request body is truncated or malformed");
         } finally {
             if (!complete) {
                 body.discard();
@@ -76,10 +76,11 @@ public final class BodyReader {
 
     /** The problem of a value with more bytes than it may have. */
     public static Problem tooLarge(int maxBytes) {
-        return new Problem(Kind.VALUE_TOO_LARGE, "a value has at most " + maxBytes + " bytes").with("limit", maxBytes);
+        return new Problem(Kind.VALUE_TOO_LARGE, "a value must be at most " + maxBytes + " bytes").with("limit",
+                maxBytes);
     }
 
     private static Problem tooSlow() {
-        return new Problem(Kind.BAD_REQUEST, "a body must be complete within " + TIMEOUT.toSeconds() + " seconds");
+        return new Problem(Kind.BAD_REQUEST, "the request body must arrive within " + TIMEOUT.toSeconds() + " seconds");
     }
 }

@@ -24,8 +24,8 @@ public final class BodyRules {
      */
     public static void requireLength(HttpServletRequest request) {
         if ("HTTP/1.0".equals(request.getProtocol()) && request.getHeader("Content-Length") == null) {
-            throw new Problem(Kind.LENGTH_REQUIRED, "a request of HTTP/1.0 needs the header Content-Length, 0 for no"
-                    + " body").withHeader("Connection", "close");
+            throw new Problem(Kind.LENGTH_REQUIRED, "an HTTP/1.0 request must have a Content-Length header; send 0 if"
+                    + " there is no body").withHeader("Connection", "close");
         }
     }
 
@@ -51,8 +51,8 @@ public final class BodyRules {
         String type = request.getContentType();
         String essence = type == null ? "" : ContentTypes.essence(type);
         if (OF_FORMS.contains(essence)) {
-            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "send \"Content-Type: " + wanted + "\": a form of any web"
-                    + " page can send " + essence);
+            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "a request from a browser must have \"Content-Type: "
+                    + wanted + "\", because a form on any web page can send " + essence);
         }
     }
 }

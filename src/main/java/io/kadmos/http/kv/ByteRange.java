@@ -45,7 +45,8 @@ record ByteRange(int start, int end) {
 
     private static ByteRange satisfiable(long start, long end, int length) {
         if (start >= length) {
-            throw new Problem(Kind.RANGE_NOT_SATISFIABLE, "the value has " + length + " bytes")
+            throw new Problem(Kind.RANGE_NOT_SATISFIABLE, "the range must start within the value, which has " + length
+                    + " bytes")
                     .withHeader("Content-Range", "bytes */" + length);
         }
         return new ByteRange((int) start, (int) Math.min(end, length));

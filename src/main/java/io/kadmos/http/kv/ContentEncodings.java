@@ -38,8 +38,8 @@ public final class ContentEncodings {
     /** The same text. @throws Problem if it is malformed or too long */
     public static String checked(String encoding) {
         if (!isValid(encoding)) {
-            throw new Problem(Kind.BAD_REQUEST, "Content-Encoding must be codings like gzip, separated by commas, of at"
-                    + " most " + Body.MAX_CONTENT_ENCODING + " bytes together");
+            throw new Problem(Kind.BAD_REQUEST, "Content-Encoding must be a comma-separated list of codings, such as"
+                    + " gzip, of at most " + Body.MAX_CONTENT_ENCODING + " bytes");
         }
         return encoding;
     }

@@ -44,7 +44,7 @@ public final class KeyPath {
 
     private Key key(byte[] utf8) {
         if (utf8.length == 0 || utf8.length > maxBytes) {
-            throw bad("a key has 1 to " + maxBytes + " bytes, this one has " + utf8.length);
+            throw bad("a key must be 1 to " + maxBytes + " bytes long, but has " + utf8.length + " bytes");
         }
         try {
             Key key = Key.ofUtf8(utf8);
@@ -81,7 +81,7 @@ public final class KeyPath {
             } else if (c < 0x100) {
                 decoded[length++] = (byte) c;
             } else {
-                throw bad("a character that no request line can carry");
+                throw bad("non-ASCII characters in a key must be percent-encoded as UTF-8");
             }
         }
         return Arrays.copyOf(decoded, length);

@@ -99,7 +99,8 @@ public final class KeyValueServlet extends HttpServlet {
 
     /** The problem of every other method. */
     public static Problem notAllowed() {
-        return new Problem(Kind.METHOD_NOT_ALLOWED, "allowed are " + METHODS).withHeader("Allow", METHODS);
+        return new Problem(Kind.METHOD_NOT_ALLOWED, "the method must be one of " + METHODS).withHeader("Allow",
+                METHODS);
     }
 
     /** Changes, many keys, or the value of one. */
@@ -176,7 +177,8 @@ public final class KeyValueServlet extends HttpServlet {
         if (Stream.of(add, append, touch).flatMap(Optional::stream).count() != 1
                 || append.or(() -> touch).filter(text -> !text.isEmpty()).isPresent()
                 || (touch.isPresent() && query.once("ttl").isEmpty())) {
-            throw new Problem(Kind.BAD_REQUEST, "POST changes a key by ?add=5, ?append or ?touch&ttl=30s; PUT sets it");
+            throw new Problem(Kind.BAD_REQUEST, "POST on a key must have exactly one of ?add=5, ?append and"
+                    + " ?touch&ttl=30s; use PUT to set a value");
         }
         if (query.once("initialTtl").isPresent() && query.once("ttl").isPresent()) {
             throw new Problem(Kind.BAD_REQUEST, "\"initialTtl\" cannot be combined with \"ttl\" or \"touch\"");
@@ -202,7 +204,8 @@ public final class KeyValueServlet extends HttpServlet {
         Key key = keys.parse(request.getRequestURI());
         var _ = query(request, PARAMETERS_OF_VALUES);
         if (!ContentTypes.is(MergePatch.CONTENT_TYPE, request)) {
-            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "send \"Content-Type: " + MergePatch.CONTENT_TYPE + "\"")
+            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "PATCH must have \"Content-Type: " + MergePatch.CONTENT_TYPE
+                    + "\"")
                     .withHeader("Accept-Patch", MergePatch.CONTENT_TYPE);
         }
         BodyRules.requireLength(request);
@@ -273,7 +276,8 @@ public final class KeyValueServlet extends HttpServlet {
         }
         Conditions conditions = EntityTags.conditions(request);
         if (conditions.ifMatch() == null && request.getHeader("If-Unmodified-Since") != null) {
-            throw new Problem(Kind.BAD_REQUEST, "If-Unmodified-Since is too coarse for a write: use If-Match");
+            throw new Problem(Kind.BAD_REQUEST, "If-Unmodified-Since is not supported on writes because dates are too"
+                    + " coarse; use If-Match");
         }
         return conditions;
     }

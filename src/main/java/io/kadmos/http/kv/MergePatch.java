@@ -24,13 +24,13 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
     static final int MAX_BYTES = 64 << 10;
 
     /** What patch and value have to be, for a client that is told that one of them is not. */
-    static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH
-            + " levels deep, in which no object has a member twice";
+    static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH + " levels deep, without duplicate"
+            + " members";
 
     /** Parses a patch of values of at most so many bytes. @throws Problem if it is too large, or not JSON */
     static MergePatch parse(Bytes body, int maxValueBytes) {
         if (body.length() > MAX_BYTES) {
-            throw new Problem(Kind.VALUE_TOO_LARGE, "a patch has at most " + MAX_BYTES + " bytes")
+            throw new Problem(Kind.VALUE_TOO_LARGE, "a patch must be at most " + MAX_BYTES + " bytes")
                     .with("limit", MAX_BYTES);
         }
         return new MergePatch(LiteralJson.read(body), maxValueBytes);

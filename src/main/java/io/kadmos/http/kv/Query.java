@@ -26,7 +26,7 @@ public record Query(@Nullable String raw) {
             if (name(pair).equals(name)) {
                 int equals = pair.indexOf('=');
                 if (found != null) {
-                    throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" is given twice");
+                    throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" must appear only once");
                 }
                 found = equals < 0 ? "" : decode(pair.substring(equals + 1));
             }
@@ -52,7 +52,8 @@ public record Query(@Nullable String raw) {
         return switch (once(name).orElse("false")) {
             case "", "true" -> true;
             case "false" -> false;
-            default -> throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must be true, false or have no value");
+            default -> throw Problem.invalid(Kind.BAD_REQUEST, name, once(name).orElseThrow(), "true, false or have"
+                    + " no value");
         };
     }
 
@@ -61,7 +62,8 @@ public record Query(@Nullable String raw) {
         return switch (once("consistency").orElse("linearizable")) {
             case "linearizable" -> Consistency.LINEARIZABLE;
             case "local" -> Consistency.LOCAL;
-            default -> throw new Problem(Kind.BAD_REQUEST, "consistency must be linearizable or local");
+            default -> throw Problem.invalid(Kind.BAD_REQUEST, "consistency", once("consistency").orElseThrow(),
+                    "linearizable or local");
         };
     }
 
@@ -77,7 +79,7 @@ public record Query(@Nullable String raw) {
     public String partOfKey(String name) {
         String text = atMostAKey(name);
         if (text.chars().anyMatch(Character::isISOControl)) {
-            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" has a control character, as no key has");
+            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must not contain control characters");
         }
         return text;
     }
@@ -86,7 +88,7 @@ public record Query(@Nullable String raw) {
     public String atMostAKey(String name) {
         String text = once(name).orElse("");
         if (text.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BYTES) {
-            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" is longer than any key: " + Key.MAX_BYTES + " bytes");
+            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must be at most " + Key.MAX_BYTES + " bytes");
         }
         return text;
     }
@@ -97,7 +99,7 @@ public record Query(@Nullable String raw) {
             try {
                 return Id.parse(text);
             } catch (IllegalArgumentException e) {
-                throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" has 40 hexadecimal digits");
+                throw Problem.invalid(Kind.BAD_REQUEST, name, text, "40 hexadecimal digits");
             }
         });
     }

@@ -48,13 +48,13 @@ public record Results(int maxValueBytes) {
     /** Why a value cannot be changed in this way. */
     private Problem refused(Reason reason) {
         return switch ((Update.Cause) reason) {
-            case ABSENT -> new Problem(Kind.NOT_FOUND, "there is nothing to change: PUT it first");
-            case TOO_LARGE -> new Problem(Kind.VALUE_TOO_LARGE, "the value would have more than "
-                    + maxValueBytes + " bytes").with("limit", maxValueBytes);
-            case NOT_A_NUMBER -> unsuitable("it is not a decimal integer of up to 64 bits");
-            case OVERFLOW -> unsuitable("the sum has more than 64 bits");
-            case OTHER_ENCODING -> unsuitable("it has another Content-Encoding than these bytes");
-            case NOT_JSON -> unsuitable("it is not " + MergePatch.FORM);
+            case ABSENT -> new Problem(Kind.NOT_FOUND, "the key does not exist; create it with PUT first");
+            case TOO_LARGE -> new Problem(Kind.VALUE_TOO_LARGE, "the resulting value must be at most " + maxValueBytes
+                    + " bytes").with("limit", maxValueBytes);
+            case NOT_A_NUMBER -> unsuitable("the stored value must be a signed 64-bit decimal integer");
+            case OVERFLOW -> unsuitable("the sum must fit in a signed 64-bit integer");
+            case OTHER_ENCODING -> unsuitable("the request must have the same Content-Encoding as the stored value");
+            case NOT_JSON -> unsuitable("the stored value must be " + MergePatch.FORM);
         };
     }
 
@@ -64,7 +64,7 @@ public record Results(int maxValueBytes) {
 
     private static Problem notFound(Consistency consistency) {
         return new Problem(Kind.NOT_FOUND, consistency == Consistency.LOCAL
-                ? "one replica says so; it may be behind the others"
-                : "a majority of its replicas says so");
+                ? "the key was not found on one replica, which may be stale"
+                : "a majority of the replicas confirmed that the key does not exist");
     }
 }

@@ -17,10 +17,10 @@ public final class TimeToLive {
 
     /** The time that a text tells. @throws Problem if it is malformed or out of range */
     public static Duration parse(String text) {
-        Duration duration = LengthOfTime.parse(text).orElseThrow(() -> new Problem(Kind.BAD_TTL,
-                "ttl must be like 500ms, 30s, 5m, 24h, 7d, PT30S, or whole seconds"));
+        Duration duration = LengthOfTime.parse(text).orElseThrow(() -> Problem.invalid(Kind.BAD_TTL, "ttl", text,
+                "a duration such as 500ms, 30s, 5m, 24h, 7d or PT30S, or a number of seconds"));
         if (duration.compareTo(MIN) < 0 || duration.compareTo(MAX) > 0) {
-            throw new Problem(Kind.BAD_TTL, "ttl must be greater than 0 and at most 10 years");
+            throw Problem.invalid(Kind.BAD_TTL, "ttl", text, "between 1 ms and 10 years");
         }
         return duration;
     }

@@ -30,7 +30,8 @@ sealed interface Update extends Function
             try {
                 return new Add(number(text));
             } catch (NumberFormatException e) {
-                throw new Problem(Kind.BAD_REQUEST, "add is a decimal integer of up to 64 bits, like 1 or -5");
+                throw Problem.invalid(Kind.BAD_REQUEST, "add", text, "a signed 64-bit decimal integer, such as"
+                        + " 1 or -5");
             }
         }
 

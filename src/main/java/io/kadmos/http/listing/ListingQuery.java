@@ -34,7 +34,7 @@ record ListingQuery(KeyRange range, int limit) {
                 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         int limit = isNumber ? Integer.parseInt(text) : 0;
         if (limit < 1 || limit > most) {
-            throw new Problem(Kind.BAD_REQUEST, "\"limit\" is 1 to " + most);
+            throw Problem.invalid(Kind.BAD_REQUEST, "limit", text, "between 1 and " + most);
         }
         return limit;
     }

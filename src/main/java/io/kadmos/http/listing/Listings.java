@@ -83,7 +83,8 @@ public final class Listings implements KeyHandlers.Handler {
                 streams.release();
             }
         } else {
-            throw new Problem(Kind.NOT_APPLIED, "this node streams " + MAX_STREAMS + " listings already: ask for pages")
+            throw new Problem(Kind.NOT_APPLIED, "this node is already streaming " + MAX_STREAMS + " listings; request"
+                    + " pages instead")
                     .withHeader("Retry-After", "10");
         }
     }

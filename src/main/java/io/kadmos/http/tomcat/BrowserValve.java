@@ -61,8 +61,8 @@ final class BrowserValve extends ValveBase {
                     + " add the name to kadmos.http.allowed-hosts, or make the proxy send \"Host: localhost\""),
                     request, response);
         } else if (sender.foreign() && allowed == null && !isLinkToPages(request)) {
-            problems.write(new Problem(Kind.FORBIDDEN, "a browser says that a page of another origin sends this: the"
-                    + " setting kadmos.http.allowed-origins has the origins that may"), request, response);
+            problems.write(new Problem(Kind.FORBIDDEN, "cross-origin requests are not allowed from this origin; add the"
+                    + " origin to kadmos.http.allowed-origins"), request, response);
         } else if (allowed != null && isPreflight(request)) {
             answerPreflight(request, response);
         } else {

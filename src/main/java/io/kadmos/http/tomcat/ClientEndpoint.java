@@ -62,7 +62,7 @@ final class ClientEndpoint extends NioEndpoint {
     protected boolean setSocketOptions(SocketChannel socket) {
         ByteBuffer network = networkOf(socket);
         if (isFull() && !hasMadeRoom(network)) {
-            LOG.debug("a connection was refused: connections={} network={}", accepted.count(), network);
+            LOG.debug("connection rejected: connections={} network={}", accepted.count(), network);
             refuse(socket);
             destroySocket(socket); // the caller closes connections that it knows, and never knew this one
             return false;
@@ -83,7 +83,8 @@ final class ClientEndpoint extends NioEndpoint {
                     && waiting.isHeadOlderThan(nowNanos, headNanos);
             if (isSlowHead || (nowNanos - sinceNanos > headNanos
                     && !connection.getSocket().isHandshakeComplete())) {
-                LOG.debug("a connection was closed, its head took too long: {}", connection.getRemoteAddr());
+                LOG.debug("connection closed because the request headers timed out: address={}",
+                        connection.getRemoteAddr());
                 processSocket(connection, SocketEvent.ERROR, true);
             }
         });
@@ -128,7 +129,7 @@ final class ClientEndpoint extends NioEndpoint {
                 .filter(each -> lastHeard(each) < before && isOf(giving, each) && isAwaited(each))
                 .min(Comparator.comparingLong(ClientEndpoint::lastHeard));
         silent.ifPresent(each -> {
-            LOG.debug("a connection gave way to a new one, its client was silent: {}", each.getRemoteAddr());
+            LOG.debug("idle connection evicted: address={}", each.getRemoteAddr());
             close(each);
         });
         inVain = silent.isEmpty() ? new Search(giving, reclaims, nowNanos) : null;
@@ -168,7 +169,7 @@ final class ClientEndpoint extends NioEndpoint {
         try {
             socket.write(ByteBuffer.wrap(REFUSAL)); // a new connection takes it at once
         } catch (IOException e) {
-            LOG.debug("a refused connection has gone", e);
+            LOG.debug("rejected connection was already closed", e);
         }
     }
 
@@ -184,7 +185,7 @@ final class ClientEndpoint extends NioEndpoint {
     }
 
     private static byte[] refusal() {
-        String body = "{\"type\":\"/problems/not-applied\",\"title\":\"Nothing was or will be applied\",\"status\":503,"
+        String body = "{\"type\":\"/problems/not-applied\",\"title\":\"The request was not applied\",\"status\":503,"
                 + "\"detail\":\"this node has reached its connection limit; see server.tomcat.max-connections,"
                 + " the heap size and kadmos.http.share-per-address\",\"retryable\":true}";
         return ("HTTP/1.1 503 \r\nRetry-After: 1\r\nConnection: close\r\nContent-Type: application/problem+json\r\n"

@@ -56,7 +56,7 @@ final class ConnectionWatch {
             } catch (InterruptedException e) {
                 return; // closed
             } catch (RuntimeException e) { // the edge of the thread: the watch must go on
-                LOG.error("the watch over connections threw", e);
+                LOG.error("connection timeout check failed", e);
             }
         }
     }
@@ -65,7 +65,7 @@ final class ConnectionWatch {
         endpoint.endLate(nowNanos, Duration.ofMillis(endpoint.getConnectionTimeout()).toNanos());
         for (WatchedConnection each : endpoint.serving().values()) {
             if (each.isBodyOlderThan(nowNanos, BODY_NANOS) || each.isAnswerOlderThan(nowNanos, ANSWER_NANOS)) {
-                LOG.debug("a connection was cut: its body or answer took too long");
+                LOG.debug("connection closed because the request body or the response timed out");
                 each.cut();
             }
         }

@@ -21,8 +21,8 @@ final class HeadRefusal {
     private static final String TOO_LARGE = StringManager.getManager("org.apache.coyote.http11")
             .getString("iib.requestheadertoolarge.error");
 
-    private static final String ENCODE = "a path and a query consist of visible ASCII characters: the client has to"
-            + " percent-encode all others as UTF-8, like stra%C3%9Fe for stra\u00dfe, a space as %20, and # as %23";
+    private static final String ENCODE = "the path and query must consist of visible ASCII characters; percent-encode"
+            + " all others as UTF-8, such as stra%C3%9Fe for stra\u00dfe, %20 for a space and %23 for #";
 
     private HeadRefusal() {}
 
@@ -33,7 +33,8 @@ final class HeadRefusal {
             return version();
         }
         if (head.getMethod() == null) {
-            return bad("a request begins with its method, a path and HTTP/1.1, like: GET /kv/a HTTP/1.1");
+            return bad("the request line must consist of a method, a path and the HTTP version, such as: GET /kv/a"
+                    + " HTTP/1.1");
         }
         boolean tooLarge = head.getResponse().getStatus() == HttpServletResponse.SC_REQUEST_URI_TOO_LONG
                 || TOO_LARGE.equals(failure.getMessage());
@@ -44,13 +45,13 @@ final class HeadRefusal {
             return headersTooLarge(protocol);
         }
         if (head.protocol().isNull()) {
-            return bad("the first line ends with HTTP/1.1 behind the path: a space in the path has to be"
-                    + " percent-encoded, as %20");
+            return bad("the request line must end with HTTP/1.1 after the path; a space in the path must be"
+                    + " percent-encoded as %20");
         }
         return bad(isHostMalformed(head)
-                ? "the header Host has a name of letters, digits, hyphens and dots, or an address, and the port: an"
-                        + " underscore, as in names of containers, is not allowed in a host name"
-                : "a header is a line of a name, a colon and a value, without control characters");
+                ? "the Host header must be an IP address or a name of letters, digits, hyphens and dots, with an"
+                        + " optional port; an underscore, as in some container names, is not allowed"
+                : "each header line must consist of a name, a colon and a value, without control characters");
     }
 
     private static boolean isHostMalformed(Request head) {
@@ -64,21 +65,22 @@ final class HeadRefusal {
 
     /** The problem of a connection on which the client speaks HTTP/0.9 or HTTP/2. */
     static Problem version() {
-        return bad("this port speaks HTTP/1.1 and HTTP/1.0: the first line of a request ends with its version, like:"
+        return bad("this port supports only HTTP/1.1 and HTTP/1.0; the request line must end with the version, such as:"
                 + " GET /kv/a HTTP/1.1");
     }
 
     private static Problem tooLong(AbstractHttp11Protocol<?> protocol) {
         int limit = protocol.getMaxHttpRequestHeaderSize();
-        return new Problem(Kind.URI_TOO_LONG, "the first line and the headers of a request have at most " + limit
-                + " bytes together (server.max-http-request-header-size)").with("limit", limit);
+        return new Problem(Kind.URI_TOO_LONG, "the request line and headers together must be at most " + limit
+                + " bytes (server.max-http-request-header-size)").with("limit", limit);
     }
 
     private static Problem headersTooLarge(AbstractHttp11Protocol<?> protocol) {
         int bytes = protocol.getMaxHttpRequestHeaderSize();
         int headers = protocol.getMaxHeaderCount();
-        return new Problem(Kind.HEADERS_TOO_LARGE, "a request has at most " + headers + " headers, and " + bytes
-                + " bytes of headers with its first line (server.max-http-request-header-size)")
+        return new Problem(Kind.HEADERS_TOO_LARGE, "a request must have at most " + headers + " headers, and the"
+                + " request line and headers together must be at most " + bytes
+                + " bytes (server.max-http-request-header-size)")
                 .with("limit", bytes).with("limitHeaders", headers);
     }
 

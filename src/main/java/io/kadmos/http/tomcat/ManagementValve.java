@@ -48,10 +48,11 @@ final class ManagementValve extends ValveBase {
             }
             getNext().invoke(request, response);
         } else if (!served.matcher(request.getRequestURI()).matches()) {
-            problems.write(new Problem(Kind.UNKNOWN_PATH, "this port serves " + paths), request, response);
+            problems.write(new Problem(Kind.UNKNOWN_PATH, "no such path; the management port serves " + paths),
+                    request, response);
         } else if (!hasReadableQuery(request)) {
-            problems.write(new Problem(Kind.BAD_REQUEST, "the query is malformed: behind % there must be two"
-                    + " hexadecimal digits, and what is encoded must be UTF-8"), request, response);
+            problems.write(new Problem(Kind.BAD_REQUEST, "the query is malformed: % must be followed by two hexadecimal"
+                    + " digits, and the encoded bytes must be UTF-8"), request, response);
         } else {
             getNext().invoke(request, response);
         }

@@ -19,10 +19,10 @@ import io.kadmos.http.problem.Problem.Kind;
 final class RequestRefusal {
 
     private static final String DIGITS = "[0-9]{1,18}";
-    private static final String MALFORMED_PATH = "the path is malformed: behind % there must be two hexadecimal digits,"
-            + " what is encoded must be UTF-8, and no segment may be . or ..";
-    private static final String AMBIGUOUS_PATH = "outside of /kv/ a path has names of letters, digits and - . _ ~ only,"
-            + " none of them encoded or empty or with parameters";
+    private static final String MALFORMED_PATH = "the path is malformed: % must be followed by two hexadecimal digits,"
+            + " the encoded bytes must be UTF-8, and no segment may be . or ..";
+    private static final String AMBIGUOUS_PATH = "outside /kv/, path segments must consist of letters, digits and - . _"
+            + " ~ only, and must not be empty, percent-encoded or have parameters";
     private static final String METHODS = "GET, HEAD, PUT, POST, DELETE";
 
     private RequestRefusal() {}
@@ -31,14 +31,15 @@ final class RequestRefusal {
     static Problem of(HttpServletRequest request, int status) {
         return switch (status) {
             case 400 -> Problem.ofStatus(status, badRequest(request));
-            case 406 -> Problem.ofStatus(status, "there is no answer in any form that the header Accept names");
-            case 415 -> Problem.ofStatus(status, "this path reads no body of this Content-Type");
-            case 417 -> Problem.ofStatus(status, "the only expectation that can be met is 100-continue")
+            case 406 -> Problem.ofStatus(status, "this path cannot return any media type in the Accept header");
+            case 415 -> Problem.ofStatus(status, "this path does not support the Content-Type of the request");
+            case 417 -> Problem.ofStatus(status, "the Expect header must be 100-continue")
                     .withHeader("Connection", "close");
             case 501 -> "CONNECT".equals(request.getMethod())
-                    ? new Problem(Kind.METHOD_NOT_ALLOWED, "this node is no proxy").withHeader("Allow", METHODS)
+                    ? new Problem(Kind.METHOD_NOT_ALLOWED, "CONNECT is not supported; this node is not a proxy")
+                            .withHeader("Allow", METHODS)
                             .withHeader("Connection", "close")
-                    : Problem.ofStatus(status, "the only transfer coding that can be read is chunked");
+                    : Problem.ofStatus(status, "Transfer-Encoding must be chunked");
             default -> Problem.ofStatus(status);
         };
     }
@@ -82,19 +83,19 @@ final class RequestRefusal {
             return "the query must be valid UTF-8, percent-encoded";
         }
         if (request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) instanceof BadRequestException) {
-            return "the chunks of the body, or what follows them, are malformed";
+            return "the chunks or trailers of the request body are malformed";
         }
         boolean needsHost = !"HTTP/1.0".equals(request.getProtocol());
         int hosts = all(request, "Host").size();
         if (hosts > 1 || (needsHost && hosts == 0)) {
-            return "a request has exactly one header Host, the host and port of its URL";
+            return "the request must have exactly one Host header, with the host and port of its URL";
         }
         if (all(request, "Content-Length").stream().anyMatch(each -> !each.matches(DIGITS))
                 || all(request, "Content-Length").size() > 1) {
-            return "a request has at most one header Content-Length, with the number of bytes of its body";
+            return "the request must have at most one Content-Length header, with the size of the body in bytes";
         }
         if (request.getHeader("Transfer-Encoding") != null) {
-            return "the header Transfer-Encoding may be chunked, once, in HTTP/1.1";
+            return "Transfer-Encoding must be chunked, must appear only once, and requires HTTP/1.1";
         }
         if (target == null || !target.startsWith("/")) {
             return "the path must begin with /";
@@ -102,7 +103,7 @@ final class RequestRefusal {
         if (target.indexOf('%') >= 0) {
             return MALFORMED_PATH;
         }
-        return "the header Host is malformed, or another host than that of the URL in the first line";
+        return "the Host header must be well-formed and match the host in the request line";
     }
 
     private static List<String> all(HttpServletRequest request, String header) {

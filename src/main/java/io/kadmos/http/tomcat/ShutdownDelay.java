@@ -89,8 +89,7 @@ public final class ShutdownDelay
         }
         Duration left = delay.minusNanos(System.nanoTime() - endingSinceNanos);
         if (left.isPositive()) {
-            LOG.info("this node is ending: it takes requests for {} ms more, and closes every connection behind its"
-                    + " answer", left.toMillis());
+            LOG.info("shutting down: serving requests for another {} ms with \"Connection: close\"", left.toMillis());
             sleep(left);
         }
     }

@@ -66,7 +66,7 @@ final class StrictHttp11Processor extends WatchedConnection {
         try {
             answer(problem);
         } catch (IOException e) {
-            LOG.debug("a client left before it was told what is wrong with its request", e);
+            LOG.debug("client disconnected before the error response was sent", e);
         }
         getAdapter().log(request, response, 0);
         setErrorState(ErrorState.CLOSE_NOW, null);

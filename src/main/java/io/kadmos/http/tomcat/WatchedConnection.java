@@ -180,7 +180,7 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException e) {
-            LOG.debug("a connection was closed before it was cut: {}", e.getMessage());
+            LOG.debug("connection was closed before it could be reset: {}", e.getMessage());
         }
     }
 }

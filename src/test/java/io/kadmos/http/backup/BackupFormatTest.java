@@ -104,7 +104,7 @@ final class BackupFormatTest {
     void refusesAValueThatIsTooLarge() {
         Body body = new Body("a/b", Bytes.wrap(new byte[MAX_VALUE_BYTES + 1]));
         byte[] line = format.entry(Key.of("k"), new Value(new Version(1, 2), body, null));
-        assertThatThrownBy(() -> parse(line)).hasMessage("a value has at most 1000 bytes");
+        assertThatThrownBy(() -> parse(line)).hasMessage("a value must be at most 1000 bytes");
     }
 
     @Test
@@ -146,7 +146,7 @@ final class BackupFormatTest {
             }
         };
         assertThatThrownBy(new BackupReader(dribble, format, now::get)::next)
-                .hasMessage("line 1: it took more than 30 seconds to arrive");
+                .hasMessage("line 1: a line must arrive within 30 seconds");
     }
 
     private BackupReader reader(String text) {

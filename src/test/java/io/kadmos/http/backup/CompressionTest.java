@@ -70,7 +70,7 @@ final class CompressionTest {
     @Test
     void refusesWhatIsNotGzipOrCutOff() throws IOException {
         assertThatThrownBy(() -> Compression.plain(body("gzip", "{\"kadmos\":1}".getBytes(UTF_8))))
-                .isInstanceOf(Problem.class).hasMessage("the body is not gzip");
+                .isInstanceOf(Problem.class).hasMessageContaining("the body is not valid gzip");
         byte[] whole = gzip("{\"keys\":1}\n{\"keys\":2}");
         byte[] half = Arrays.copyOf(whole, whole.length - 8);
         assertThatThrownBy(() -> Compression.plain(body("gzip", half)).readAllBytes()).isInstanceOf(EOFException.class);
@@ -107,7 +107,7 @@ final class CompressionTest {
                 new BackupFormat(JsonMapper.builder().build(),
                         new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100)));
         assertThat(reader.next()).isEqualTo(new End(7));
-        assertThatThrownBy(reader::next).hasMessage("line 2: the stream broke off");
+        assertThatThrownBy(reader::next).hasMessage("line 2: the request body is truncated");
     }
 
     private static MockHttpServletRequest with(String header, String value) {

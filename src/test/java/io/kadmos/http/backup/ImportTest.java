@@ -64,7 +64,7 @@ final class ImportTest {
     void refusesAnExpiryThatNoWriteMakes(String expiry) {
         assertThatThrownBy(() -> running(this::write, Duration.ZERO).read(
                 lines(HEADER + entry("a", ",\"expiresAt\":\"" + expiry + "\"") + "{\"keys\":1}\n"), _ -> {}))
-                .isInstanceOf(Problem.class).hasMessageContaining("line 2").hasMessageContaining("10 years ahead");
+                .isInstanceOf(Problem.class).hasMessageContaining("line 2").hasMessageContaining("at most 10 years");
         assertThat(written).isEmpty();
     }
 
@@ -114,7 +114,7 @@ final class ImportTest {
                 _ -> {});
         assertTally(running, 1, 1, 1);
         assertThat(running.tally().firstFailure())
-                .hasValueSatisfying(why -> assertThat(why).contains("too little room"));
+                .hasValueSatisfying(why -> assertThat(why).contains("too little free disk space"));
     }
 
     @Test
@@ -128,10 +128,11 @@ final class ImportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"'' | line 1: a backup must begin with its header",
-            "k | line 1: a backup must begin with its header", "h | line 2: the backup is cut off behind 0 keys",
-            "hk | line 3: the backup is cut off behind 1 keys", "hkx | line 3: invalid JSON at column",
-            "hkh | line 3: a second header", "hk2 | line 3: the end of a backup of 2 keys, behind 1",
-            "hk1k | line 4: something behind the end of the backup",
+            "k | line 1: a backup must begin with its header", "h | line 2: the backup is truncated after 0 keys",
+            "hk | line 3: the backup is truncated after 1 keys", "hkx | line 3: invalid JSON at column",
+            "hkh | line 3: a backup must have only one header", "hk2 | line 3: the last line says that the backup has 2"
+                    + " keys, but it has 1",
+            "hk1k | line 4: nothing must follow the last line of a backup",
             "hkb | line 3: the export failed here: no majority"})
     void tellsWhichLineIsWrong(String shape, String problem) {
         String text = shape.chars().mapToObj(c -> switch (c) {

@@ -52,7 +52,7 @@ final class BodyReaderTest {
                 return MIB;
             }
         };
-        assertThatThrownBy(() -> reader.read(request)).hasMessage("the body is broken");
+        assertThatThrownBy(() -> reader.read(request)).hasMessage("the request body is truncated or malformed");
         assertThat(admission.bytes()).isZero();
     }
 

@@ -51,6 +51,6 @@ final class QueryTest {
         assertThat(new Query("node=" + id.hex()).id("node")).contains(id);
         assertThat(new Query("key=a").id("node")).isEmpty();
         assertThatThrownBy(() -> new Query("node=abc").id("node")).isInstanceOf(Problem.class)
-                .hasMessageContaining("\"node\" has 40 hexadecimal digits");
+                .hasMessageContaining("for node: must be 40 hexadecimal digits");
     }
 }

@@ -72,7 +72,7 @@ final class UpdateIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-            "9223372036854775807 | add=1  | the sum has more than 64 bits",
+            "9223372036854775807 | add=1  | the sum must fit in a signed 64-bit integer",
             "blue                | add=1  | not a decimal integer",
             "1.5                 | add=1  | not a decimal integer"})
     void refusesWhatIsNoNumber(String value, String change, String why) {

@@ -77,8 +77,8 @@ final class TomcatInternalsIT {
         String large = "a".repeat(16 << 10);
         assertThat(exchange("GET /" + large + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 414");
         assertThat(exchange("GET / HTTP/1.1\r\nName: " + large + "\r\n\r\n")).startsWith("HTTP/1.1 431");
-        assertThat(exchange("GET /\r\n")).startsWith("HTTP/1.1 400").contains("this port speaks HTTP/1.1");
-        assertThat(exchange("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).contains("this port speaks HTTP/1.1");
+        assertThat(exchange("GET /\r\n")).startsWith("HTTP/1.1 400").contains("supports only HTTP/1.1");
+        assertThat(exchange("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")).contains("supports only HTTP/1.1");
     }
 
     @Test
