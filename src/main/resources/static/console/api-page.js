@@ -1,4 +1,4 @@
-// A page to try the HTTP interface, made from the document that the node serves.
+// The API explorer, generated from the node's OpenAPI document.
 
 import { get, pathOf, send } from './api.js';
 import { make, wireAccess } from './page.js';
@@ -6,7 +6,7 @@ import { wireTheme } from './theme.js';
 
 const MAX_SHOWN = 20000;
 
-/** Follows a reference inside the document. */
+/** Resolves a $ref within the document. */
 function resolve(document, item) {
   return item.$ref ? item.$ref.slice(2).split('/').reduce((at, part) => at[part], document) : item;
 }
@@ -65,11 +65,11 @@ async function attempt(method, path, fields, body, answer) {
     answer.textContent = `${head}\n\n`;
     await show(response, answer);
   } catch (problem) {
-    answer.textContent = `no answer: ${problem.message}`;
+    answer.textContent = `no response: ${problem.message}`;
   }
 }
 
-/** Shows an answer as it comes, up to a bound: events and backups have no end that is worth waiting for. */
+/** Streams a response into the page, up to a limit, because event streams and backups can be endless or very long. */
 async function show(response, answer) {
   const isJson = (response.headers.get('Content-Type') ?? '').includes('json') && response.headers.has('Content-Length');
   if (isJson || !response.body) {

@@ -1,13 +1,13 @@
-// The HTTP interface of the node that served this page. Nothing here speaks to any other host.
+// The client for the HTTP API of the node that served this page. It contacts no other host.
 
 const TOKEN = 'kadmos-token';
-/** A node says something every 15 seconds, if only that it is there. */
+/** A stream that is silent for this long is dead: an idle stream gets a heartbeat at least every 20 seconds. */
 const MAX_SILENCE_MS = 40000;
 /** The root of the API. A proxy may serve the node below a path prefix. */
 const ROOT = new URL('..', import.meta.url).pathname.slice(0, -1);
 const wanted = new Set();
 
-/** Calls back when a request is refused for want of a token. */
+/** Registers a callback for requests that are rejected with 401 or 403. */
 export function onUnauthenticated(callback) {
   wanted.add(callback);
 }
@@ -21,11 +21,11 @@ function headers(more = {}) {
   return token ? { ...more, Authorization: `Bearer ${token}` } : more;
 }
 
-/** Sends a request; an answer that is no success is returned like any other. */
+/** Sends a request. Error responses are returned, not thrown. */
 export async function send(path, options = {}) {
   const token = sessionStorage.getItem(TOKEN);
   const response = await fetch(ROOT + path, { ...options, headers: headers(options.headers), cache: 'no-store' });
-  // A late answer to a request without the present token says nothing about that one.
+  // A late response to a request with an earlier token says nothing about the current token.
   const isCurrent = token === sessionStorage.getItem(TOKEN);
   if (isCurrent && (response.status === 401 || response.status === 403)) {
     wanted.forEach(callback => callback(response.status));
@@ -33,48 +33,48 @@ export async function send(path, options = {}) {
   return response;
 }
 
-/** Gets JSON; throws an error with the detail of the problem if there is one. */
+/** Fetches JSON. Throws an error with the problem's detail if the request fails. */
 export async function get(path) {
   return (await succeeded(await send(path))).json();
 }
 
-/** Returns an answer if it is a success; else throws an error with its status, and with the detail of its problem. */
+/** Returns a successful response. Otherwise throws an error with the status and the problem's detail. */
 export async function succeeded(response) {
   if (response.ok) {
     return response;
   }
-  const problem = await response.json().catch(() => null); // a proxy answers with pages of its own
-  throw Object.assign(new Error(problem?.detail ?? `the answer was ${response.status}`), { status: response.status });
+  const problem = await response.json().catch(() => null); // a proxy may return its own error page
+  throw Object.assign(new Error(problem?.detail ?? `HTTP status ${response.status}`), { status: response.status });
 }
 
-/** The path of a key: slashes stay, everything else that could mean something is escaped. */
+/** The request path of a key. */
 export function pathOf(key) {
   return `/kv/${escaped(key)}`;
 }
 
-/** A key as a part of an address. */
+/** Percent-encodes a key for use in a URL, keeping its slashes. */
 export function escaped(key) {
   return key.split('/').map(encodeURIComponent).join('/');
 }
 
-/** When a version was written, from its text; null if its writer could not tell the time. Pages of this release only may read it. */
+/** The write time in a version, or null if the writer had no trusted clock. The format is internal: API clients must not parse it. */
 export function timeOf(version) {
   return version.endsWith('0000') ? null : new Date(parseInt(version.slice(0, 12), 16));
 }
 
 /**
- * Follows a stream of events by fetch, which unlike EventSource can carry a token. Returns when the stream ends, and
- * throws when it breaks, or is so quiet that the node must be gone.
+ * Reads an event stream with fetch, which unlike EventSource can send a token. Returns when the stream ends, and
+ * throws when the connection fails or is silent for MAX_SILENCE_MS.
  *
- * @param after the id of the last message that was seen; the stream goes on behind it
- * @param signal ends the following
+ * @param after the last event ID received; the stream resumes after it
+ * @param signal cancels the stream
  */
 export async function follow(path, { onMessage, onOpen, after, signal }) {
   const silence = new AbortController();
   let alarm;
   const heard = () => {
     clearTimeout(alarm);
-    alarm = setTimeout(() => silence.abort(new Error('the node has gone quiet')), MAX_SILENCE_MS);
+    alarm = setTimeout(() => silence.abort(new Error('the event stream timed out')), MAX_SILENCE_MS);
   };
   try {
     heard();

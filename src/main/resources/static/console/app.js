@@ -1,4 +1,4 @@
-// The console: asks the node that served it, follows its events, and draws.
+// The main page: polls the node that served it, subscribes to its events, and draws the cluster.
 
 import { follow, get } from './api.js';
 import { drawBuckets } from './buckets.js';
@@ -8,7 +8,7 @@ import { KeyPanel } from './keys.js';
 import { wireAccess } from './page.js';
 import { wireTheme } from './theme.js';
 
-/** Round trips and slots change without events. */
+/** Round-trip times and slot counts change without events, so the page also polls. */
 const REFRESH_MS = 4000;
 const MAX_RETRY_MS = 5000;
 const STATES = ['active', 'joining', 'draining', 'suspect', 'gone'];
@@ -27,9 +27,9 @@ function show(cluster, nodes) {
   element('viewpoint').textContent = `seen from ${cluster.self.name}`;
   document.title = `${cluster.self.name} · Kadmos`;
   if (slots.underReplicated > 0 || slots.moving > 0) {
-    health(slots.underReplicated > 0 ? `${slots.underReplicated} slots short of a replica` : `${slots.moving} slots on the move`, 'warn');
+    health(slots.underReplicated > 0 ? `${slots.underReplicated} slots under-replicated` : `${slots.moving} slots moving`, 'warn');
   } else {
-    health(slots.active === slots.total ? 'whole' : 'not formed yet', slots.active === slots.total ? 'good' : 'warn');
+    health(slots.active === slots.total ? 'healthy' : 'bootstrapping', slots.active === slots.total ? 'good' : 'warn');
   }
   face.show(cluster, nodes);
   keys.follow(nodes);
@@ -51,7 +51,7 @@ function showNodes(nodes) {
     mark(row.append('td').node(), node.state);
     row.append('td').append('code').text(node.id);
     row.append('td').attr('class', 'number').text(node.slots);
-    row.append('td').attr('class', 'number').text(node.self ? 'here' : node.rttMillis === null ? '' : `${node.rttMillis.toFixed(1)} ms`);
+    row.append('td').attr('class', 'number').text(node.self ? 'this node' : node.rttMillis === null ? '' : `${node.rttMillis.toFixed(1)} ms`);
     row.append('td').append('code').text(node.address);
     row.append('td').text(node.version);
   });
@@ -61,7 +61,7 @@ function fillRoutingChoice(nodes) {
   const select = element('routing-node');
   const wanted = state.routing ?? nodes.find(node => node.self)?.id;
   d3.select(select).selectAll('option').data(nodes, node => node.id).join('option')
-    .attr('value', node => node.id).text(node => `${node.name}${node.self ? ' (here)' : ''}`);
+    .attr('value', node => node.id).text(node => `${node.name}${node.self ? ' (this node)' : ''}`);
   select.value = wanted;
   if (!state.routing && wanted) {
     showRouting(wanted);
@@ -84,7 +84,7 @@ async function showRouting(id) {
   }
 }
 
-/** Asks for everything that is shown; many events that come at once ask once. */
+/** Schedules a refresh. A burst of events causes only one. */
 function refreshSoon() {
   clearTimeout(refreshing);
   refreshing = setTimeout(refresh, 150);
@@ -96,7 +96,7 @@ async function refresh() {
     show(cluster, nodes);
     await Promise.all([keys.refreshMembers(), state.routing && showRouting(state.routing)]);
   } catch (problem) {
-    health(`no answer: ${problem.message}`, 'bad');
+    health(`request failed: ${problem.message}`, 'bad');
   }
 }
 
@@ -108,11 +108,11 @@ function take(message) {
   if (message.event === 'slots' || message.event === 'transfer') {
     face.flash(message.data.slots, state.cluster?.slots.total ?? 4096);
   }
-  journal.tell(message, state.cluster?.self.name ?? 'this node');
+  journal.addEvent(message, state.cluster?.self.name ?? 'this node');
   refreshSoon();
 }
 
-/** Follows for as long as the page is open. */
+/** Subscribes to cluster events, and reconnects for as long as the page is open. */
 async function live() {
   let pause = 500;
   for (;;) {
@@ -121,12 +121,12 @@ async function live() {
         onMessage: take,
         onOpen: () => {
           pause = 500;
-          journal.add('following the events of this node', null);
+          journal.add('connected to the event stream of this node', null);
         },
       });
-      journal.add('the stream of events ended', 'warn');
+      journal.add('the event stream ended', 'warn');
     } catch (problem) {
-      health(`no events: ${problem.message}`, 'bad');
+      health(`event stream failed: ${problem.message}`, 'bad');
     }
     await new Promise(resolve => setTimeout(resolve, pause));
     pause = Math.min(pause * 2, MAX_RETRY_MS);

@@ -1,9 +1,9 @@
-// The routing table as the tree it is: every bucket is a subtree of the key space, split only around the own id.
+// Draws the routing table as a tree. Each bucket is a subtree of the key space, which splits only around the node's own ID.
 
 const LEVEL = 62;
 const LINE = 19;
 
-/** From prefixes to a tree; the branch that goes on is the one towards the own id. */
+/** Builds the tree from the bucket prefixes. The deepest branch leads towards the node's own ID. */
 function grow(buckets) {
   const root = { prefix: '', children: [] };
   for (const bucket of buckets) {
@@ -23,7 +23,7 @@ function grow(buckets) {
   return root;
 }
 
-/** The first bits of an id. */
+/** The first bits of an ID. */
 function bits(id, count) {
   return [...id.slice(0, Math.ceil(count / 4))].map(digit => parseInt(digit, 16).toString(2).padStart(4, '0')).join('').slice(0, count);
 }
@@ -33,7 +33,7 @@ function entries(bucket) {
     ...bucket.replacements.map(contact => ({ ...contact, spare: true, state: 'replacement' }))];
 }
 
-/** Draws a table. */
+/** Draws a routing table. */
 export function drawBuckets(svg, table) {
   const root = d3.hierarchy(grow(table.buckets), node => node.children);
   const leaves = root.leaves();
@@ -65,7 +65,7 @@ export function drawBuckets(svg, table) {
 function drawBucket(view, leaf, left, isOwn) {
   const { bucket } = leaf.data;
   view.append('text').attr('class', 'prefix').attr('x', leaf.y + 8).attr('y', leaf.x + 4)
-    .text(bucket.prefix === '' ? 'every id' : `${bucket.prefix}…${isOwn ? ' (own)' : ''}`);
+    .text(bucket.prefix === '' ? 'all IDs' : `${bucket.prefix}…${isOwn ? ' (own)' : ''}`);
   const x = left + 130;
   const all = entries(bucket);
   view.selectAll(null).data(all).join('g').attr('class', contact => `swatch ${contact.state}`)
@@ -73,7 +73,7 @@ function drawBucket(view, leaf, left, isOwn) {
       const group = d3.select(this);
       group.append('circle').attr('class', 'dot').attr('r', 5);
       group.append('text').attr('class', contact.spare ? 'contact spare' : 'contact').attr('x', 13).attr('y', 4)
-        .text(`${contact.name || '?'}  ${contact.id.slice(0, 8)}  ${contact.address}${contact.spare ? '  (waits for a place)' : ''}`);
+        .text(`${contact.name || '?'}  ${contact.id.slice(0, 8)}  ${contact.address}${contact.spare ? '  (replacement)' : ''}`);
     });
   if (all.length === 0) {
     view.append('text').attr('class', 'contact spare').attr('x', x - 5).attr('y', leaf.x + 4).text('empty');

@@ -1,4 +1,4 @@
-// Follows changes of keys for as long as the page wants, over breaks of the connection.
+// Watches keys until the page stops it, and resumes after a disconnect.
 
 import { follow } from './api.js';
 import { Journal } from './journal.js';
@@ -7,22 +7,22 @@ import { plain, size } from './words.js';
 
 const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 8000;
-const MAX_TOLD = 1000;
-const IDLE = 'Each change appears here at once, while you follow.';
-const MISSED = 'some changes were missed; the list is new';
+const MAX_REMEMBERED = 1000;
+const IDLE = 'Changes appear here while you watch the list or a key.';
+const MISSED = 'some changes were missed; the list was reloaded';
 const TONES = { put: 'good', delete: 'bad', expire: 'warn' };
 
 const element = id => document.getElementById(id);
 
 export class Changes {
-  /** Calls back with the key of each change, when changes may have been missed, and with a key that is chosen. */
+  /** The callbacks run when a key changes, when changes may have been missed, and when the user selects a key. */
   constructor(onChange, onGap, onChoose) {
     this.onChange = onChange;
     this.onGap = onGap;
     this.onChoose = onChoose;
     this.path = null;
-    /** The last change of each of the keys that changed last. */
-    this.told = new Map();
+    /** The last change shown for each recently changed key. */
+    this.shown = new Map();
     this.ending = new AbortController();
     this.journal = new Journal(element('journal'));
   }
@@ -30,10 +30,10 @@ export class Changes {
   stop() {
     this.ending.abort();
     this.path = null;
-    this.tell('not following', '', IDLE);
+    this.showState('not watching', '', IDLE);
   }
 
-  /** Follows a path, and nothing else from now on. */
+  /** Watches a path, replacing any earlier subscription. */
   async follow(path, what) {
     if (path === this.path) {
       return;
@@ -42,10 +42,10 @@ export class Changes {
     this.path = path;
     this.ending = new AbortController();
     const { signal } = this.ending;
-    this.tell('connecting', 'warn', what);
+    this.showState('connecting', 'warn', what);
     let pause = FIRST_RETRY_MS, after, isGap = true;
     const onOpen = () => {
-      this.tell('live', 'good', what);
+      this.showState('live', 'good', what);
       pause = FIRST_RETRY_MS;
       if (isGap) {
         this.onGap();
@@ -69,11 +69,11 @@ export class Changes {
         after = undefined;
         this.journal.add(MISSED, 'warn');
       } else if (trouble.status >= 400 && trouble.status < 429) {
-        this.tell('refused', 'bad', trouble.message);
+        this.showState('rejected', 'bad', trouble.message);
         return;
       }
       isGap = after === undefined;
-      this.tell('trying again', 'bad', trouble instanceof TypeError ? 'this node does not answer' : trouble.message);
+      this.showState('reconnecting', 'bad', trouble instanceof TypeError ? 'this node does not respond' : trouble.message);
       await new Promise(resolve => setTimeout(resolve, pause));
       pause = Math.min(pause * 2, MAX_RETRY_MS);
     }
@@ -81,7 +81,7 @@ export class Changes {
 
   take(message) {
     const { key, bytes, etag } = message.data;
-    if (this.isTold(key, `${message.event} ${etag}`)) {
+    if (this.isRepeat(key, `${message.event} ${etag}`)) {
       return;
     }
     const button = make('button', { type: 'button', title: key, textContent: plain(key) });
@@ -90,18 +90,18 @@ export class Changes {
     this.onChange(key);
   }
 
-  /** Whether the last thing told of a key was the same: after a break some changes come again. */
-  isTold(key, change) {
-    const isSame = this.told.get(key) === change;
-    this.told.delete(key);
-    this.told.set(key, change);
-    if (this.told.size > MAX_TOLD) {
-      this.told.delete(this.told.keys().next().value);
+  /** Whether this change is the last one shown for the key. Events can repeat after a reconnect. */
+  isRepeat(key, change) {
+    const isSame = this.shown.get(key) === change;
+    this.shown.delete(key);
+    this.shown.set(key, change);
+    if (this.shown.size > MAX_REMEMBERED) {
+      this.shown.delete(this.shown.keys().next().value);
     }
     return isSame;
   }
 
-  tell(state, tone, note) {
+  showState(state, tone, note) {
     element('follow-state').textContent = state;
     element('follow-state').className = `pill ${tone}`;
     element('follow-note').textContent = note;

@@ -1,17 +1,17 @@
-// The key space as a clock face: zero at the top, clockwise, every node at its id.
+// Draws the key space as a clock face: zero at the top, clockwise, with each node at its ID.
 
 const RADIUS = 170;
-/** Badges stand outside of the rim, so that nodes whose ids are near each other do not hide each other. */
+/** Badges are drawn outside the rim, where they can be moved apart if node IDs are close together. */
 const BADGE_RADIUS = 202;
 const LABEL_RADIUS = 230;
 const BADGE_GAP = 0.22;
-/** Above and below the dial labels stand side by side, and need more room. */
+/** Above and below the dial, labels are side by side and need more space. */
 const LABEL_GAP = 0.16;
 const SLOTS_SHOWN_LONG_MS = 1600;
-/** Even the quickest lookup is to be seen: a hop takes at least this long on the screen. */
+/** The minimum animation time of a hop, so that even a fast lookup is visible. */
 const HOP_MS = 650;
 
-/** The angle of an id, in radians from the top: its first 48 bits are more than a screen can show. */
+/** The angle of an ID, in radians from the top. The first 48 bits give more precision than a screen can show. */
 export function angle(id) {
   return parseInt(id.slice(0, 12), 16) / 2 ** 48 * 2 * Math.PI;
 }
@@ -26,12 +26,12 @@ function chord(from, to, bend = 0.25) {
   return `M${x1},${y1}Q${(x1 + x2) / 2 * bend},${(y1 + y2) / 2 * bend} ${x2},${y2}`;
 }
 
-/** How far apart the badges of two nodes have to be around an angle. */
+/** The minimum angle between two badges at this position. */
 function needed(radians) {
   return BADGE_GAP + LABEL_GAP * Math.cos(radians) ** 2;
 }
 
-/** Moves angles apart that are too near for their badges, keeping their order. */
+/** Moves apart angles whose badges would overlap, keeping their order. */
 function spread(angles) {
   const order = d3.range(angles.length).sort((a, b) => angles[a] - angles[b]);
   const spread = [...angles];
@@ -52,7 +52,7 @@ function spread(angles) {
 export class Face {
   constructor(svg, onChoose) {
     this.onChoose = onChoose;
-    this.whole = ['', ''];
+    this.summary = ['', ''];
     this.placement = null;
     this.calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
     const root = d3.select(svg);
@@ -78,12 +78,12 @@ export class Face {
     });
   }
 
-  /** Shows how the cluster is: the sentence in the middle, and every node. */
+  /** Draws the cluster: the summary in the centre, and every node. */
   show(cluster, nodes) {
     const { total, active, underReplicated } = cluster.slots;
-    this.whole = underReplicated > 0
+    this.summary = underReplicated > 0
       ? [`${total - underReplicated} / ${total}`, `slots have all ${cluster.replicationFactor} replicas`]
-      : [`${active} / ${total}`, 'slots are whole'];
+      : [`${active} / ${total}`, 'slots are active'];
     this.writeCentre();
     const labels = spread(nodes.map(node => angle(node.id)));
     const most = d3.max(nodes, node => node.slots) || 1;
@@ -107,11 +107,11 @@ export class Face {
       });
   }
 
-  /** In the middle stands the key that the hand points at, or how the cluster is. */
+  /** The centre shows the selected key, or otherwise the cluster summary. */
   writeCentre() {
     const [big, small] = this.placement
       ? [this.placement.key, `slot ${this.placement.slot}, epoch ${this.placement.epoch}`]
-      : this.whole;
+      : this.summary;
     this.big.classed('key', Boolean(this.placement)).text(big.length > 20 ? `${big.slice(0, 19)}…` : big);
     this.small.text(small);
   }
@@ -143,7 +143,7 @@ export class Face {
     this.onChoose(node);
   }
 
-  /** Points the hand at a key and joins it with the members of its slot. */
+  /** Points the hand at a key and connects it to the replicas of its slot. */
   showKey(placement) {
     this.clearTrace();
     this.keyLayer.selectAll('*').remove();
@@ -165,7 +165,7 @@ export class Face {
     this.traceLayer.selectAll('*').interrupt().remove();
   }
 
-  /** Shows a lookup hop by hop; every step is told when it appears. Resolves when it is over. */
+  /** Animates a lookup hop by hop, and calls onStep as each step appears. Resolves when the animation ends. */
   async trace(lookup, self, onStep) {
     this.clearTrace();
     const askers = new Map();
@@ -200,7 +200,7 @@ export class Face {
     }
   }
 
-  /** Lights up slots for a moment. */
+  /** Highlights slots briefly. */
   flash(slots, total) {
     const lines = this.flashes.selectAll(null).data(slots.slice(0, 4096)).join('line').attr('class', 'flash')
       .each(function (slot) {
@@ -211,7 +211,7 @@ export class Face {
   }
 }
 
-/** A small mark of a state, for tables and the legend. */
+/** A small icon and label for a node state, used in tables and the legend. */
 export function mark(parent, state) {
   const span = d3.select(parent).append('span').attr('class', 'state');
   const svg = span.append('svg').attr('viewBox', '-12 -12 24 24').attr('aria-hidden', 'true').append('g').attr('class', `swatch ${state}`);

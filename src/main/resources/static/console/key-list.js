@@ -1,4 +1,4 @@
-// The keys that begin with a prefix, folder by folder, page by page.
+// Lists the keys with a prefix, with folders and paging.
 
 import { escaped, get, timeOf } from './api.js';
 import { make } from './page.js';
@@ -10,12 +10,12 @@ const TYPING_MS = 200;
 const element = id => document.getElementById(id);
 
 export class KeyList {
-  /** Calls back with a key that is chosen, and when the list has another prefix. */
+  /** The callbacks run when the user selects a key, and when the prefix changes. */
   constructor(onChoose, onPrefix) {
     this.onChoose = onChoose;
     this.onPrefix = onPrefix;
-    this.question = 0;
-    /** Where the pages up to this one begin. */
+    this.requestId = 0;
+    /** The "after" parameter of each page up to the current one. */
     this.starts = [''];
     this.next = null;
     this.chosen = null;
@@ -55,24 +55,24 @@ export class KeyList {
     this.reload();
   }
 
-  /** Asks for the page. An answer that a newer question overtook is thrown away. */
+  /** Loads the page. Discards the response if a newer request has started. */
   async reload() {
-    const question = ++this.question;
+    const requestId = ++this.requestId;
     const folded = element('folders').checked;
     const query = new URLSearchParams({ prefix: this.prefix, after: this.starts.at(-1), limit: PAGE_ENTRIES, ...folded && { delimiter: '/' } });
     try {
       const page = await get(`/kv/?${query}`);
-      if (question === this.question) {
+      if (requestId === this.requestId) {
         this.show(page, folded ? this.prefix.lastIndexOf('/') + 1 : 0);
       }
     } catch (problem) {
-      if (question === this.question) {
+      if (requestId === this.requestId) {
         this.fail(problem);
       }
     }
   }
 
-  /** Shows a page; names begin behind the folder that the list is in. */
+  /** Shows a page, with names relative to the current folder. */
   show(page, folderLength) {
     this.next = page.next ?? null;
     const rows = [...page.prefixes.map(prefix => ({ name: prefix, row: this.folder(prefix, folderLength) })),
@@ -112,7 +112,7 @@ export class KeyList {
     element('list').querySelectorAll('button').forEach(button => markRow(button.closest('tr'), button.title === key));
   }
 
-  /** Draws anew; who had chosen an entry by keyboard finds the focus there, or on the first one. */
+  /** Redraws the list, and keeps the keyboard focus on the same entry or moves it to the first one. */
   keepFocus(draw) {
     const focused = document.activeElement;
     const isInside = element('list').contains(focused) || element('trail').contains(focused);
@@ -139,11 +139,11 @@ function markRow(row, isChosen) {
   row.querySelector('button').setAttribute('aria-current', isChosen);
 }
 
-/** The way from all keys to a folder; each step leads there. */
+/** The breadcrumb links from the root to a folder. */
 function crumbs(folder) {
   const steps = folder.split('/').slice(0, -1);
   return [make('a', { href: '#', title: '', textContent: 'all' }), ...steps.flatMap((step, i) => {
     const prefix = `${steps.slice(0, i + 1).join('/')}/`;
-    return [' / ', make('a', { href: `#${escaped(prefix)}`, title: prefix, textContent: plain(step) || '(nothing)' })];
+    return [' / ', make('a', { href: `#${escaped(prefix)}`, title: prefix, textContent: plain(step) || '(empty)' })];
   })];
 }

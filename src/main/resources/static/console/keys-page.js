@@ -1,4 +1,4 @@
-// The page of keys: a list to filter, to walk and to turn, the value of one key, and changes as they happen.
+// The keys page: a key browser, the value of the selected key, and live changes.
 
 import { escaped, pathOf } from './api.js';
 import { Changes } from './changes.js';
@@ -14,11 +14,11 @@ const element = id => document.getElementById(id);
 const value = new ValueView();
 const list = new KeyList(choose, follow);
 const changes = new Changes(key => refreshSoon(key === value.key), () => refreshSoon(true), choose);
-/** What is followed: the list, the chosen key, or nothing. */
+/** What is being watched: 'list', 'key' or null. */
 let followed = null;
 let refreshing = null, isValueOld = false;
 
-/** Asks again for what is shown; many changes that come at once ask once. */
+/** Schedules a reload. A burst of changes causes only one. */
 function refreshSoon(isOld) {
   isValueOld ||= isOld;
   refreshing ??= setTimeout(() => {
@@ -43,7 +43,7 @@ function reload() {
   value.read();
 }
 
-/** Follows what is to be followed; that changes when the list gets another prefix, or another key is chosen. */
+/** Updates the subscription to match the current prefix or selected key. */
 function follow() {
   ['list', 'key'].forEach(each => element(`follow-${each}`).setAttribute('aria-pressed', each === followed));
   switch (followed) {
@@ -58,7 +58,7 @@ function follow() {
   }
 }
 
-/** The prefix that the address names: …/keys.html#users/ */
+/** The prefix in the URL fragment: …/keys.html#users/ */
 function named() {
   const fragment = location.hash.slice(1);
   try {

@@ -1,4 +1,4 @@
-// What stands about one key: where it is, how a lookup or a read went, and its value.
+// The panel for one key: its replicas, the trace of a lookup or read, and its value.
 
 import { get, pathOf, send } from './api.js';
 import { mark } from './face.js';
@@ -9,7 +9,7 @@ export class KeyPanel {
   constructor(face, self) {
     this.face = face;
     this.self = self;
-    this.question = 0;
+    this.requestId = 0;
     this.placement = null;
     let pause;
     element('key').addEventListener('input', () => {
@@ -32,7 +32,7 @@ export class KeyPanel {
     element('delete').addEventListener('click', () => this.delete());
   }
 
-  /** Shows a key that an address named: …/console/#key */
+  /** Shows a key, such as the one in the URL fragment: …/console/#key */
   open(key) {
     if (key) {
       element('key').value = key;
@@ -44,9 +44,9 @@ export class KeyPanel {
     return element('key').value;
   }
 
-  /** Shows where the key is. An answer that a newer question overtook is thrown away. */
+  /** Shows the key's placement. Discards the response if a newer request has started. */
   async place() {
-    const question = ++this.question;
+    const requestId = ++this.requestId;
     element('trace').replaceChildren();
     element('examples').hidden = this.key !== '';
     if (!this.key) {
@@ -55,44 +55,44 @@ export class KeyPanel {
       this.face.showKey(null);
       return;
     }
-    await this.refresh(question);
+    await this.refresh(requestId);
   }
 
-  async refresh(question = this.question) {
+  async refresh(requestId = this.requestId) {
     if (!this.key) {
       return;
     }
     try {
       const placement = await get(`/cluster/placement?key=${encodeURIComponent(this.key)}`);
-      if (question === this.question) {
+      if (requestId === this.requestId) {
         this.face.showKey(placement);
-        this.tell(placement);
+        this.showPlacement(placement);
       }
     } catch (problem) {
       this.fail('placement', problem);
     }
   }
 
-  /** Asks again who holds what, and leaves the drawing alone: a lookup may be on it. */
+  /** Reloads the replica table without redrawing the dial, which may be showing a lookup. */
   async refreshMembers() {
     if (this.key) {
-      const question = this.question;
+      const requestId = this.requestId;
       const placement = await get(`/cluster/placement?key=${encodeURIComponent(this.key)}`);
-      if (question === this.question) {
-        this.tell(placement);
+      if (requestId === this.requestId) {
+        this.showPlacement(placement);
       }
     }
   }
 
-  /** Shows the states of the members as they are by now. */
+  /** Updates the node states in the replica table. */
   follow(nodes) {
     if (this.placement) {
       const states = new Map(nodes.map(node => [node.id, node.state]));
-      this.tell({ ...this.placement, members: this.placement.members.map(member => ({ ...member, state: states.get(member.id) ?? member.state })) });
+      this.showPlacement({ ...this.placement, members: this.placement.members.map(member => ({ ...member, state: states.get(member.id) ?? member.state })) });
     }
   }
 
-  tell(placement) {
+  showPlacement(placement) {
     this.placement = placement;
     const box = d3.select(element('placement'));
     box.selectAll('*').remove();
@@ -104,14 +104,14 @@ export class KeyPanel {
     fact('id', placement.id);
     fact('slot', `${placement.slot}, epoch ${placement.epoch}`);
     const table = box.append('div').attr('class', 'scroll').append('table');
-    table.append('thead').append('tr').selectAll('th').data(['member', 'state', 'distance', 'holds version'])
+    table.append('thead').append('tr').selectAll('th').data(['replica', 'state', 'distance', 'stored version'])
       .join('th').attr('scope', 'col').text(name => name);
     table.append('tbody').selectAll('tr').data(placement.members).join('tr').each(function (member) {
       const row = d3.select(this);
       row.append('td').text(member.name || member.id.slice(0, 8));
       mark(row.append('td').node(), member.state);
       row.append('td').append('code').text(`${member.distance.slice(0, 8)}…`);
-      row.append('td').append('code').text(member.version ?? 'nothing');
+      row.append('td').append('code').text(member.version ?? 'none');
     });
   }
 
@@ -123,9 +123,9 @@ export class KeyPanel {
     try {
       await this.refresh();
       const lookup = await get(`/cluster/lookup?key=${encodeURIComponent(this.key)}`);
-      const items = this.steps(`${lookup.requests} asked, ${lookup.hops} ${lookup.hops === 1 ? 'hop' : 'hops'}, ${lookup.reason}; closest: ${lookup.closest.slice(0, 3).map(node => node.name).join(', ')}`,
+      const items = this.steps(`${lookup.requests} ${lookup.requests === 1 ? 'request' : 'requests'}, ${lookup.hops} ${lookup.hops === 1 ? 'hop' : 'hops'}, ${lookup.reason}; closest: ${lookup.closest.slice(0, 3).map(node => node.name).join(', ')}`,
         lookup.steps.map(step => ({
-          step, head: `hop ${step.hop}`, text: `${step.asked.name || step.asked.id.slice(0, 8)} ${step.outcome === 'answered' ? `named ${step.returned.length}` : 'did not answer'}`,
+          step, head: `hop ${step.hop}`, text: `${step.asked.name || step.asked.id.slice(0, 8)} ${step.outcome === 'answered' ? `returned ${step.returned.length} contacts` : 'did not respond'}`,
           when: micros(step.rttMicros), lost: step.outcome !== 'answered',
         })));
       await this.face.trace(lookup, this.self(), step => items.get(step)?.classList.add('shown'));
@@ -206,7 +206,7 @@ export class KeyPanel {
       await this.refresh();
     } catch (problem) {
       answer.selectAll('*').remove();
-      answer.append('span').attr('class', 'bad').text(`no answer: ${problem.message}`);
+      answer.append('span').attr('class', 'bad').text(`no response: ${problem.message}`);
     }
   }
 

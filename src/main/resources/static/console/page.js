@@ -1,15 +1,15 @@
-// What the pages of the console have in common.
+// Helpers shared by all console pages.
 
 import { onUnauthenticated, useToken } from './api.js';
 
-/** An element with properties and children. Text among the children stays text, whatever it says. */
+/** Creates an element with properties and children. Strings are inserted as text, never as HTML. */
 export function make(name, properties = {}, ...children) {
   const element = Object.assign(document.createElement(name), properties);
   element.append(...children);
   return element;
 }
 
-/** Shows the field for a token when a request was refused for want of one, and calls back when it is filled in. */
+/** Shows the token field after a 401 or 403, and calls back when the user submits a token. */
 export function wireAccess(onToken = () => {}) {
   const access = document.getElementById('access');
   onUnauthenticated(() => access.hidden = false);

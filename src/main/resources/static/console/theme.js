@@ -1,4 +1,4 @@
-// Light, dark, or as the system wants it.
+// The theme switch: light, dark, or the system setting.
 
 const THEMES = ['auto', 'light', 'dark'];
 const KEY = 'kadmos-theme';
@@ -7,7 +7,7 @@ export function wireTheme(button) {
   const apply = theme => {
     document.documentElement.dataset.theme = theme;
     button.textContent = theme;
-    button.setAttribute('aria-label', `Colours: ${theme}`);
+    button.setAttribute('aria-label', `Theme: ${theme}`);
   };
   apply(localStorage.getItem(KEY) ?? 'auto');
   button.addEventListener('click', () => {

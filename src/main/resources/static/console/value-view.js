@@ -1,10 +1,10 @@
-// The value of the key that was chosen. It comes from a client, so it is shown as text, and never as a page.
+// Shows the value of the selected key. Values are untrusted, so they are shown as text and never as HTML.
 
 import { escaped, pathOf, send, succeeded, timeOf } from './api.js';
 import { advice, moment, plain, size } from './words.js';
 
 const MAX_SHOWN = 20000;
-/** What no text has; tabs and ends of lines are fine. */
+/** Control characters that indicate binary data. Tabs and line breaks are allowed. */
 const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
 
 const element = id => document.getElementById(id);
@@ -12,7 +12,7 @@ const element = id => document.getElementById(id);
 export class ValueView {
   constructor() {
     this.key = null;
-    this.question = 0;
+    this.requestId = 0;
     this.bytes = null;
   }
 
@@ -24,24 +24,24 @@ export class ValueView {
     element('value-section').scrollIntoView({ block: 'nearest' }); // on a phone it is below the list
   }
 
-  /** Reads the value of the chosen key, if there is one. An answer that a newer question overtook is thrown away. */
+  /** Reads the value of the selected key, if any. Discards the response if a newer request has started. */
   async read() {
     if (this.key === null) {
       return;
     }
-    const question = ++this.question;
+    const requestId = ++this.requestId;
     try {
       const response = await succeeded(await send(pathOf(this.key)));
       const bytes = await response.arrayBuffer();
-      if (question === this.question) {
+      if (requestId === this.requestId) {
         this.show(response.headers, bytes);
       }
     } catch (problem) {
-      if (question === this.question) {
+      if (requestId === this.requestId) {
         this.offer(null);
         element('chosen-value').textContent = '';
-        // A browser also says so of a value that is not encoded as its Content-Encoding says.
-        this.note('bad', problem.status ? advice(problem) : `${advice(problem)}; or read the value by curl`);
+        // A browser also reports a network error if a value does not match its Content-Encoding.
+        this.note('bad', problem.status ? advice(problem) : `${advice(problem)}; or read the value with curl`);
       }
     }
   }
@@ -50,13 +50,13 @@ export class ValueView {
     const text = textOf(bytes);
     const written = timeOf(headers.get('Kadmos-Version')), end = headers.get('Kadmos-Expires-At');
     this.note('', `${size(bytes.byteLength)}, ${headers.get('Content-Type')}`, ...written ? [', ', moment(written), ' old'] : [],
-      ...end ? [', ends in ', moment(new Date(end))] : []);
-    element('chosen-value').textContent = text === null ? 'This is no text: download it.'
+      ...end ? [', expires in ', moment(new Date(end))] : []);
+    element('chosen-value').textContent = text === null ? 'This value is binary. Download it to view it.'
       : text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN)}\n… download it to see the rest` : text;
     this.offer(bytes);
   }
 
-  /** Offers bytes as a file. Its type says nothing, so that a browser saves it and never opens it as a page of this node. */
+  /** Offers bytes as a download. The generic type makes a browser save the file instead of rendering it in this origin. */
   offer(bytes) {
     const link = element('download');
     URL.revokeObjectURL(link.href);
@@ -74,7 +74,7 @@ export class ValueView {
   }
 }
 
-/** The text that bytes are, or null. */
+/** Decodes bytes as UTF-8 text, or returns null if they are binary. */
 function textOf(bytes) {
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);

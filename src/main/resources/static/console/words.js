@@ -1,9 +1,9 @@
-// How the pages tell sizes, times and names.
+// Formats sizes, times, keys and errors for display.
 
 import { make } from './page.js';
 
 const UNITS = [['d', 86400], ['h', 3600], ['min', 60], ['s', 1]];
-/** Characters that cannot be seen, or that turn the text around them. */
+/** Invisible characters, and characters that change the text direction. */
 const HIDDEN = /[\u00ad\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
 export function size(bytes) {
@@ -13,30 +13,30 @@ export function size(bytes) {
 /** What went wrong, and what to do about it. */
 export function advice(problem) {
   switch (problem.status) {
-    case undefined: return 'no answer from this node: see whether it runs, then reload';
+    case undefined: return 'no response from this node: check that it is running, then reload';
     case 400: return problem.message;
-    case 401: case 403: return `${problem.message}: use another token, above`;
-    case 404: return 'it has no value now';
+    case 401: case 403: return `${problem.message}: enter another token above`;
+    case 404: return 'the key does not exist';
     default: return `${problem.message}: wait a moment, then reload`;
   }
 }
 
-/** A key of which every character can be seen: clients may have chosen it to look like another one. */
+/** Makes invisible characters in a key visible, because a client may have used them to imitate another key. */
 export function plain(key) {
   return key.replace(HIDDEN, each => `\u27e8${each.codePointAt(0).toString(16)}\u27e9`);
 }
 
-/** A point of time, told by its distance from now for as long as it is on the page. */
+/** A time element that shows its distance from now and updates while it is on the page. */
 export function moment(date) {
   const time = make('time', { dateTime: date.toISOString(), title: date.toLocaleString() });
-  tell(time);
+  update(time);
   return time;
 }
 
-function tell(time) {
+function update(time) {
   const seconds = Math.abs(Date.now() - Date.parse(time.dateTime)) / 1000;
   const [unit, length] = UNITS.find(each => seconds >= each[1]) ?? UNITS.at(-1);
   time.textContent = `${Math.floor(seconds / length)} ${unit}`;
 }
 
-setInterval(() => document.hidden || document.querySelectorAll('time[datetime]').forEach(tell), 1000);
+setInterval(() => document.hidden || document.querySelectorAll('time[datetime]').forEach(update), 1000);

@@ -122,9 +122,9 @@ final class ConsoleIT {
             assertThat(page.locator("#access")).isVisible();
             page.locator("#token").fill("operators-token");
             page.keyboard().press("Enter");
-            assertThat(page.locator("#health")).hasText("whole");
+            assertThat(page.locator("#health")).hasText("healthy");
             assertThat(page.locator("#access")).isHidden();
-            assertThat(page.locator("#journal li").first()).containsText("following the events");
+            assertThat(page.locator("#journal li").first()).containsText("connected to the event stream");
 
             page.navigate(address + "/console/keys.html");
             assertThat(page.locator("#list-note")).hasText("page 1: no keys");
@@ -146,7 +146,7 @@ final class ConsoleIT {
     private static void drawsFiveNodes(Page page) {
         assertThat(page).hasURL(Pattern.compile(".*/console/$"));
         assertThat(page.locator("#face g.node.active")).hasCount(NAMES.size());
-        assertThat(page.locator("#health")).hasText("whole");
+        assertThat(page.locator("#health")).hasText("healthy");
         for (String name : NAMES) {
             assertThat(page.locator("#face .name").filter(new Locator.FilterOptions().setHasText(name))).hasCount(1);
         }
@@ -158,11 +158,11 @@ final class ConsoleIT {
         page.locator("#key").fill("users/42/name");
         assertThat(page.locator("#placement tbody tr")).hasCount(3);
         assertThat(page.locator("#placement tbody tr td:last-child")).hasText(
-                new String[]{"nothing", "nothing", "nothing"});
+                new String[]{"none", "none", "none"});
         page.locator("#value").fill("Ada");
         page.locator("#put").click();
         assertThat(page.locator("#answer")).containsText("PUT 201");
-        assertThat(page.locator("#placement tbody tr td:last-child").first()).not().hasText("nothing");
+        assertThat(page.locator("#placement tbody tr td:last-child").first()).not().hasText("none");
         page.locator("#value").fill("");
         page.locator("#get").click();
         assertThat(page.locator("#answer")).containsText("GET 200");
@@ -184,7 +184,7 @@ final class ConsoleIT {
         page.locator("#lookup").click();
         assertThat(page.locator("#trace .steps li.shown")).hasCount(NAMES.size() - 1);
         assertThat(page.locator("#face .question")).hasCount(NAMES.size() - 1);
-        assertThat(page.locator("#trace .hint")).containsText("4 asked, 1 hop");
+        assertThat(page.locator("#trace .hint")).containsText("4 requests, 1 hop");
         assertThat(page.locator("#face .ripple")).hasCount(3);
         page.waitForTimeout(1_000); // for the picture: the last stroke takes a moment
         Browser.picture(page, "console-lookup");
@@ -210,7 +210,7 @@ final class ConsoleIT {
     private static void followsANodeThatDiesAndReturns(Page page, ProcessCluster cluster) throws Exception {
         cluster.node("node-4").kill();
         assertThat(page.locator("#face g.node.suspect")).hasAttribute("aria-label", Pattern.compile("node-4.*"));
-        assertThat(page.locator("#health")).containsText("short of a replica");
+        assertThat(page.locator("#health")).containsText("under-replicated");
         assertThat(page.locator("#journal li").filter(new Locator.FilterOptions().setHasText("node-4 is suspect")))
                 .hasCount(1);
         assertThat(page.locator("#placement tbody tr")
@@ -219,7 +219,7 @@ final class ConsoleIT {
         Browser.picture(page, "console-node-down");
         cluster.node("node-4").start();
         assertThat(page.locator("#face g.node.active")).hasCount(NAMES.size());
-        assertThat(page.locator("#health")).hasText("whole");
+        assertThat(page.locator("#health")).hasText("healthy");
         assertThat(page.locator("#journal li").filter(new Locator.FilterOptions().setHasText("node-4 is active"))
                 .first()).isVisible();
     }
