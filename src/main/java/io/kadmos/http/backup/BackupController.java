@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StreamUtils;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -32,21 +31,18 @@ import io.kadmos.http.kv.Query;
 import io.kadmos.http.kv.Spools;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.ProblemWriter;
 
 /** {@code /cluster/export} and {@code /cluster/import}: backup and restore as a stream. */
 @RestController
 final class BackupController {
 
     private final Backups backups;
-    private final ProblemWriter problems;
     private final RandomGenerator random;
     private final Spools spools;
 
-    BackupController(Backups backups, ProblemWriter problems, RandomGenerator random, Spools spools) {
+    BackupController(Backups backups, RandomGenerator random, Spools spools) {
         this.spools = spools;
         this.backups = backups;
-        this.problems = problems;
         this.random = random;
     }
 
@@ -121,11 +117,6 @@ final class BackupController {
         } finally {
             ServedConnection.markStream(request, false);
         }
-    }
-
-    @ExceptionHandler
-    void answer(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        problems.write(problem, request, response);
     }
 
     private static Conditions conditions(Query query) {

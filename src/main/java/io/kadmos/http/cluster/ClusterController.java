@@ -1,11 +1,8 @@
 package io.kadmos.http.cluster;
 
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.Optional;
 import org.springframework.http.HttpStatus;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -21,7 +18,6 @@ import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.ProblemWriter;
 
 /** {@code /cluster}: the cluster as this node knows it, and the drain of this node. */
 @RestController
@@ -31,15 +27,12 @@ final class ClusterController {
     private final RecentStatus status;
     private final Admission admission;
     private final KeyPath keys;
-    private final ProblemWriter problems;
 
-    ClusterController(Operations operations, RecentStatus status, Admission admission, GatewaySettings settings,
-            ProblemWriter problems) {
+    ClusterController(Operations operations, RecentStatus status, Admission admission, GatewaySettings settings) {
         this.operations = operations;
         this.status = status;
         this.admission = admission;
         this.keys = new KeyPath(settings.maxKeyBytes());
-        this.problems = problems;
     }
 
     @GetMapping("/cluster")
@@ -81,10 +74,5 @@ final class ClusterController {
     @ResponseStatus(HttpStatus.ACCEPTED)
     DrainView drain() {
         return DrainView.of(operations.drain());
-    }
-
-    @ExceptionHandler
-    void answer(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        problems.write(problem, request, response);
     }
 }

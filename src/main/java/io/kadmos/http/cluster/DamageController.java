@@ -1,8 +1,6 @@
 package io.kadmos.http.cluster;
 
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +8,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -35,7 +32,6 @@ import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.ProblemWriter;
 
 /**
  * {@code /cluster/damaged}: the keys of which copies are damaged, and an operator's decision to give these copies up.
@@ -53,16 +49,13 @@ final class DamageController {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private final Operations operations;
-    private final ProblemWriter problems;
     private final JsonMapper json;
     private final BodyReader bodies;
     private final Admission admission;
     private final KeyPath paths;
 
-    DamageController(Operations operations, ProblemWriter problems, JsonMapper json, Admission admission,
-            GatewaySettings settings) {
+    DamageController(Operations operations, JsonMapper json, Admission admission, GatewaySettings settings) {
         this.operations = operations;
-        this.problems = problems;
         this.json = json;
         this.bodies = new BodyReader(MAX_BODY_BYTES, admission);
         this.admission = admission;
@@ -175,10 +168,5 @@ final class DamageController {
         } finally {
             admission.give(body.length());
         }
-    }
-
-    @ExceptionHandler
-    void answer(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        problems.write(problem, request, response);
     }
 }

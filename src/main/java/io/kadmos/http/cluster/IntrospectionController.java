@@ -1,11 +1,8 @@
 package io.kadmos.http.cluster;
 
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -19,7 +16,6 @@ import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.ProblemWriter;
 
 /** {@code /cluster/lookup} and {@code /cluster/explain}: runs a lookup or a read, and reports each of its steps. */
 @RestController
@@ -28,14 +24,11 @@ final class IntrospectionController {
     private final Operations operations;
     private final Admission admission;
     private final KeyPath keys;
-    private final ProblemWriter problems;
 
-    IntrospectionController(Operations operations, Admission admission, GatewaySettings settings,
-            ProblemWriter problems) {
+    IntrospectionController(Operations operations, Admission admission, GatewaySettings settings) {
         this.operations = operations;
         this.admission = admission;
         this.keys = new KeyPath(settings.maxKeyBytes());
-        this.problems = problems;
     }
 
     @GetMapping("/cluster/lookup")
@@ -51,11 +44,6 @@ final class IntrospectionController {
         Key key = new Query(request.getQueryString()).once("key").map(keys::of)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
         return admitted(() -> ExplainView.of(key, operations.explain(key)));
-    }
-
-    @ExceptionHandler
-    void answer(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        problems.write(problem, request, response);
     }
 
     private Id target(Query query) {

@@ -1,13 +1,10 @@
 package io.kadmos.http.cluster;
 
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -28,7 +25,6 @@ import io.kadmos.http.kv.Parameters;
 import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.ProblemWriter;
 
 /**
  * What an operator says about disks that are lost for good. {@code POST /cluster/recover} is the last resort when that
@@ -41,14 +37,12 @@ final class RecoveryController {
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     private final Operations operations;
-    private final ProblemWriter problems;
     private final JsonMapper json;
     private final BodyReader bodies;
     private final Admission admission;
 
-    RecoveryController(Operations operations, ProblemWriter problems, JsonMapper json, Admission admission) {
+    RecoveryController(Operations operations, JsonMapper json, Admission admission) {
         this.operations = operations;
-        this.problems = problems;
         this.json = json;
         this.bodies = new BodyReader(MAX_BODY_BYTES, admission);
         this.admission = admission;
@@ -113,10 +107,5 @@ final class RecoveryController {
         } finally {
             admission.give(body.length());
         }
-    }
-
-    @ExceptionHandler
-    void answer(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        problems.write(problem, request, response);
     }
 }

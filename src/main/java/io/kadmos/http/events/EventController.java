@@ -7,7 +7,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,7 +19,6 @@ import io.kadmos.http.cluster.NodesView;
 import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
-import io.kadmos.http.problem.ProblemWriter;
 
 /**
  * {@code GET /cluster/events}: the rare events of this node, as server-sent events, until the follower leaves or the
@@ -33,13 +31,11 @@ final class EventController {
 
     private final EventFeed feed;
     private final Operations operations;
-    private final ProblemWriter problems;
     private final JsonMapper json;
 
-    EventController(EventFeed feed, Operations operations, ProblemWriter problems, JsonMapper json) {
+    EventController(EventFeed feed, Operations operations, JsonMapper json) {
         this.feed = feed;
         this.operations = operations;
-        this.problems = problems;
         this.json = json;
     }
 
@@ -72,10 +68,5 @@ final class EventController {
     @EventListener
     void closing(ContextClosedEvent event) {
         feed.close();
-    }
-
-    @ExceptionHandler
-    void answer(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        problems.write(problem, request, response);
     }
 }
