@@ -54,8 +54,8 @@ public final class Admission implements MemoryBudget {
     }
 
     @Override
-    public boolean tryTake(int more) {
-        return tryTake(more, more <= SMALL_BYTES ? maxBytes : maxBytes - maxBytes / SHARE_OF_SMALL);
+    public boolean tryReserve(int more) {
+        return tryReserve(more, more <= SMALL_BYTES ? maxBytes : maxBytes - maxBytes / SHARE_OF_SMALL);
     }
 
     /** Half of the memory, for what may wait there but can also be had again: the other half is left for the rest. */
@@ -63,18 +63,18 @@ public final class Admission implements MemoryBudget {
         return new MemoryBudget() {
 
             @Override
-            public boolean tryTake(int more) {
-                return Admission.this.tryTake(more, maxBytes / 2);
+            public boolean tryReserve(int more) {
+                return Admission.this.tryReserve(more, maxBytes / 2);
             }
 
             @Override
-            public void give(int fewer) {
-                Admission.this.give(fewer);
+            public void release(int fewer) {
+                Admission.this.release(fewer);
             }
         };
     }
 
-    private boolean tryTake(int more, long limit) {
+    private boolean tryReserve(int more, long limit) {
         if (bytes.addAndGet(more) <= limit) {
             return true;
         }
@@ -83,7 +83,7 @@ public final class Admission implements MemoryBudget {
     }
 
     @Override
-    public void give(int fewer) {
+    public void release(int fewer) {
         bytes.addAndGet(-fewer);
     }
 

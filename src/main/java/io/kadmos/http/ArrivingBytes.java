@@ -58,17 +58,17 @@ public final class ArrivingBytes {
 
     /** Lets go of all of it. */
     public void discard() {
-        room.give(bytes.length);
+        room.release(bytes.length);
         bytes = new byte[0];
         length = 0;
     }
 
     private void resize(int size) {
         if (size != bytes.length) {
-            room.take(size);
+            room.reserve(size);
             int before = bytes.length;
             bytes = Arrays.copyOf(bytes, size);
-            room.give(before);
+            room.release(before);
         }
     }
 }

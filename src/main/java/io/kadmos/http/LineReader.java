@@ -92,7 +92,7 @@ public final class LineReader {
         try {
             return parser.apply(line);
         } finally {
-            room.give(line.reserved);
+            room.release(line.reserved);
         }
     }
 
@@ -171,7 +171,7 @@ public final class LineReader {
             if (needed > reserved) {
                 int total = Math.min(needed + Math.min(reserved, MAX_RESERVED_AHEAD),
                         maxLineBytes * BYTES_PER_CHARACTER);
-                room.take(total - reserved);
+                room.reserve(total - reserved);
                 reserved = total;
             }
         }

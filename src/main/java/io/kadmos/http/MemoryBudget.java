@@ -6,18 +6,18 @@ import io.kadmos.dht.register.NotApplied.Reason;
 public interface MemoryBudget {
 
     /** Takes room for so many bytes if there is some. Returns whether there was. */
-    boolean tryTake(int more);
+    boolean tryReserve(int more);
 
     /** Gives back room that was taken. */
-    void give(int fewer);
+    void release(int fewer);
 
     /**
      * Takes room for so many bytes.
      *
      * @throws io.kadmos.http.problem.Problem if there is none
      */
-    default void take(int more) {
-        if (!tryTake(more)) {
+    default void reserve(int more) {
+        if (!tryReserve(more)) {
             throw Outcomes.notApplied(Reason.NO_MEMORY);
         }
     }

@@ -115,13 +115,13 @@ public final class Operations implements AutoCloseable {
 
     private CompletableFuture<ReadOutcome> read(Key key, Consistency consistency, MemoryBudget room) {
         return node.get(key, consistency, call)
-                .thenApply(outcome -> room.tryTake(valueBytes(outcome)) ? outcome : NO_MEMORY);
+                .thenApply(outcome -> room.tryReserve(valueBytes(outcome)) ? outcome : NO_MEMORY);
     }
 
     private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer,
             MemoryBudget room) {
         return new Underway<>(answer, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
-                outcome -> room.give(valueBytes(outcome)), Operations::overloaded);
+                outcome -> room.release(valueBytes(outcome)), Operations::overloaded);
     }
 
     private static int valueBytes(ReadOutcome outcome) {
@@ -228,10 +228,10 @@ public final class Operations implements AutoCloseable {
     public RangeOutcome list(KeyRanges ranges, int limit, Admission admission) {
         Attempts attempts = new Attempts(admission);
         return new Underway<>(attempts.begin(NOW, () -> node.list(ranges, limit, call)
-                .thenApply(outcome -> admission.tryTake(pageBytes(outcome)) ? outcome : NO_MEMORY)),
+                .thenApply(outcome -> admission.tryReserve(pageBytes(outcome)) ? outcome : NO_MEMORY)),
                 outcome -> ended("list", outcome instanceof RangePage ? "listed" : "not-applied",
                         attempts.elapsedNanos),
-                outcome -> admission.give(pageBytes(outcome)), Operations::overloaded).await();
+                outcome -> admission.release(pageBytes(outcome)), Operations::overloaded).await();
     }
 
     private static int pageBytes(RangeOutcome outcome) {

@@ -27,16 +27,16 @@ final class AdmissionTest {
     @Test
     void keepsTheLastBytesForSmallPieces() {
         Admission admission = new Admission(2, 1 << 20);
-        admission.take(900_000);
-        assertThatThrownBy(() -> admission.take(100_000)).isInstanceOfSatisfying(Problem.class, problem -> {
+        admission.reserve(900_000);
+        assertThatThrownBy(() -> admission.reserve(100_000)).isInstanceOfSatisfying(Problem.class, problem -> {
             assertThat(problem.status()).isEqualTo(503);
             assertThat(problem.headers()).containsEntry("Retry-After", "1");
             assertThat(problem).hasMessageContaining("memory");
         });
-        admission.take(16_384);
+        admission.reserve(16_384);
         assertThat(admission.bytes()).isEqualTo(916_384);
-        admission.give(900_000);
-        admission.take(100_000);
+        admission.release(900_000);
+        admission.reserve(100_000);
         assertThat(admission.bytes()).isEqualTo(116_384);
     }
 }

@@ -150,7 +150,7 @@ final class BatchIT {
     @Test
     void endsWhereTheNodeHasNoMemoryLeft() {
         int taken = 0;
-        while (gateway.admission().tryTake(512)) {
+        while (gateway.admission().tryReserve(512)) {
             taken += 512;
         }
         try {
@@ -159,7 +159,7 @@ final class BatchIT {
             assertThat(answers.getFirst().get("status").asInt()).isEqualTo(503);
             assertThat(answers.getFirst().get("detail").asString()).contains("all later lines");
         } finally {
-            gateway.admission().give(taken);
+            gateway.admission().release(taken);
         }
     }
 

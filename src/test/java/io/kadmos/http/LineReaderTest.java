@@ -47,7 +47,7 @@ final class LineReaderTest {
     @Test
     void goesOnBehindALineForWhichThereIsNoRoom() {
         LineReader lines = reader(stream("x".repeat(LONGEST) + "\nnext"));
-        admission.take(3 * LONGEST);
+        admission.reserve(3 * LONGEST);
         assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessageContaining("memory");
         assertThat(admission.bytes()).isEqualTo(3 * LONGEST);
         assertThat(next(lines)).isEqualTo("next");

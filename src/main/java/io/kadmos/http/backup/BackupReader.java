@@ -16,12 +16,12 @@ final class BackupReader {
     private static final MemoryBudget OWN_SHARE = new MemoryBudget() {
 
         @Override
-        public boolean tryTake(int more) {
+        public boolean tryReserve(int more) {
             return true;
         }
 
         @Override
-        public void give(int fewer) {}
+        public void release(int fewer) {}
     };
 
     private final LineReader lines;

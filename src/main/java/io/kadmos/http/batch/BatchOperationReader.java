@@ -86,7 +86,7 @@ final class BatchOperationReader {
             if (order == null) {
                 return null;
             }
-            parts.admission().take(order.valueBytes());
+            parts.admission().reserve(order.valueBytes());
         } catch (Problem problem) {
             return hold(0, () -> counted(() -> refusal("PUT", problem))); // the line may have been a write
         }
@@ -99,7 +99,7 @@ final class BatchOperationReader {
      */
     private Reply hold(int lineBytes, Supplier<Reply> begun) {
         Admission admission = parts.admission();
-        int overhead = admission.tryTake(LINE_OVERHEAD_BYTES) ? LINE_OVERHEAD_BYTES : 0;
+        int overhead = admission.tryReserve(LINE_OVERHEAD_BYTES) ? LINE_OVERHEAD_BYTES : 0;
         CompletableFuture<?> over = NOW;
         try {
             if (overhead == 0) {
@@ -111,7 +111,7 @@ final class BatchOperationReader {
             over = reply.over();
             return reply;
         } finally {
-            var _ = over.thenRun(() -> admission.give(overhead + lineBytes));
+            var _ = over.thenRun(() -> admission.release(overhead + lineBytes));
         }
     }
 

@@ -36,7 +36,7 @@ final class HeldOutput extends OutputStream {
 
     @Override
     public void write(byte[] from, int offset, int length) throws IOException {
-        if (bodyRead.getCount() > 0 && held.size() + length <= MAX_BYTES && room.tryTake(length)) {
+        if (bodyRead.getCount() > 0 && held.size() + length <= MAX_BYTES && room.tryReserve(length)) {
             held.write(from, offset, length);
         } else {
             release();
@@ -69,7 +69,7 @@ final class HeldOutput extends OutputStream {
     /** Discards the buffer; the underlying stream stays open. */
     @Override
     public void close() {
-        room.give(held.size());
+        room.release(held.size());
         held = new ByteArrayOutputStream();
     }
 }

@@ -166,7 +166,7 @@ final class DamageController {
         try {
             return DamagedKeys.parse(json, body, paths);
         } finally {
-            admission.give(body.length());
+            admission.release(body.length());
         }
     }
 }

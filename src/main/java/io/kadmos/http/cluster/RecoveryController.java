@@ -105,7 +105,7 @@ final class RecoveryController {
         try {
             return LostDisks.parse(json, body);
         } finally {
-            admission.give(body.length());
+            admission.release(body.length());
         }
     }
 }

@@ -120,7 +120,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         if (!(outcome instanceof Read(var value)) || !isKnown(value, known)) {
             return outcome;
         }
-        value.ifPresent(each -> admission.give(each.body().value().length()));
+        value.ifPresent(each -> admission.release(each.body().value().length()));
         return null;
     }
 

@@ -104,7 +104,7 @@ final class Messages {
                 writer.write(message(Kind.PUT, ChangeView.of(change.key(), value.get(), MAX_VALUE_BYTES),
                         change.position()));
             } finally {
-                admission.give(value.get().body().value().length());
+                admission.release(value.get().body().value().length());
             }
         }
         return true;

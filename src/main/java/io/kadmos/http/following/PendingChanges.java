@@ -41,7 +41,7 @@ final class PendingChanges {
         if (changes.putLast(change.key(), change) != null) {
             return true;
         }
-        if (changes.size() > 1 && room.tryTake(BYTES_OF_CHANGE)) {
+        if (changes.size() > 1 && room.tryReserve(BYTES_OF_CHANGE)) {
             admitted++;
         }
         return false;
@@ -60,7 +60,7 @@ final class PendingChanges {
     void giveBack() {
         int needed = Math.max(0, changes.size() - 1);
         if (admitted > needed) {
-            room.give((admitted - needed) * BYTES_OF_CHANGE);
+            room.release((admitted - needed) * BYTES_OF_CHANGE);
             admitted = needed;
         }
     }

@@ -133,7 +133,7 @@ public final class KeyValueServlet extends HttpServlet {
         try {
             new ValueResponse(value, request, response, Instant.now()).write(conditions);
         } finally {
-            admission.give(value.body().value().length());
+            admission.release(value.body().value().length());
         }
     }
 
@@ -152,7 +152,7 @@ public final class KeyValueServlet extends HttpServlet {
             Effect change = new Effect.Put(new Body(contentType, contentEncoding, value), timeToLive);
             written = write(request, traced, key, new Mutation(op, conditions, change));
         } finally {
-            admission.give(value.length());
+            admission.release(value.length());
         }
         tell(written, response);
         describe(written.applied(), response);
@@ -196,7 +196,7 @@ public final class KeyValueServlet extends HttpServlet {
             change(request, response, traced, key,
                     new Update.Append(new Body(contentType, contentEncoding, more), maxValueBytes));
         } finally {
-            admission.give(more.length());
+            admission.release(more.length());
         }
     }
 
@@ -213,7 +213,7 @@ public final class KeyValueServlet extends HttpServlet {
         try {
             change(request, response, traced, key, MergePatch.parse(patch, maxValueBytes));
         } finally {
-            admission.give(patch.length());
+            admission.release(patch.length());
         }
     }
 

@@ -143,7 +143,7 @@ public final class Listings implements KeyHandlers.Handler {
                 try {
                     answer.send(page);
                 } finally {
-                    admission.give(page.footprintBytes());
+                    admission.release(page.footprintBytes());
                 }
                 yield page;
             }

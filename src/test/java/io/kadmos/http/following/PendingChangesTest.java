@@ -46,7 +46,7 @@ final class PendingChangesTest {
 
     @Test
     void isNotReadyForMoreUntilThereIsRoomForWhatItHas() {
-        assertThat(room.tryTake(ROOM_FOR * PendingChanges.BYTES_OF_CHANGE / 8 * 7)).isTrue();
+        assertThat(room.tryReserve(ROOM_FOR * PendingChanges.BYTES_OF_CHANGE / 8 * 7)).isTrue();
         pending.add(change("a", 1));
         pending.add(change("b", 2));
         assertThat(pending.isReady()).isTrue();

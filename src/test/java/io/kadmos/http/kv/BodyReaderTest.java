@@ -22,7 +22,7 @@ final class BodyReaderTest {
             assertThat(reader.read(announcing(length, length)).length()).isEqualTo(length);
             assertThat(reader.read(announcing(-1, length)).length()).isEqualTo(length);
             assertThat(admission.bytes()).isEqualTo(2L * length);
-            admission.give(2 * length);
+            admission.release(2 * length);
         }
     }
 
@@ -58,7 +58,7 @@ final class BodyReaderTest {
 
     @Test
     void refusesWhatDoesNotFitAndGivesBackWhatItTook() {
-        admission.take(3 * MIB);
+        admission.reserve(3 * MIB);
         assertThatThrownBy(() -> reader.read(announcing(MIB, MIB))).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.status()).isEqualTo(503));
         assertThatThrownBy(() -> reader.read(announcing(-1, MIB + 1))).isInstanceOf(Problem.class);
