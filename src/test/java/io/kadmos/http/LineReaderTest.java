@@ -38,7 +38,8 @@ final class LineReaderTest {
     @Test
     void goesOnBehindALineThatIsTooLong() {
         LineReader lines = reader(stream("x".repeat(3 * LONGEST) + "\nnext"));
-        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("longer than 20000 bytes");
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("a line must not be longer than"
+                + " 20000 bytes");
         assertThat(admission.bytes()).isZero();
         assertThat(next(lines)).isEqualTo("next");
         assertThat(lines.number()).isEqualTo(2);
@@ -69,7 +70,7 @@ final class LineReaderTest {
         String longest = "\\u044f\\\\u\\/".repeat(LONGEST / 4);
         LineReader lines = reader(stream(longest + "\n" + longest + "x"));
         assertThat(next(lines)).isEqualTo(longest);
-        assertThatThrownBy(() -> next(lines)).hasMessage("longer than 20000 bytes");
+        assertThatThrownBy(() -> next(lines)).hasMessage("a line must not be longer than 20000 bytes");
     }
 
     @Test

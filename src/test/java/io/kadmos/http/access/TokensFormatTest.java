@@ -74,7 +74,7 @@ final class TokensFormatTest {
             "prefix: carts/   | prefix:     | line 5, token shop: prefix has no value; write \"\" for all keys",
             "prefix: carts/   | prefix: /kv/| line 5, token shop: prefix must not begin with /kv/",
             "prefix: carts/   | prefix: \"\\ud800\" | line 5, token shop: prefix must be valid Unicode",
-            "read, write      | admin       | line 5, token shop: admin is about the whole cluster",
+            "read, write      | admin       | line 5, token shop: the permission admin applies to the whole cluster",
             "read, write      | READ        | line 6, token shop: allow must contain only read, write, delete and",
             "[delete]         | delete      | line 8, token shop: allow must be a list"})
     void refusesEverythingElse(String part, String replacement, String message) {

@@ -115,14 +115,14 @@ final class BackupFormatTest {
         assertThatThrownBy(reader::next).hasMessageStartingWith("line 5: invalid JSON at column ");
         assertThat(reader.next()).isNull();
         assertThatThrownBy(reader("\n\"" + "x".repeat(format.maxLineBytes() + 1))::next)
-                .hasMessage("line 2: longer than " + format.maxLineBytes() + " bytes");
+                .hasMessage("line 2: a line must not be longer than " + format.maxLineBytes() + " bytes");
     }
 
     @Test
     void aReaderDoesNotSkipEmptyLinesForEver() {
         assertThat(reader("\n".repeat(LineReader.MAX_EMPTY_LINES) + "{\"keys\":1}").next()).isEqualTo(new End(1));
         assertThatThrownBy(reader("\n".repeat(LineReader.MAX_EMPTY_LINES + 1) + "{\"keys\":1}")::next)
-                .hasMessage("line 1001: more than 1000 empty lines");
+                .hasMessage("line 1001: the body must not have more than 1000 empty lines in a row");
     }
 
     @Test

@@ -92,7 +92,8 @@ final class CompressionTest {
                 new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100));
         ByteArrayInputStream wire = new ByteArrayInputStream(bomb.toByteArray());
         BackupReader reader = new BackupReader(new GZIPInputStream(wire), format);
-        assertThatThrownBy(reader::next).hasMessage("line 1: longer than " + format.maxLineBytes() + " bytes");
+        assertThatThrownBy(reader::next).hasMessage("line 1: a line must not be longer than " + format.maxLineBytes()
+                + " bytes");
         assertThat(wire.available()).as("not read to its end").isPositive();
     }
 

@@ -34,7 +34,7 @@ final class DamagedKeysTest {
     @ValueSource(strings = {"", "{}", "[]", "null", "{\"keys\":[]}", "{\"keys\":\"a\"}", "{\"keys\":[1]}",
             "{\"keys\":["})
     void refusesWhatNamesNoKey(String body) {
-        assertThatThrownBy(() -> parse(body)).isInstanceOf(Problem.class).hasMessageContaining("the body is");
+        assertThatThrownBy(() -> parse(body)).isInstanceOf(Problem.class).hasMessageContaining("the body must be");
     }
 
     @Test

@@ -38,7 +38,7 @@ final class LostDisksTest {
             "{\"lost\":[{\"node\":\"" + NODE + "\"}]}", "{\"lost\":[{\"node\":\"x\",\"disk\":\"" + DISK + "\"}]}",
             "{\"lost\":[{\"node\":\"" + NODE + "\",\"disk\":\"" + NODE + "\"}]}"})
     void refusesEverythingElse(String body) {
-        assertThatThrownBy(() -> parse(body)).isInstanceOf(Problem.class).hasMessageContaining("the body is");
+        assertThatThrownBy(() -> parse(body)).isInstanceOf(Problem.class).hasMessageContaining("the body must be");
     }
 
     private static LostDisks parse(String body) {

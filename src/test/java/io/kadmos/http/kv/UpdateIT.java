@@ -73,8 +73,8 @@ final class UpdateIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
             "9223372036854775807 | add=1  | the sum must fit in a signed 64-bit integer",
-            "blue                | add=1  | not a decimal integer",
-            "1.5                 | add=1  | not a decimal integer"})
+            "blue                | add=1  | must be a signed 64-bit decimal integer",
+            "1.5                 | add=1  | must be a signed 64-bit decimal integer"})
     void refusesWhatIsNoNumber(String value, String change, String why) {
         gateway.put("/kv/word", value);
         HttpResponse<String> answer = post("/kv/word?" + change);

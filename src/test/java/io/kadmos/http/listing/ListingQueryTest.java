@@ -31,7 +31,7 @@ final class ListingQueryTest {
 
     @ParameterizedTest
     @CsvSource({"limit=0, limit", "limit=501, limit", "limit=-1, limit", "limit=, limit", "limit=99999999999, limit",
-            "limit=\u0661, limit", "limit=1&limit=2, twice", "prefix=%00, control character",
+            "limit=\u0661, limit", "limit=1&limit=2, only once", "prefix=%00, control character",
             "delimiter=%0A, control character", "prefx=a, did you mean", "prefix=%zz, percent-encoding"})
     void whatIsWrongIsToldByName(String query, String detail) {
         assertThatThrownBy(() -> parse(query)).isInstanceOfSatisfying(Problem.class, problem -> {
