@@ -2,14 +2,15 @@ package io.kadmos.http.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kadmos.GeneratedPage;
-import io.kadmos.http.problem.Problem.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.ClassPathResource;
+
+import io.kadmos.GeneratedPage;
+import io.kadmos.http.problem.Problem.Kind;
 
 /** Generates {@code docs/reference/errors.md} from {@link Kind}, and fails if the page is stale. */
 final class ErrorReferenceTest {
@@ -104,6 +105,6 @@ final class ErrorReferenceTest {
     }
 
     private static String wrap(String paragraph) {
-        return paragraph.replaceAll("(.{1," + COLUMNS + "})(?: |$)", "$1\n");
+        return paragraph.replace('\n', ' ').replaceAll("(.{1," + COLUMNS + "})(?: |$)", "$1\n");
     }
 }

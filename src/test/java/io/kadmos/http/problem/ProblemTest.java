@@ -2,8 +2,9 @@ package io.kadmos.http.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kadmos.http.problem.Problem.Kind;
 import org.junit.jupiter.api.Test;
+
+import io.kadmos.http.problem.Problem.Kind;
 
 final class ProblemTest {
 
