@@ -11,9 +11,8 @@ import org.springframework.boot.web.servlet.FilterRegistration;
 import org.springframework.stereotype.Component;
 
 /**
- * Restricts what a browser does with the pages of the console: it runs their own scripts only, and sends requests to
- * the node that served them only. So a stored value can do nothing in the console, and the console can do nothing
- * elsewhere.
+ * Sets the console's content security policy: pages run only their own scripts and contact only the node that served
+ * them. A stored value therefore cannot run in the console, and the console cannot reach other hosts.
  */
 @Component
 @FilterRegistration(urlPatterns = "/console/*")
@@ -29,7 +28,7 @@ final class ConsoleHeaders implements Filter {
         answer.setHeader("Content-Security-Policy", POLICY);
         answer.setHeader("X-Content-Type-Options", "nosniff");
         answer.setHeader("Referrer-Policy", "no-referrer");
-        // The pages change with the release of the node; a browser's question whether they changed is cheap.
+        // The pages change when the node is upgraded, and revalidation is cheap.
         answer.setHeader("Cache-Control", "no-cache");
         chain.doFilter(request, response);
     }

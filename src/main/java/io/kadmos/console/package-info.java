@@ -1,6 +1,6 @@
 /**
- * The web console: its pages are static files below {@code static/console} that use nothing but the HTTP interface.
- * This package maps their paths and sets their headers, on the thread of the request.
+ * The web console. Its pages are static files in {@code static/console} that use only the HTTP API.
+ * {@code ConsolePages} maps their paths, and {@code ConsoleHeaders} sets their security headers.
  */
 @NullMarked
 package io.kadmos.console;

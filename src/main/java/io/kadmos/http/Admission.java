@@ -7,18 +7,14 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Admission control: bounds the requests that the gateway works on at once, because virtual threads are no limit, and
- * the bytes that it holds for clients, because few requests may hold many: bodies as they arrive, and values until the
- * client has taken them. A request above a bound gets 503 with {@code Retry-After: 1} at once, which costs both sides
- * less than waiting. A request whose body still comes, or whose answer is being written, counts with its bytes alone.
- * Callable from any thread.
+ * Admission control. Limits concurrent requests, because virtual threads impose no limit, and the memory held for
+ * clients, because a few requests can hold a lot: request bodies as they arrive, and values until they are sent. A
+ * request over a limit immediately gets 503 with {@code Retry-After: 1}, which is cheaper for both sides than queueing.
+ * While a body is being read or a response written, only its bytes count. Thread-safe.
  */
 public final class Admission implements MemoryBudget {
 
-    /**
-     * The last eighth of the memory is for small pieces alone, so that small requests go on where large ones have taken
-     * the rest.
-     */
+    /** The last eighth of the budget is kept for small reservations, so that large requests cannot starve them. */
     private static final int SHARE_OF_SMALL = 8;
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -27,7 +23,7 @@ public final class Admission implements MemoryBudget {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Admits up to {@code max} requests at once, and so many bytes of bodies and values. */
+    /** Admits up to {@code max} concurrent requests and {@code maxBytes} of bodies and values. */
     public Admission(int max, long maxBytes) {
         this.max = max;
         this.maxBytes = maxBytes;
@@ -58,7 +54,7 @@ public final class Admission implements MemoryBudget {
         return tryReserve(more, more <= SMALL_BYTES ? maxBytes : maxBytes - maxBytes / SHARE_OF_SMALL);
     }
 
-    /** Half of the memory, for what may wait there but can also be had again: the other half is left for the rest. */
+    /** A view limited to half of the budget, for values that can be read again if they do not fit. */
     MemoryBudget spare() {
         return new MemoryBudget() {
 

@@ -5,25 +5,25 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * What has arrived of a body, or of a part of it, up to a bound. It takes room before it allocates memory, and as
- * much of it as what has arrived justifies: an announcement alone takes {@value #FIRST_BYTES} bytes. For one thread.
+ * A growing buffer for a request body. It reserves memory before allocating it, in proportion to the bytes received, so
+ * a large Content-Length alone reserves only {@value #FIRST_BYTES} bytes. Not thread-safe.
  */
 public final class ArrivingBytes {
 
-    /** The first memory for a body: enough for a small one, little enough for a thousand that never come. */
+    /** The initial capacity: enough for a small body, and cheap even if a thousand bodies never arrive. */
     private static final int FIRST_BYTES = 1024;
-    /** How much full memory grows: what has arrived justifies so many times as much. */
+    /** The factor by which a full buffer grows. */
     private static final int GROWTH = 4;
 
     private final int most;
-    private final MemoryBudget room;
+    private final MemoryBudget budget;
     private byte[] bytes = {};
     private int length;
 
-    /** Nothing yet, and at most so many bytes. */
-    public ArrivingBytes(int most, MemoryBudget room) {
+    /** An empty buffer with a maximum size. */
+    public ArrivingBytes(int most, MemoryBudget budget) {
         this.most = most;
-        this.room = room;
+        this.budget = budget;
     }
 
     /** How many have arrived. */
@@ -32,43 +32,43 @@ public final class ArrivingBytes {
     }
 
     /**
-     * Whether more has a place, which is made if need be.
+     * Grows the buffer if needed, and returns whether more bytes fit.
      *
-     * @throws io.kadmos.http.problem.Problem if there is no room
+     * @throws io.kadmos.http.problem.Problem if the memory budget is exhausted
      */
-    public boolean hasRoom() {
+    public boolean ensureCapacity() {
         if (length == bytes.length && length < most) {
             resize(Math.min(most, Math.max(FIRST_BYTES, GROWTH * length)));
         }
         return length < bytes.length;
     }
 
-    /** Takes what a stream has, as far as it has a place; returns -1 at its end. */
+    /** Reads once into the free space. Returns -1 at the end of the stream. */
     public int readFrom(InputStream in) throws IOException {
         int read = in.read(bytes, length, bytes.length - length);
         length += Math.max(0, read);
         return read;
     }
 
-    /** All that has arrived. The caller gives their room back when it needs them no longer. */
+    /** The bytes received. The caller must release their reservation. */
     public byte[] complete() {
         resize(length);
         return bytes;
     }
 
-    /** Lets go of all of it. */
+    /** Discards the bytes and releases their reservation. */
     public void discard() {
-        room.release(bytes.length);
+        budget.release(bytes.length);
         bytes = new byte[0];
         length = 0;
     }
 
     private void resize(int size) {
         if (size != bytes.length) {
-            room.reserve(size);
+            budget.reserve(size);
             int before = bytes.length;
             bytes = Arrays.copyOf(bytes, size);
-            room.release(before);
+            budget.release(before);
         }
     }
 }

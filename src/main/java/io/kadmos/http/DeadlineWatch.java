@@ -8,9 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits for answers of the node, each for a limited time. One thread looks at all waits four times a second, so one may
- * end that much later than it should: a timer for each would cost a sixth of all that a GET costs. Callable from any
- * thread.
+ * Waits for futures with a timeout. One thread checks all deadlines every 250 ms, so a timeout can be that late. A
+ * timer per wait would account for a sixth of the cost of a GET. Thread-safe.
  */
 final class DeadlineWatch implements AutoCloseable {
 
@@ -19,7 +18,7 @@ final class DeadlineWatch implements AutoCloseable {
     private final Set<Wait> underWay = ConcurrentHashMap.newKeySet();
     private final Thread thread = Thread.ofVirtual().name("wait-watch").start(this::watch);
 
-    /** One wait. It is no record, because two of them are never the same. */
+    /** Not a record, because waits are compared by identity. */
     private static final class Wait {
 
         private final CompletableFuture<?> end;
@@ -32,10 +31,10 @@ final class DeadlineWatch implements AutoCloseable {
     }
 
     /**
-     * Waits for an answer, which goes on if the wait ends before it comes.
+     * Waits for a future. A timeout does not cancel it.
      *
-     * @throws TimeoutException if it does not come within the limit
-     * @throws ExecutionException if it is a failure
+     * @throws TimeoutException if it does not complete within the limit
+     * @throws ExecutionException if it fails
      */
     <T> T await(CompletableFuture<T> answer, Duration limit)
             throws InterruptedException, ExecutionException, TimeoutException {
@@ -67,7 +66,7 @@ final class DeadlineWatch implements AutoCloseable {
         }
     }
 
-    /** Ends the thread. What still waits has no limit any more. */
+    /** Stops the thread. Remaining waits no longer time out. */
     @Override
     public void close() {
         thread.interrupt();

@@ -37,7 +37,7 @@ public final class EntityTags {
         return conditions(list(request, "If-Match"), list(request, "If-None-Match"));
     }
 
-    /** The same of the values that both headers would have. @throws Problem if one is malformed */
+    /** Parses the values of both headers. @throws Problem if one is malformed */
     public static Conditions conditions(Optional<String> ifMatch, Optional<String> ifNoneMatch) {
         return ifMatch.isEmpty() && ifNoneMatch.isEmpty()
                 ? Conditions.NONE

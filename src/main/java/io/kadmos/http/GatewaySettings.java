@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The bounds of the gateway.
+ * The limits of the gateway.
  *
- * @param requestDeadline the most time from the last byte of a request's body to its answer
- * @param maxInFlight the most requests that the gateway works on at once
- * @param requestsPerSecond the most requests a second from one client; 0 for no limit
+ * @param requestDeadline the maximum time from the last byte of a request body to the response
+ * @param maxInFlight the maximum number of concurrent requests
+ * @param requestsPerSecond the rate limit per client; 0 for no limit
  */
 public record GatewaySettings(Duration requestDeadline, int maxInFlight, int requestsPerSecond, int maxValueBytes,
         int maxKeyBytes) {

@@ -22,8 +22,8 @@ import io.kadmos.http.problem.Problem.Kind;
 public final class LineReader {
 
     /**
-     * The most empty lines one after the other. Every other line costs a client something; empty ones would be a
-     * kilobyte of work for each compressed byte.
+     * The maximum number of consecutive empty lines. They compress so well that each byte sent could otherwise cause a
+     * kilobyte of work.
      */
     public static final int MAX_EMPTY_LINES = 1000;
     /** As for the body of any other request. */
@@ -37,7 +37,7 @@ public final class LineReader {
 
     private InputStream in;
     private final int maxLineBytes;
-    private final MemoryBudget room;
+    private final MemoryBudget budget;
     private final LongSupplier nanoTime;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private int position;
@@ -50,14 +50,14 @@ public final class LineReader {
     private boolean isOver;
 
     /**
-     * Reads lines of at most so many bytes, which take their room there.
+     * Reads lines of at most {@code maxLineBytes}, reserving their memory from the budget.
      *
      * @param nanoTime as {@link System#nanoTime()}
      */
-    public LineReader(InputStream in, int maxLineBytes, MemoryBudget room, LongSupplier nanoTime) {
+    public LineReader(InputStream in, int maxLineBytes, MemoryBudget budget, LongSupplier nanoTime) {
         this.in = in;
         this.maxLineBytes = maxLineBytes;
-        this.room = room;
+        this.budget = budget;
         this.nanoTime = nanoTime;
     }
 
@@ -92,7 +92,7 @@ public final class LineReader {
         try {
             return parser.apply(line);
         } finally {
-            room.release(line.reserved);
+            budget.release(line.reserved);
         }
     }
 
@@ -171,7 +171,7 @@ public final class LineReader {
             if (needed > reserved) {
                 int total = Math.min(needed + Math.min(reserved, MAX_RESERVED_AHEAD),
                         maxLineBytes * BYTES_PER_CHARACTER);
-                room.reserve(total - reserved);
+                budget.reserve(total - reserved);
                 reserved = total;
             }
         }
@@ -189,7 +189,7 @@ public final class LineReader {
         }
     }
 
-    /** Whether there is something behind the position, for which this waits. */
+    /** Blocks until a byte is buffered. Returns false at the end of the body. */
     private boolean fill() {
         if (position < limit) {
             return true;

@@ -2,20 +2,16 @@ package io.kadmos.http;
 
 import io.kadmos.dht.register.NotApplied.Reason;
 
-/** Memory for bytes of clients: what holds some takes room for it first. Callable from any thread. */
+/** A limit on the memory held for clients. Reserve bytes before holding them. Thread-safe. */
 public interface MemoryBudget {
 
-    /** Takes room for so many bytes if there is some. Returns whether there was. */
+    /** Reserves bytes, and returns whether they were available. */
     boolean tryReserve(int more);
 
-    /** Gives back room that was taken. */
+    /** Releases reserved bytes. */
     void release(int fewer);
 
-    /**
-     * Takes room for so many bytes.
-     *
-     * @throws io.kadmos.http.problem.Problem if there is none
-     */
+    /** Reserves bytes. @throws io.kadmos.http.problem.Problem if the budget is exhausted */
     default void reserve(int more) {
         if (!tryReserve(more)) {
             throw Outcomes.notApplied(Reason.NO_MEMORY);

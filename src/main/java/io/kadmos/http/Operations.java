@@ -39,16 +39,16 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Calls the node and waits for its answer, on the thread of the request and at most for the deadline. The node gets a
- * slightly shorter deadline, so that the node determines the outcome of the operation. A call that gets no answer in
- * time throws a {@link Problem}; for a write its kind is {@code OUTCOME_UNKNOWN}. Callable from any thread.
+ * The gateway's blocking interface to the node. Each call waits on the request thread, at most until the deadline. The
+ * node gets a slightly shorter deadline, so that normally the node determines the outcome. A call that times out throws
+ * a {@link Problem}; for a write its kind is {@code OUTCOME_UNKNOWN}. Thread-safe.
  */
 public final class Operations implements AutoCloseable {
 
     /** Longer than it takes to suspect a node that has just died. */
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(8);
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
-    /** The share of the deadline that the node may use: the rest is for the way of its answer to the client. */
+    /** The share of the deadline that the node may use. The rest is for delivering the response. */
     private static final double SHARE_OF_NODE = 0.95;
     private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(50);
     private static final NotApplied NO_MEMORY = new NotApplied(NotApplied.Reason.NO_MEMORY);
@@ -89,8 +89,8 @@ public final class Operations implements AutoCloseable {
     }
 
     /**
-     * Reads a key for a client, whose request is admitted, and then the bytes of the value: on the event loop, before
-     * the next one comes. The caller gives the bytes back when it has written them.
+     * Reads a key under admission control. The value's memory is reserved on the event loop, before the next value
+     * arrives. The caller must release it after writing the response.
      */
     public ReadOutcome get(Key key, Consistency consistency, Admission admission) {
         Attempts attempts = new Attempts(admission);
@@ -98,9 +98,8 @@ public final class Operations implements AutoCloseable {
     }
 
     /**
-     * Begins to read a key for a client when its turn has come. The value waits in memory until the client has taken
-     * what comes before it. If that would leave too little for others, it is read again when it is the next to be
-     * taken.
+     * Starts a read when {@code turn} completes. The value is buffered until the earlier results have been sent. If
+     * that would leave too little memory for other requests, the key is read again when {@code next} completes.
      */
     public Underway<ReadOutcome> begin(Key key, Admission admission, CompletableFuture<?> turn,
             CompletableFuture<?> next) {
@@ -113,15 +112,15 @@ public final class Operations implements AutoCloseable {
         return underway(attempts, answer, admission);
     }
 
-    private CompletableFuture<ReadOutcome> read(Key key, Consistency consistency, MemoryBudget room) {
+    private CompletableFuture<ReadOutcome> read(Key key, Consistency consistency, MemoryBudget budget) {
         return node.get(key, consistency, call)
-                .thenApply(outcome -> room.tryReserve(valueBytes(outcome)) ? outcome : NO_MEMORY);
+                .thenApply(outcome -> budget.tryReserve(valueBytes(outcome)) ? outcome : NO_MEMORY);
     }
 
     private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer,
-            MemoryBudget room) {
+            MemoryBudget budget) {
         return new Underway<>(answer, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
-                outcome -> room.release(valueBytes(outcome)), Operations::overloaded);
+                outcome -> budget.release(valueBytes(outcome)), Operations::overloaded);
     }
 
     private static int valueBytes(ReadOutcome outcome) {
@@ -137,12 +136,12 @@ public final class Operations implements AutoCloseable {
         return outcome;
     }
 
-    /** Applies a mutation of a client, whose request is admitted, once. */
+    /** Applies a mutation once, under admission control. */
     public WriteOutcome write(Key key, Mutation mutation, Admission admission) {
         return begin(key, mutation, admission, NOW).await();
     }
 
-    /** Begins to apply a mutation of a client once, when its turn has come. */
+    /** Starts a mutation when {@code turn} completes. */
     public Underway<WriteOutcome> begin(Key key, Mutation mutation, Admission admission, CompletableFuture<?> turn) {
         Attempts attempts = new Attempts(admission);
         return new Underway<>(attempts.begin(turn, () -> node.write(key, mutation, call)),
@@ -150,11 +149,11 @@ public final class Operations implements AutoCloseable {
                 () -> Outcomes.unknown(mutation.op(), false));
     }
 
-    /** What a client asks of the node, once or again, counts as a request while the node works on it. */
+    /** Counts each attempt of an operation as an in-flight request while the node works on it. */
     private static final class Attempts {
 
         private final Admission admission;
-        /** Of the last one. */
+        /** The duration of the last attempt. */
         private long elapsedNanos;
 
         Attempts(Admission admission) {
@@ -173,7 +172,7 @@ public final class Operations implements AutoCloseable {
         }
     }
 
-    /** An operation of a client that has begun, or will when its turn has come. For one thread. */
+    /** A client operation that is running or waiting to start. Not thread-safe. */
     public final class Underway<T> {
 
         private final CompletableFuture<T> answer;
@@ -189,9 +188,9 @@ public final class Operations implements AutoCloseable {
             this.late = late;
         }
 
-        /** Completes, never with a failure, when the node has answered or the operation cannot begin. */
+        /** Completes normally when the operation has finished or cannot start. */
         public CompletableFuture<?> end() {
-            return answer.handle((_, _) -> true); // not the outcome: who knows the end would keep a value in memory
+            return answer.handle((_, _) -> true); // dependents must not keep the value in memory
         }
 
         /** Waits for the outcome, at most for the deadline. @throws Problem if it does not come */
@@ -204,7 +203,7 @@ public final class Operations implements AutoCloseable {
             return outcome;
         }
 
-        /** Gives back the bytes that were admitted for the outcome, now or when it comes. */
+        /** Releases the memory of the outcome, now or when it arrives. */
         public void release() {
             if (!isReleased) {
                 isReleased = true;
@@ -222,8 +221,8 @@ public final class Operations implements AutoCloseable {
     }
 
     /**
-     * Lists keys for a client, and admits the bytes of the page when it comes. The caller gives them back, as many as
-     * its {@link RangePage#footprintBytes}, when it has written it.
+     * Lists keys under admission control, and reserves the page's {@link RangePage#footprintBytes}. The caller must
+     * release them after writing the page.
      */
     public RangeOutcome list(KeyRanges ranges, int limit, Admission admission) {
         Attempts attempts = new Attempts(admission);
@@ -242,13 +241,13 @@ public final class Operations implements AutoCloseable {
         return await(node.list(slot, after, call), Operations::overloaded);
     }
 
-    /** The time by which the node decides what has expired. @throws Problem while the node cannot tell the time */
+    /** The time by which the node expires keys. @throws Problem if the node's clock is not trusted */
     public Instant time() {
         return await(node.time(), Operations::overloaded).instant()
                 .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CLOCK_SKEW));
     }
 
-    /** Gives up the damaged copies of a key, as an operator has decided. */
+    /** Discards the corrupt copies of a key on an operator's request. */
     public ReadOutcome giveUpDamage(Key key) {
         return await(node.giveUpDamage(key, call), Operations::overloaded);
     }
@@ -261,7 +260,7 @@ public final class Operations implements AutoCloseable {
         return await(node.routingTable(), Operations::overloaded);
     }
 
-    /** The routing table of another node. @throws Problem if this node does not know it, or it does not answer */
+    /** The routing table of another node. @throws Problem if that node is unknown or does not respond */
     public RoutingReport routingTable(Id other) {
         return await(node.routingTable(other, call), Operations::overloaded)
                 .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND, "node " + other + " is unknown to this node or does"
@@ -269,8 +268,8 @@ public final class Operations implements AutoCloseable {
     }
 
     /**
-     * Runs a recovery, and waits longer than it takes where every node answers. At the limit this method throws a
-     * {@link Problem}, and the recovery goes on in the node.
+     * Runs a recovery, with a timeout that suffices if every node responds. After the timeout this method throws a
+     * {@link Problem}, and the recovery continues in the node.
      */
     public RecoveryOutcome recover(RecoveryOrder order) {
         return await(node.recover(order), LONGEST_RECOVERY, () -> new Problem(Kind.RECOVERY_REFUSED,
@@ -309,7 +308,7 @@ public final class Operations implements AutoCloseable {
         return await(node.drainStatus(), Operations::overloaded);
     }
 
-    /** Waits for an answer, at most for the deadline; then throws the problem of {@code late}. */
+    /** Waits until the deadline, then throws the problem from {@code late}. */
     <T> T await(CompletableFuture<T> answer, Supplier<Problem> late) {
         return await(answer, deadline, late);
     }

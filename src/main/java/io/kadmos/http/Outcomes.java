@@ -12,7 +12,7 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/** Maps outcomes of operations to words for metrics, and those that are no success to problems. Stateless. */
+/** Maps operation outcomes to metric labels, and failures to problems. Stateless. */
 public final class Outcomes {
 
     private Outcomes() {}

@@ -33,9 +33,8 @@ public interface RequestTracing {
     /**
      * The trace of one request.
      *
-     * @param trace receives what the node does for the request, or only passes the client's context on; null for
-     *        neither
-     * @param answered receives the status of the answer, once
+     * @param trace records the node's work, or only propagates the client's context; null for neither
+     * @param answered receives the response status, once
      */
     record Followed(@Nullable RequestTrace trace, IntConsumer answered) {
 

@@ -1,7 +1,7 @@
 /**
- * The gateway: {@code /kv/{key}} and {@code /cluster} over HTTP. Every request has its own virtual thread, which
- * parses it, calls the node once, waits at most for the deadline, and turns the outcome into a response. An invalid
- * request is a {@link io.kadmos.http.problem.Problem}, thrown by the class that finds it.
+ * The HTTP gateway for {@code /kv} and {@code /cluster}. Each request runs on its own virtual thread, which parses it,
+ * calls the node through {@link io.kadmos.http.Operations} within the limits of {@link io.kadmos.http.Admission}, and
+ * turns the outcome into a response. Errors are thrown as a {@link io.kadmos.http.problem.Problem}.
  */
 @NullMarked
 package io.kadmos.http;

@@ -5,8 +5,8 @@ import java.util.Set;
 import io.kadmos.dht.id.Key;
 
 /**
- * Rights to all keys that begin with a prefix, compared as text, character by character: {@code users/4} is a prefix of
- * {@code users/42}. {@link Right#ADMIN} concerns no key, so its prefix must be empty.
+ * Permissions for all keys with a prefix, compared character by character: {@code users/4} is a prefix of
+ * {@code users/42}. {@link Right#ADMIN} does not apply to keys, so its prefix must be empty.
  */
 record AccessRule(String prefix, Set<Right> allowed) {
 

@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The host and the port that a URL or a header {@code Host} names (RFC 3986 §3.2).
+ * The host and port of a URL or {@code Host} header (RFC 3986 §3.2).
  *
- * @param host in lower case, without the dot that may end a name, an IPv6 address without its brackets
- * @param port {@link #NO_PORT} if none is named
+ * @param host in lower case, without a trailing dot or IPv6 brackets
+ * @param port {@link #NO_PORT} if absent
  */
 record Authority(String host, int port) {
 
@@ -34,7 +34,7 @@ record Authority(String host, int port) {
         return port > MAX_PORT || (isAddress && !found.isAddress()) ? Optional.empty() : Optional.of(found);
     }
 
-    /** Whether the host is an address and not a name: nothing but a name can be pointed somewhere else. */
+    /** Whether the host is an IP address, which DNS rebinding cannot redirect. */
     boolean isAddress() {
         return address().isPresent();
     }

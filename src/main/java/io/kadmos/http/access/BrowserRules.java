@@ -7,10 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a browser may send here in the name of a page. A page of another origin may send nothing, unless its origin is
- * allowed; then the answers tell the browser so (CORS, the Fetch standard §3.3). And a page that was served by another
- * machine under a name which now points here (DNS rebinding) is known by that name in the header {@code Host}.
- * Immutable; callable from any thread.
+ * The rules for requests from browsers. Cross-origin requests are rejected unless their origin is allowed (CORS, the
+ * Fetch standard §3.3). DNS rebinding is detected by the foreign name in the {@code Host} header. Immutable.
  */
 public final class BrowserRules {
 
@@ -51,7 +49,7 @@ public final class BrowserRules {
         return Origin.parse(text).filter(each -> each.authority().host().indexOf('*') < 0).isPresent();
     }
 
-    /** Whether a text is a host, with or without a port; {@code *.} at its begin stands for any labels. */
+    /** Whether a text is a host with an optional port. A leading {@code *.} matches any subdomain. */
     public static boolean isHost(String text) {
         return Authority.parse(text).filter(each -> labels(each.host()).indexOf('*') < 0).isPresent();
     }
@@ -60,7 +58,7 @@ public final class BrowserRules {
         return host.startsWith(ANY_LABEL) ? host.substring(ANY_LABEL.length()) : host;
     }
 
-    /** Whether any foreign origin is allowed, so that answers depend on the origin. */
+    /** Whether any foreign origin is allowed, so that responses vary by origin. */
     public boolean knowsOrigins() {
         return anyOrigin || !origins.isEmpty();
     }
@@ -70,14 +68,14 @@ public final class BrowserRules {
         return anyOrigin || isNamed(origin);
     }
 
-    /** Whether an origin is allowed by name: only then may its pages let the browser add what it knows of the user. */
+    /** Whether an origin is listed explicitly. Only such origins may send credentials. */
     public boolean isNamed(String origin) {
         return Origin.parse(origin).filter(origins::contains).isPresent();
     }
 
     /**
-     * Whether the node answers to a header {@code Host}. Loopback names always count: no page of another machine has
-     * one. Where hosts are named, addresses count too: they cannot be made to point here, and probes use them.
+     * Whether the node accepts a {@code Host} header. Loopback names are always accepted, because no remote page has
+     * one. If hosts are configured, IP addresses are accepted too: they cannot be rebound, and probes use them.
      *
      * @param loopbackOnly whether the node listens on loopback only; then the default is strict, unless it has tokens
      */

@@ -8,8 +8,8 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.http.problem.Problem;
 
 /**
- * Checks operations on keys that stand in the body of a request, as {@link RateLimitValve} and {@link AccessValve}
- * check a request for one key. Callable from any thread.
+ * Applies the rate limit and token permissions to operations in a request body, as {@code RateLimitValve} and
+ * {@code AccessValve} do for single-key requests. Thread-safe.
  */
 public final class KeyAccess {
 
@@ -30,7 +30,7 @@ public final class KeyAccess {
                 authorization == null ? "" : TokenAuthorization.bearer(request));
     }
 
-    /** A client that asks for several operations at once, or for one that goes on for long. For one thread. */
+    /** The client of a batch or a long-lived request. Not thread-safe. */
     public final class Client {
 
         private final ClientNetwork network;
@@ -61,8 +61,7 @@ public final class KeyAccess {
         }
 
         /**
-         * Requires the rights that a request with this method needs, now: a token may be withdrawn while a batch goes
-         * on.
+         * Checks the current permissions for a method, because a token can be revoked during a batch.
          *
          * @throws Problem if the token lacks one
          */

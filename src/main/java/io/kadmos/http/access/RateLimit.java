@@ -3,10 +3,7 @@ package io.kadmos.http.access;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/**
- * How many requests a second one client may send. Each operation of a batch counts as a request. Callable from any
- * thread.
- */
+/** The rate limit per client. Each operation of a batch counts as a request. Thread-safe. */
 public final class RateLimit {
 
     private final int requestsPerSecond;

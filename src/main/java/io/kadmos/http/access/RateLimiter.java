@@ -8,14 +8,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * A token bucket for each client: so many requests a second, and as many at once after a second of silence. A bucket is
- * stored as one number, the time until which the client has used up its share (the generic cell rate algorithm). A
- * refused request uses up nothing.
+ * A token bucket per client, with a burst of one second's requests. A bucket is stored as one number, the time until
+ * which the client has used up its allowance (the generic cell rate algorithm). A rejected request costs nothing.
  *
- * <p>Callable from any thread; threads contend only for the same client. Clients are kept in two generations of at most
- * {@value #MAX_CLIENTS} each. When the young generation is full, it becomes the old one, and the clients of the
- * previous old one are dropped: they were silent for longest. A dropped client has its whole share again, which it
- * would have after a second anyway.
+ * <p>Thread-safe; threads contend only for the same client. Clients are kept in two generations of at most
+ * {@value #MAX_CLIENTS} each. When the young generation is full, it replaces the old one, which drops the least
+ * recently active clients. A dropped client gets a full bucket, which it would have after a second anyway.
  */
 final class RateLimiter {
 

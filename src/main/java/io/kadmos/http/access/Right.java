@@ -1,6 +1,6 @@
 package io.kadmos.http.access;
 
-/** A right that a token may have. */
+/** A permission that a token can have. */
 enum Right {
     /** GET and HEAD of a key. */
     READ,

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a browser says about the page in whose name it sends a request. Other clients say nothing, and count as no page.
+ * The origin of a request, as reported by a browser. Requests from other clients count as same-origin.
  *
- * @param origin the header {@code Origin}; null if there is none
- * @param foreign whether the page is not one that this node has served
+ * @param origin the {@code Origin} header; null if absent
+ * @param foreign whether the request comes from a page that this node did not serve
  */
 public record Sender(@Nullable String origin, boolean foreign) {
 
-    /** Reads the headers of a request. Whatever is there more than once is of no browser, and foreign. */
+    /** Reads the request headers. Browsers never repeat them, so repeated headers count as foreign. */
     public static Sender of(HttpServletRequest request) {
         List<String> origins = Collections.list(request.getHeaders("Origin"));
         List<String> sites = Collections.list(request.getHeaders("Sec-Fetch-Site"));

@@ -14,10 +14,9 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Authorizes requests: every request carries a token ({@code Authorization: Bearer}, RFC 6750), whose rules decide. A
- * path that is neither open nor a key needs {@link Right#ADMIN}, so that a new path is closed by default. A refusal
- * reveals nothing about keys. A token that may only write learns from a write whether there was a value, and the tag of
- * that value. Callable from any thread.
+ * Authenticates and authorizes requests by bearer token (RFC 6750). A path that is neither public nor a key requires
+ * {@link Right#ADMIN}, so new paths are protected by default. A rejection reveals nothing about keys. A write-only
+ * token learns from a write whether the key existed, and its ETag. Thread-safe.
  */
 public final class TokenAuthorization {
 
@@ -49,10 +48,10 @@ public final class TokenAuthorization {
     }
 
     /**
-     * Checks the head of a request, not its body: the keys of a batch are checked by {@link KeyAccess}, and a listing
-     * has those that are {@link #readable}.
+     * Checks the request line and headers. {@link KeyAccess} checks the keys of a batch, and listings are filtered by
+     * {@link #readable}.
      *
-     * @throws Problem if the token does not allow it, or the path names no key
+     * @throws Problem if the token does not allow the request, or the key is invalid
      */
     public void check(HttpServletRequest request) {
         String path = request.getRequestURI();
@@ -106,7 +105,7 @@ public final class TokenAuthorization {
                 .orElseThrow(() -> unauthenticated("the token is unknown", "Bearer error=\"invalid_token\""));
     }
 
-    /** The rights that a method needs; none for one that no key has. A change tells something of the value. */
+    /** The permissions that a method requires. Updates require read, because they reveal the value. */
     private static Set<Right> rights(String method) {
         return switch (method) {
             case "GET", "HEAD" -> Set.of(Right.READ);

@@ -1,4 +1,7 @@
-/** Access control of the gateway: tokens and the rate limit. Runs in Tomcat's valves, on the thread of the request. */
+/**
+ * Access control: {@code TokenAuthorization}, {@code RateLimit}, {@code BrowserRules} for origins and hosts, and
+ * {@code ClientQuota} for long-lived clients. Runs on the request thread.
+ */
 @NullMarked
 package io.kadmos.http.access;
 

@@ -17,12 +17,12 @@ sealed interface BackupLine {
     record Entry(Key key, Body body, @Nullable Instant expiresAt) implements BackupLine {}
 
     /**
-     * The last line of a backup that came to its end.
+     * The last line of a finished export.
      *
-     * @param keys how many keys it has
-     * @param missing how many keys it lacks, because too many copies of their values are damaged
-     * @param damaged the first {@value #MAX_DAMAGED} of these
-     * @param gaps slots that may have had more keys, in damaged blocks of the disk
+     * @param keys the number of keys exported
+     * @param missing the number of keys omitted because too many copies are corrupt
+     * @param damaged the first {@value #MAX_DAMAGED} omitted keys
+     * @param gaps slots that may have had more keys, in corrupt disk blocks
      */
     record End(long keys, long missing, List<String> damaged, List<Integer> gaps) implements BackupLine {
 

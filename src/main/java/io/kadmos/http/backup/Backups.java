@@ -33,23 +33,23 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 public final class Backups {
 
-    /** How long an operation on one key is repeated: longer than a node takes to start, or a slot to move. */
+    /** The retry timeout of one operation: longer than a node restart or a reconfiguration. */
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
     private final Operations operations;
     private final BackupFormat format;
-    private final RetryPolicy insistence;
+    private final RetryPolicy retries;
     private final int values;
     private final Semaphore exports = new Semaphore(1);
     private final Semaphore imports = new Semaphore(1);
 
     /** Backs up through these operations; {@code values} is the most values in memory at once. */
-    public Backups(Operations operations, BackupFormat format, RetryPolicy insistence, int values) {
+    public Backups(Operations operations, BackupFormat format, RetryPolicy retries, int values) {
         this.operations = operations;
         this.format = format;
-        this.insistence = insistence;
+        this.retries = retries;
         this.values = values;
     }
 
@@ -82,7 +82,7 @@ public final class Backups {
                 LOG.warn("export is partial because values are corrupt: missingKeys={} incompleteSlots={}; see GET"
                         + " /cluster/damaged", export.missing(), export.gaps().size());
             }
-            LOG.debug("export complete: keys={}", keys); // it has changed nothing
+            LOG.debug("export complete: keys={}", keys); // an export changes nothing
             return isWhole;
         } catch (Problem problem) {
             LOG.warn("export failed: {}", problem.getMessage());
@@ -103,7 +103,7 @@ public final class Backups {
     /** Reads a backup and writes its keys. @throws Problem if not all of them were written */
     Import.Tally importFrom(Intake intake, Import.Rules rules) throws IOException {
         enter(imports, "import");
-        Import running = new Import(rules, operations::write, insistence, values, operations::time);
+        Import running = new Import(rules, operations::write, retries, values, operations::time);
         try {
             Id own = clusterId(operations.status());
             LOG.debug("import started");
@@ -147,7 +147,7 @@ public final class Backups {
 
             @Override
             public KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException {
-                return insistence.insist(() -> switch (operations.list(slot, after)) {
+                return retries.retry(() -> switch (operations.list(slot, after)) {
                     case KeyPage page -> page;
                     case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
                 });
@@ -155,7 +155,7 @@ public final class Backups {
 
             @Override
             public Optional<Value> get(Key key) throws InterruptedException {
-                return insistence.insist(() -> getDamaged(key));
+                return retries.retry(() -> getDamaged(key));
             }
 
             @Override

@@ -19,8 +19,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Backups travel compressed if the client asks for it, by the headers that HTTP has for it (RFC 9110 §8.4, §12.5.3).
- * The only coding is gzip, which every client and every shell has. Callable from any thread.
+ * Negotiates gzip compression for backups (RFC 9110 §8.4, §12.5.3). Only gzip is supported, because every client has
+ * it. Stateless.
  */
 final class Compression {
 
@@ -32,7 +32,7 @@ final class Compression {
 
     private Compression() {}
 
-    /** Whether the client takes gzip, and does not like plain bytes better. */
+    /** Whether the client accepts gzip and does not prefer identity. */
     static boolean isAsked(HttpServletRequest request) {
         Map<String, Double> weights = elements(request, "Accept-Encoding").map(Weighted::parse)
                 .collect(Collectors.toMap(Weighted::coding, Weighted::weight, Math::max));
@@ -92,8 +92,8 @@ final class Compression {
     }
 
     /**
-     * Says that there may be more until there is no more. The decompressor asks for that between the members of a
-     * stream, and would take a pause of the network for the end.
+     * Always reports available bytes. The decompressor checks between gzip members, and would mistake a network pause
+     * for the end of the stream.
      */
     private static final class UntilItsEnd extends FilterInputStream {
 

@@ -19,10 +19,10 @@ import io.kadmos.http.backup.BackupLine.Header;
 import io.kadmos.http.problem.Problem;
 
 /**
- * Writes a backup. For each slot it lists the keys that a majority of the members holds, reads each key as a client
- * does, and writes the values. Every value was current at some moment of the export; keys that clients write meanwhile
- * may be missing. Keys that cannot be read because their rows are damaged are left out; the last line names them.
- * Memory holds only what is in flight, so a slow reader slows the export down. For one thread.
+ * Writes a backup. For each slot it lists the keys of a majority of the replicas, then reads each key as a client does.
+ * Every value was current at some moment of the export; keys written concurrently may be missing. Corrupt keys are
+ * omitted and reported in the last line. Only values in flight are held in memory, so a slow reader slows the export
+ * down. Not thread-safe.
  */
 final class Export {
 
@@ -46,15 +46,13 @@ final class Export {
     /** What the export reads. Callable from many threads. */
     interface Source {
 
-        /** Keys of a slot behind a key, or from its first one. @throws Problem if they cannot be listed */
+        /** The keys of a slot after a key, or from the start. @throws Problem if they cannot be listed */
         KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException;
 
         /** The value of a key, if it has one. @throws Problem if it cannot be read */
         Optional<Value> get(Key key) throws InterruptedException;
 
-        /**
-         * The same for a key of which a member cannot read its row; tried once. @throws Problem if it cannot be read
-         */
+        /** Reads a key that has a corrupt copy, without retries. @throws Problem if it cannot be read */
         Optional<Value> getDamaged(Key key);
     }
 
@@ -78,12 +76,12 @@ final class Export {
         return written;
     }
 
-    /** Slots that may have had more keys, in damaged blocks of a disk. */
+    /** Slots that may have had more keys, in corrupt disk blocks. */
     Set<Integer> gaps() {
         return gaps;
     }
 
-    /** How many keys the backup lacks, because too many copies of their values are damaged. */
+    /** The number of keys omitted because too many copies are corrupt. */
     long missing() {
         return missing;
     }
@@ -116,7 +114,7 @@ final class Export {
     private Found readDamaged(Key key) {
         try {
             return new Found(key, source.getDamaged(key), false);
-        } catch (Problem _) { // told in the last line
+        } catch (Problem _) { // reported in the last line
             return new Found(key, Optional.empty(), true);
         }
     }

@@ -29,8 +29,8 @@ import io.kadmos.http.kv.TimeToLive;
 import io.kadmos.http.problem.Problem;
 
 /**
- * Reads a backup and writes its keys as they come, each independently of the others and with its expiry. Keys before a
- * malformed line stay written. For one thread, on which the tally counts; writes run on others.
+ * Streams a backup into the cluster, writing each key independently and with its expiry. Keys before a malformed line
+ * stay written. One thread reads and counts; the writes run on other threads.
  */
 final class Import {
 
@@ -40,16 +40,16 @@ final class Import {
 
     private final Rules rules;
     private final Target target;
-    private final RetryPolicy insistence;
+    private final RetryPolicy retries;
     /** The most values in memory at once, besides the one that is being read. */
     private final int values;
     private final InstantSource clock;
     private final Tally tally = new Tally();
 
-    Import(Rules rules, Target target, RetryPolicy insistence, int values, InstantSource clock) {
+    Import(Rules rules, Target target, RetryPolicy retries, int values, InstantSource clock) {
         this.rules = rules;
         this.target = target;
-        this.insistence = insistence;
+        this.retries = retries;
         this.values = values;
         this.clock = clock;
     }
@@ -175,7 +175,7 @@ final class Import {
         }
     }
 
-    /** No write makes a value that lives longer; the clock of this node may be behind that of the one that wrote it. */
+    /** Whether an expiry exceeds the maximum TTL, allowing for clock differences between clusters. */
     private boolean isTooFar(@Nullable Instant expiresAt) {
         return expiresAt != null && expiresAt.isAfter(clock.instant().plus(TimeToLive.MAX).plus(CLOCK_DIFFERENCE));
     }
@@ -192,7 +192,7 @@ final class Import {
     private Ending write(Entry entry) throws InterruptedException {
         OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
         try {
-            return insistence.insist(() -> write(entry, op));
+            return retries.retry(() -> write(entry, op));
         } catch (Problem problem) {
             return new Ending.Failed(String.valueOf(problem.getMessage()));
         }

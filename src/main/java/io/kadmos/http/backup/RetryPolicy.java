@@ -7,27 +7,23 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Repeats an operation whose problem may pass: an export or import of many keys must not fail because one operation met
- * a reconfiguration, a restart or a full queue. Callable from any thread; sleeps between attempts.
+ * Retries operations after transient failures, so that a reconfiguration, a restart or a full queue does not fail a
+ * whole export or import. Thread-safe; sleeps between attempts.
  *
- * @param patience how long one operation is repeated
+ * @param timeout how long one operation is retried
  */
-public record RetryPolicy(Duration patience) {
+public record RetryPolicy(Duration timeout) {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    /**
-     * The result of the first attempt that succeeds.
-     *
-     * @throws Problem of the last attempt when the patience is over, or one that cannot pass
-     */
-    <T> T insist(Supplier<T> attempt) throws InterruptedException {
+    /** Returns the first successful result. @throws Problem if the failure is permanent or the timeout has passed */
+    <T> T retry(Supplier<T> attempt) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
             try {
                 return attempt.get();
             } catch (Problem problem) {
-                if (!isPassing(problem) || System.nanoTime() - startNanos > patience.toNanos()) {
+                if (!isTransient(problem) || System.nanoTime() - startNanos > timeout.toNanos()) {
                     throw problem;
                 }
             }
@@ -36,7 +32,7 @@ public record RetryPolicy(Duration patience) {
     }
 
     /** A write with an unknown outcome may be repeated: its operation id stays the same. */
-    private static boolean isPassing(Problem problem) {
+    private static boolean isTransient(Problem problem) {
         return problem.kind() == Kind.NOT_APPLIED || problem.kind() == Kind.OUTCOME_UNKNOWN;
     }
 }

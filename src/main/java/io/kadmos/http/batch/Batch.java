@@ -12,14 +12,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Answers the lines of a batch in their order while more of them arrive, which a second thread reads. Answers go out
- * together as far as they are there; none waits for a later one. For one thread.
+ * Writes the results of a batch in line order while a second thread reads further lines. Results that are ready are
+ * flushed together, and none waits for a later one. Not thread-safe.
  */
 final class Batch {
 
     private final BatchOperationReader orders;
     private final Client client;
-    /** As many as there may be lines; empty behind the last one. */
+    /** Bounded by the number of lines. An empty element marks the end. */
     private final BlockingQueue<Optional<Reply>> replies = new LinkedBlockingQueue<>();
     private int answered;
     private boolean isFlushed = true;
@@ -32,7 +32,7 @@ final class Batch {
     /** The connection to the client. */
     interface Client {
 
-        /** The client has sent a line or taken an answer, and has its time anew. Called from two threads. */
+        /** Restarts the time limits after progress. Called from two threads. */
         void renew();
 
         /** No more lines will be read. Called once, from the thread that reads them. */
@@ -48,11 +48,11 @@ final class Batch {
     }
 
     /**
-     * Answers all lines.
+     * Writes all results.
      *
-     * @throws IOException if the client has gone. What has begun goes on then, and the rest does not begin
+     * @throws IOException if the client has disconnected; running operations continue, and no others start
      */
-    void answerTo(OutputStream out) throws IOException {
+    void writeResults(OutputStream out) throws IOException {
         try (ExecutorService reader = Executors.newVirtualThreadPerTaskExecutor()) {
             boolean isComplete = false;
             try {

@@ -5,10 +5,10 @@ package io.kadmos.http.batch;
 public interface BatchListener {
 
     /**
-     * A batch ended.
+     * Reports a finished batch.
      *
-     * @param isComplete whether the client has taken all answers
-     * @param answers how many lines were answered
+     * @param isComplete whether all results were sent
+     * @param answers the number of results written
      */
     void ended(boolean isComplete, int answers);
 }

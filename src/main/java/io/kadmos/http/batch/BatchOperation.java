@@ -6,7 +6,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 
-/** What a line of a batch asks for. */
+/** The operation of one batch line. */
 sealed interface BatchOperation {
 
     Key key();

@@ -25,9 +25,9 @@ import io.kadmos.http.kv.TimeToLive;
 import io.kadmos.http.kv.ValueMembers;
 
 /**
- * Parses the lines of a batch: {@code {"get":"k"}}, {@code {"put":"k","value":"aGk="}} or {@code "text":"hi"}, and
- * {@code {"delete":"k"}}, with members that stand for the headers and the query of a request of its own. What it does
- * not know it refuses: a write must not go on without what its line was to say. Callable from any thread.
+ * Parses batch lines: {@code {"get":"k"}}, {@code {"put":"k","value":"aGk="}} or {@code "text":"hi"}, and
+ * {@code {"delete":"k"}}. Other members correspond to the headers and query of a single request. Unknown members are
+ * rejected, because a write must not ignore a misspelled condition. Thread-safe.
  */
 @Component
 final class BatchOperationParser {

@@ -20,16 +20,13 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Reads the lines of a batch, checks each as a request of its own, and has its operation begin in turn: when all but
- * {@value #MAX_BEGUN} of the answers before it are taken, and the operation before it on the same key has ended. It
- * never waits for the client to take an answer: a client may send everything before it reads. For one thread.
+ * Reads batch lines, checks each like a separate request, and schedules its operation. An operation starts when the
+ * result {@value #MAX_BEGUN} lines earlier has been sent and the previous operation on its key has finished. Reading
+ * never waits for the client to consume results, so a client may send everything first. Not thread-safe.
  */
 final class BatchOperationReader {
 
-    /**
-     * Enough to share turns of the event loop and syncs of the disk; few enough that a batch leaves most of the places
-     * of the gateway to others.
-     */
+    /** Enough to share event loop iterations and disk syncs, while leaving most admission permits to others. */
     static final int MAX_BEGUN = 64;
 
     /** What a line takes besides its bytes until its answer is taken: its key, its futures, or its problem. */
@@ -42,9 +39,9 @@ final class BatchOperationReader {
     private final Parts parts;
     private final Operations operations;
     private final KeyAccess.Client client;
-    /** When the client has taken the answers to the latest lines, each at the number of its line modulo the size. */
+    /** Completes when a result has been sent; indexed by the operation's number modulo the size. */
     private final CompletableFuture<?>[] taken = new CompletableFuture<?>[MAX_BEGUN];
-    /** The ends of the latest operations on keys, as far as they are still to come, and some more. */
+    /** The completion of the latest operation on each key. Finished entries are removed periodically. */
     private final Map<Key, CompletableFuture<?>> latest = new HashMap<>();
     private int count;
     private boolean isOver;
@@ -63,7 +60,7 @@ final class BatchOperationReader {
         Arrays.fill(taken, NOW);
     }
 
-    /** Waits for the next line; the answer to it comes later. Null at the end of the batch. */
+    /** Blocks for the next line and returns its pending result; null at the end of the batch. */
     @Nullable Reply next() {
         if (isOver) {
             return null;
@@ -94,8 +91,8 @@ final class BatchOperationReader {
     }
 
     /**
-     * Keeps room for a line, whose bytes have theirs already, until its operation has ended and its answer is taken: so
-     * long its value may be in memory. Without room the batch ends here.
+     * Reserves a line's overhead, and releases it with the already reserved {@code lineBytes} when the operation has
+     * finished and its result is sent. If the budget is exhausted, the batch ends here.
      */
     private Reply hold(int lineBytes, Supplier<Reply> begun) {
         Admission admission = parts.admission();

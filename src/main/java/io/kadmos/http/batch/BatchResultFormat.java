@@ -37,8 +37,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Writes the answers to lines: {@code {"status":200,"contentType","etag","text"}}, {@code {"status":201,"etag"}}, or a
- * problem. They say what the answer to a request of its own says in its status and headers. Callable from any thread.
+ * Writes batch results: {@code {"status":200,"contentType","etag","text"}}, {@code {"status":201,"etag"}}, or a
+ * problem. A result carries what a single request returns in its status and headers. Thread-safe.
  */
 @Component
 final class BatchResultFormat {
@@ -58,7 +58,7 @@ final class BatchResultFormat {
         this.results = new Results(settings.maxValueBytes());
     }
 
-    /** Writes the answer to an order, which the supplier waits for. A value goes out without a second copy of it. */
+    /** Writes the result that the supplier waits for, without copying the value. */
     void write(long line, BatchOperation order, Supplier<SequencedMap<String, Object>> members, OutputStream out)
             throws IOException {
         try {
@@ -74,12 +74,12 @@ final class BatchResultFormat {
         }
     }
 
-    /** The answer to a line that came to nothing. */
+    /** The result of a failed line. */
     byte[] refusal(long line, String method, Problem problem) {
         return problems.body(problem.with("line", line), method, KeyPath.PREFIX);
     }
 
-    /** What was read. @throws Problem if there is nothing, or the cluster cannot tell */
+    /** The result of a read. @throws Problem if the key does not exist or the read failed */
     SequencedMap<String, Object> members(ReadOutcome outcome) {
         Value value = Results.found(outcome, Consistency.LINEARIZABLE);
         SequencedMap<String, Object> members = new LinkedHashMap<>();
@@ -92,7 +92,7 @@ final class BatchResultFormat {
         return members;
     }
 
-    /** What a write has done. @throws Problem if it has done nothing, or the cluster cannot tell */
+    /** The result of a write. @throws Problem if it was not applied or its outcome is unknown */
     SequencedMap<String, Object> members(BatchOperation.Write order, WriteOutcome outcome) {
         Written written = results.written(outcome, order.isKeyed());
         Applied applied = written.applied();

@@ -23,7 +23,7 @@ import io.kadmos.http.kv.Spools;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/** {@code POST /kv/}: answers batches. Callable from any thread; runs on the thread of the request. */
+/** Handles batch requests, {@code POST /kv/}. Thread-safe; runs on the request thread. */
 @Component
 final class Batches implements KeyHandlers.Handler {
 
@@ -59,12 +59,12 @@ final class Batches implements KeyHandlers.Handler {
                 client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");
-        response.setHeader("X-Accel-Buffering", "no"); // nginx would hold answers back until its buffer is full
+        response.setHeader("X-Accel-Buffering", "no"); // nginx would hold results back until its buffer is full
         boolean isComplete = false;
         try {
             isComplete = spools.send(request, response, out -> {
                 try (HeldOutput held = new HeldOutput(out, bodyRead, parts.admission())) {
-                    batch.answerTo(held);
+                    batch.writeResults(held);
                     held.release();
                 }
                 return true;

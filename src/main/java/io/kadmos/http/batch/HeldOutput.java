@@ -20,13 +20,13 @@ final class HeldOutput extends OutputStream {
 
     private final OutputStream out;
     private final CountDownLatch bodyRead;
-    private final MemoryBudget room;
+    private final MemoryBudget budget;
     private ByteArrayOutputStream held = new ByteArrayOutputStream();
 
-    HeldOutput(OutputStream out, CountDownLatch bodyRead, MemoryBudget room) {
+    HeldOutput(OutputStream out, CountDownLatch bodyRead, MemoryBudget budget) {
         this.out = out;
         this.bodyRead = bodyRead;
-        this.room = room;
+        this.budget = budget;
     }
 
     @Override
@@ -36,7 +36,7 @@ final class HeldOutput extends OutputStream {
 
     @Override
     public void write(byte[] from, int offset, int length) throws IOException {
-        if (bodyRead.getCount() > 0 && held.size() + length <= MAX_BYTES && room.tryReserve(length)) {
+        if (bodyRead.getCount() > 0 && held.size() + length <= MAX_BYTES && budget.tryReserve(length)) {
             held.write(from, offset, length);
         } else {
             release();
@@ -69,7 +69,7 @@ final class HeldOutput extends OutputStream {
     /** Discards the buffer; the underlying stream stays open. */
     @Override
     public void close() {
-        room.release(held.size());
+        budget.release(held.size());
         held = new ByteArrayOutputStream();
     }
 }

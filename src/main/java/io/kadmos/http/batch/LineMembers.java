@@ -19,8 +19,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * The members of a line, a JSON object of texts, until the parser takes them. A null is refused, and does not count as
- * absent: a condition that a client failed to fill in must not make a write unconditional. For one thread.
+ * The members of a batch line that the parser has not consumed yet. A null is rejected, because a condition that a
+ * client failed to fill in must not make a write unconditional. Not thread-safe.
  */
 final class LineMembers {
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.kadmos.http.Operations.Underway;
 
-/** The answer to a line, which may still be to come. The thread that answers calls it, one line after the other. */
+/** The pending result of one batch line. Used by the thread that writes the response. */
 final class Reply {
 
     private final CompletableFuture<?> outcome;
@@ -28,12 +28,12 @@ final class Reply {
         this.release = release;
     }
 
-    /** The answer to an operation that has begun, or will. */
+    /** The result of a running or scheduled operation. */
     static Reply to(Underway<?> operation, Line line) {
         return new Reply(operation.end(), line, operation::release);
     }
 
-    /** The answer to a line for which nothing begins. */
+    /** The result of a rejected line. */
     static Reply refusal(byte[] line) {
         return new Reply(CompletableFuture.completedFuture(true), out -> out.write(line), () -> {});
     }
@@ -43,29 +43,29 @@ final class Reply {
         return outcome;
     }
 
-    /** Completes when the client has taken the answer, and fails if it has gone. */
+    /** Completes when the result has been sent, and fails if the client has disconnected. */
     CompletableFuture<?> taken() {
         return taken;
     }
 
-    /** Completes, never with a failure, when the operation has ended and its answer is taken or abandoned. */
+    /** Completes normally when the operation has finished and its result is sent or abandoned. */
     CompletableFuture<?> over() {
         return taken.handle((_, _) -> true).thenCombine(outcome, (_, _) -> true);
     }
 
-    /** Waits for the outcome, and writes the answer. */
+    /** Waits for the outcome, and writes the result. */
     void writeTo(OutputStream out) throws IOException {
         line.writeTo(out);
         out.write('\n');
     }
 
-    /** The answer is written. */
+    /** Marks the result as sent. */
     void take() {
         release.run();
         taken.complete(true);
     }
 
-    /** The client has gone. If the answer is not taken yet, what waits for that does not begin any more. */
+    /** Abandons an unsent result, so that operations waiting for it never start. */
     void abandon() {
         release.run();
         taken.cancel(false);

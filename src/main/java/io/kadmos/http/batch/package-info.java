@@ -1,7 +1,7 @@
 /**
- * Many operations on keys in one request: {@code POST /kv/}. A thread of its own reads lines and begins operations; the
- * thread of the request answers them in the order of their lines. Every operation passes the same checks and bounds as
- * a request of its own.
+ * Batch requests, {@code POST /kv/}. {@code BatchOperationReader} reads lines and starts operations on its own thread,
+ * while {@code Batch} writes the results in order on the request thread. Each operation passes the same checks and
+ * limits as a single request.
  */
 @NullMarked
 package io.kadmos.http.batch;

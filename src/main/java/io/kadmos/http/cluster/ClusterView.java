@@ -11,9 +11,8 @@ import io.kadmos.dht.record.TransferStatus;
 /**
  * The JSON of {@code GET /cluster}.
  *
- * @param nodes the nodes of the cluster: neither those that have left for good, nor silent ones without a slot
- * @param settled whether, as far as this node knows, no slot changes its members and no row is on its way because of
- *        that
+ * @param nodes the number of nodes, excluding those that have left and unreachable ones without slots
+ * @param settled whether this node knows of no reconfiguration or state transfer in progress
  */
 public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, Slots slots,
         Transfers transfers) {
@@ -26,7 +25,7 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
 
     record Transfers(TransferStatus incoming, TransferStatus outgoing) {}
 
-    /** The answer for this state of the node. */
+    /** The view of a node status. */
     public static ClusterView of(NodeStatus status) {
         var self = status.self();
         var slots = status.slots();

@@ -34,19 +34,19 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * {@code /cluster/damaged}: the keys of which copies are damaged, and an operator's decision to give these copies up.
- * The cluster mends a key by itself where a majority of its copies is sound.
+ * {@code /cluster/damaged}: lists keys with corrupt copies, and discards those copies on an operator's request. The
+ * cluster repairs a key automatically if a majority of its copies is intact.
  */
 @RestController
 final class DamageController {
 
-    /** The most keys that one answer names, or one request gives up. */
+    /** The maximum number of keys per request or response. */
     static final int MAX_KEYS = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageController.class);
     private static final int MAX_BODY_BYTES = 64 << 10;
-    /** How long one request takes at most, apart from its last question: shorter than proxies wait. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /** The time limit of a request, excluding its last operation. Shorter than common proxy timeouts. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Operations operations;
     private final JsonMapper json;
@@ -63,11 +63,11 @@ final class DamageController {
     }
 
     /**
-     * Keys with damaged copies.
+     * Keys with corrupt copies.
      *
-     * @param keys at most a thousand and a page
-     * @param unlisted slots of which not all keys could be listed
-     * @param next the slot with which the next search begins; null if this one has seen all
+     * @param keys at most 1,000 plus those of the last slot searched
+     * @param unlisted slots whose keys could not all be listed
+     * @param next the slot at which to continue; null after the last slot
      */
     record Damaged(List<String> keys, List<Integer> unlisted, @Nullable Integer next) {}
 
@@ -76,7 +76,7 @@ final class DamageController {
     Damaged damaged(HttpServletRequest request) {
         int slots = operations.status().slots().total();
         int first = new Query(request.getQueryString()).once("from").map(text -> slot(text, slots)).orElse(0);
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<String> keys = new ArrayList<>();
         List<Integer> unlisted = new ArrayList<>();
         for (int slot = first; slot < slots; slot++) {
@@ -96,12 +96,12 @@ final class DamageController {
             if (slot >= 0 && slot < slots) {
                 return slot;
             }
-        } catch (NumberFormatException _) { // answered below
+        } catch (NumberFormatException _) { // reported below
         }
         throw Problem.invalid(Kind.BAD_REQUEST, "from", text, "a slot number between 0 and " + (slots - 1));
     }
 
-    /** Adds the keys of a slot that have damaged copies. Returns whether all its keys were listed. */
+    /** Adds the keys of a slot that have corrupt copies. Returns whether all its keys were listed. */
     private boolean search(Slot slot, List<String> found) {
         ListOutcome listed = operations.list(slot, null);
         boolean hasGaps = false;
@@ -117,9 +117,9 @@ final class DamageController {
     }
 
     /**
-     * What became of keys whose damaged copies an operator gave up.
+     * The results of discarding corrupt copies.
      *
-     * @param undecided nothing has changed yet: a member did not answer, or the time was over
+     * @param undecided keys that are unchanged because a replica did not respond or time ran out
      */
     record Decided(List<String> kept, List<String> lost, List<String> undecided) {}
 
@@ -139,7 +139,7 @@ final class DamageController {
                     + " is readable, confirming loses the value");
         }
         Decided decided = new Decided(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         for (Key key : keys) {
             if (System.nanoTime() > endNanos) {
                 decided.undecided.add(key.text());

@@ -37,14 +37,14 @@ final class DamagedKeys {
         return keys;
     }
 
-    /** No path names a receipt (protocol.md R19), but its row can be damaged as well. */
+    /** Also accepts idempotency records (protocol.md R19), which have no path but can be corrupt too. */
     private static Key key(String text, KeyPath paths) {
         try {
             Key key = Key.of(text);
             if (key.isReceipt()) {
                 return key;
             }
-        } catch (IllegalArgumentException _) { // told below
+        } catch (IllegalArgumentException _) { // reported below
         }
         return paths.of(text);
     }

@@ -15,8 +15,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * The body of {@code POST /cluster/recover}: {@code {"lost":[{"node":"<40 hex>","disk":"<32 hex>"}]}}. An empty body,
- * or an empty list, stands for all disks that are missing in a preview, and for none in an order that is confirmed.
+ * The body of {@code POST /cluster/recover}: {@code {"lost":[{"node":"<40 hex>","disk":"<32 hex>"}]}}. An empty body or
+ * list means all missing disks in a dry run, and none in a confirmed request.
  */
 record LostDisks(Set<Member> members) {
 

@@ -21,7 +21,7 @@ public record NodesView(List<Node> nodes) {
             Instant lastSeen,
             int slots, String version, @JsonProperty("self") boolean isSelf) {}
 
-    /** The answer for this state of the node. */
+    /** The view of a node status. */
     public static NodesView of(NodeStatus status) {
         return new NodesView(status.nodes().stream().map(peer -> new Node(peer.name(), peer.id().hex(),
                 peer.disk().hex(), peer.endpoint().toString(), ClusterView.word(peer.state()),

@@ -12,14 +12,14 @@ import io.kadmos.http.Operations;
 import io.kadmos.http.Outcomes;
 
 /**
- * What the node knows, at most a quarter of a second old. The event loop counts through all slots for it, so clients
- * that ask again and again would slow down every write. Callable from any thread; blocks.
+ * Caches the node status for 250 ms. Computing it scans all slots on the event loop, so frequent polling would slow
+ * down every write. Thread-safe; blocks.
  */
 @Component
 final class RecentStatus {
 
     private static final long AGE_NANOS = Duration.ofMillis(250).toNanos();
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Operations operations;
     private final ReentrantLock turn = new ReentrantLock();
@@ -45,7 +45,7 @@ final class RecentStatus {
     private NodeStatus ask() {
         boolean isMine = false;
         try {
-            isMine = turn.tryLock(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+            isMine = turn.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             if (!isMine) {
                 throw Outcomes.notApplied(NotApplied.Reason.OVERLOADED);
             }

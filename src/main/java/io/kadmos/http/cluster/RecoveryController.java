@@ -27,9 +27,9 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * What an operator says about disks that are lost for good. {@code POST /cluster/recover} is the last resort when that
- * is a majority of the disks of some slots; {@code POST /cluster/nodes/{id}/give-up} has a dead node replaced at once.
- * Without {@code confirm=<cluster id>} the node only reports what would happen.
+ * Handles permanently lost disks. {@code POST /cluster/recover} is the last resort after slots have lost their quorum;
+ * {@code POST /cluster/nodes/{id}/give-up} force-removes a dead node. Without {@code confirm=<cluster id>}, both are
+ * dry runs.
  */
 @RestController
 final class RecoveryController {

@@ -14,12 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a response of server-sent events through the Servlet API's non-blocking I/O. The handler returns at once, and
- * a {@link Source} produces the events on a virtual thread. One thread writes; any thread may close.
+ * Writes a response of server-sent events. One thread writes; any thread may close.
  *
- * <p>The container reuses its request and response objects after it has reported an error or completion. Therefore
- * every call into the container holds this object's lock and checks {@code isEnded}, and the callbacks take the same
- * lock. None of those calls blocks.
+ * <p><b>Problem.</b> A stream can last for days and is mostly idle. The node must be able to end it at any time, even
+ * in the middle of a write to a client that has stopped reading, and must notice when an idle client disconnects. A
+ * blocking servlet write offers neither.
+ *
+ * <p><b>Approach.</b> The request becomes asynchronous and the handler returns. A {@link Source} produces events on a
+ * virtual thread, in ordinary blocking style. {@link #write} builds that style on the Servlet API's non-blocking I/O:
+ * while the output is not ready, it waits on this object's monitor, and {@code onWritePossible} wakes it. Waiting
+ * releases the lock, so {@link #close} can always run. A write returns only after its bytes have been flushed, which
+ * passes backpressure on to the source.
+ *
+ * <p><b>Complications.</b> The container reuses its request and response objects after it has reported an error or
+ * completion, so a late write could reach another client. Therefore the source's calls into the container hold this
+ * object's lock and check {@code isEnded}, and the callbacks set that flag under the same lock. None of those calls
+ * blocks. The output must not be used before the first {@code onWritePossible}, which {@code isOpen} records.
+ * Completing a response with unsent bytes would wait for the client, so {@link #close} resets the connection instead.
+ * Finally, there is no callback for a disconnect, so an idle source polls {@link #hasClientLeft}.
  */
 public final class EventStreamWriter {
 

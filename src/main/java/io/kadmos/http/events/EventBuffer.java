@@ -13,9 +13,8 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.access.ClientNetwork;
 
 /**
- * The events that one follower of {@code /cluster/events} has not received, at most {@value #MAX_EVENTS}. A follower
- * that falls further behind is too slow: its buffer closes. One thread takes events; any thread may call the other
- * methods.
+ * Buffers at most {@value #MAX_EVENTS} events for one subscriber of {@code /cluster/events}, and closes on overflow.
+ * One thread takes events; any thread may call the other methods.
  */
 public final class EventBuffer {
 
@@ -36,7 +35,7 @@ public final class EventBuffer {
         return client;
     }
 
-    /** Adds an event, or closes the buffer if there is no room. */
+    /** Adds an event, or closes the buffer if it is full. */
     void offer(NodeEvent event) {
         if (!isClosed() && !events.offer(event)) {
             close();
@@ -62,10 +61,10 @@ public final class EventBuffer {
      * Takes all events that there are, and waits for one if there is none. Empty if no event came in time, or if the
      * buffer is closed.
      */
-    List<NodeEvent> take(Duration patience) throws InterruptedException {
+    List<NodeEvent> take(Duration timeout) throws InterruptedException {
         List<NodeEvent> taken = new ArrayList<>();
-        long deadline = System.nanoTime() + patience.toNanos();
-        long left = patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        long left = timeout.toNanos();
         while (!isClosed() && taken.isEmpty() && left >= 0) {
             NodeEvent first = events.poll(Math.min(left, POLL_NANOS), TimeUnit.NANOSECONDS);
             if (first != null) {

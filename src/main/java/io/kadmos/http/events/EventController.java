@@ -21,8 +21,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * {@code GET /cluster/events}: the rare events of this node, as server-sent events, until the follower leaves or the
- * node shuts down. Answers 503 while {@link EventFeed#MAX_FOLLOWERS} follow.
+ * {@code GET /cluster/events}: streams this node's infrequent events until the subscriber disconnects or the node shuts
+ * down. Returns 503 beyond {@link EventFeed#MAX_FOLLOWERS} subscribers.
  */
 @RestController
 final class EventController {

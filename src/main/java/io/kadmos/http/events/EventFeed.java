@@ -9,12 +9,12 @@ import io.kadmos.http.access.ClientNetwork;
 import io.kadmos.http.access.ClientQuota;
 
 /**
- * Gives the rare events of this node to every follower, at most {@value #MAX_FOLLOWERS} of them. The event loop calls
- * it, and it never blocks the loop: it closes the buffer of a follower that is too slow. Callable from any thread.
+ * Distributes this node's infrequent events to at most {@value #MAX_FOLLOWERS} subscribers. It never blocks the event
+ * loop: a slow subscriber's buffer is closed instead. Thread-safe.
  */
 public final class EventFeed implements Consumer<NodeEvent> {
 
-    /** Each follower takes a thread, a connection and a buffer; few operators and dashboards follow one node. */
+    /** Each subscriber costs a thread, a connection and a buffer, and few operators watch one node. */
     public static final int MAX_FOLLOWERS = 32;
 
     private final ClientQuota<EventBuffer> quota;
@@ -22,7 +22,7 @@ public final class EventFeed implements Consumer<NodeEvent> {
     private volatile List<EventBuffer> followers = List.of();
     private volatile boolean closed;
 
-    /** A feed without followers, of which one address may always keep so many. */
+    /** An empty feed with a guaranteed share of subscribers per address. */
     public EventFeed(int ofOneAddress) {
         this.quota = new ClientQuota<>(MAX_FOLLOWERS, ofOneAddress);
     }

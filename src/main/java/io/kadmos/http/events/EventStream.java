@@ -11,10 +11,9 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.connection.EventStreamWriter;
 
 /**
- * Writes events to one follower as server-sent events: first a snapshot, then the events, and a comment every two
- * seconds without an event, so that each side notices soon when the other has gone, and its place is free. A follower
- * that comes again begins with a snapshot, whichever message it has seen last. Ends when the follower is too slow or
- * the node shuts down. Blocks its thread.
+ * Writes cluster events to one subscriber: a snapshot, then events, and a comment after two idle seconds so that both
+ * sides notice a disconnect. A reconnecting subscriber always starts with a new snapshot. Ends if the subscriber is too
+ * slow or the node shuts down. Blocks its thread.
  */
 final class EventStream implements EventStreamWriter.Source {
 
@@ -22,7 +21,7 @@ final class EventStream implements EventStreamWriter.Source {
     /** Events within this time go out together: a slot seldom moves alone. */
     private static final Duration GATHERING = Duration.ofMillis(200);
 
-    /** After a break a follower waits so long before it comes again: a node that restarts takes some seconds. */
+    /** The client's reconnection delay. A node takes a few seconds to restart. */
     private static final Duration RETRY = Duration.ofSeconds(3);
     /** Messages are collected up to about this size for one write. */
     private static final int WRITE_BYTES = 8 << 10;

@@ -1,6 +1,6 @@
 /**
- * Rare events of the node for operators: {@code GET /cluster/events}, server-sent events. The event loop delivers
- * events; each follower has a request thread.
+ * Cluster events for operators, {@code GET /cluster/events}. The event loop calls {@code EventFeed}, and an
+ * {@code EventStream} writes to each subscriber on a virtual thread.
  */
 @NullMarked
 package io.kadmos.http.events;

@@ -11,10 +11,10 @@ import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
 
 /**
- * The JSON of an event: the key, and what it has if it has a value.
+ * The JSON of a change event: the key and, if it exists, its metadata.
  *
- * @param value in Base64, if the client wants values
- * @param valueOmitted true if the client wants values and has to read this one itself; null otherwise
+ * @param value in Base64, if the client requested values
+ * @param valueOmitted true if the client requested values but must read this one itself; null otherwise
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ChangeView(String key, @Nullable String etag, @Nullable Integer bytes, @Nullable String contentType,
@@ -26,20 +26,20 @@ record ChangeView(String key, @Nullable String etag, @Nullable Integer bytes, @N
         return new ChangeView(key.text(), null, null, null, null, null, null, null);
     }
 
-    /** A value that is not told itself, though the client may want it. */
+    /** An event without the value, even if the client requested values. */
     static ChangeView of(Found found, boolean isWanted) {
         return new ChangeView(found.name(), found.version().text(), found.bytes(), found.contentType(), null,
                 text(found.expiresAt()), null, isWanted ? true : null);
     }
 
-    /** A value that is told, unless it has more than so many bytes. */
+    /** An event with the value, unless it exceeds {@code maxBytes}. */
     static ChangeView of(Key key, Read.Value read, int maxBytes) {
         Body body = read.body();
         int bytes = body.value().length();
-        boolean isTold = bytes <= maxBytes;
+        boolean isSent = bytes <= maxBytes;
         return new ChangeView(key.text(), read.version().text(), bytes, body.contentType(),
                 body.contentEncoding().isEmpty() ? null : body.contentEncoding(), text(read.expiresAt()),
-                isTold ? Base64.getEncoder().encodeToString(body.value().array()) : null, isTold ? null : true);
+                isSent ? Base64.getEncoder().encodeToString(body.value().array()) : null, isSent ? null : true);
     }
 
     private static @Nullable String text(@Nullable Instant expiresAt) {

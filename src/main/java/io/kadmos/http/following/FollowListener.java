@@ -2,12 +2,12 @@ package io.kadmos.http.following;
 
 import io.kadmos.dht.register.KeyChange;
 
-/** Counts what followers are told. Called from any thread; must not block. */
+/** Counts the events sent to subscribers. Called from any thread; must not block. */
 public interface FollowListener {
 
     /** A client has been sent a change. */
     void told(KeyChange.Kind kind);
 
-    /** A client that reads slowly is told a newer state of a key instead of an older one. */
+    /** A pending change for a slow subscriber was replaced by a newer state of its key. */
     void folded();
 }

@@ -18,12 +18,12 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * What a client wants to follow.
+ * The parameters of a change stream.
  *
- * @param key the only key; null for all keys with a prefix
- * @param hasValues whether events have values
+ * @param key the only key; null to watch a prefix
+ * @param hasValues whether events include values
  * @param wantsReset whether an ID that cannot be resumed yields a {@code reset} event instead of 410
- * @param since the position from which to go on
+ * @param since the resume position
  */
 record FollowQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, long since) {
 

@@ -17,13 +17,11 @@ import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 
-/**
- * Sends changes to one client as they happen. One virtual thread writes; any thread may end the stream.
- */
+/** Streams key changes to one subscriber. One virtual thread writes; any thread may end the stream. */
 final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyStream.class);
-    /** So many changes are sent at a time. */
+    /** The maximum number of changes per write. */
     private static final int BATCH = 16;
     /** After this long without an event the client is sent its position: proxies close idle connections at 60 s. */
     private static final long HEARTBEAT_NANOS = Duration.ofSeconds(20).toNanos();
@@ -36,14 +34,14 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     private final KeyAccess.Client client;
     private final List<String> readable;
 
-    private final SubscriberBuffer telling;
+    private final SubscriberBuffer buffer;
     private boolean isReset;
     private volatile @Nullable EventStreamWriter writer;
 
     /** What all streams share. */
     @Component
     record Parts(Follows follows, @Qualifier("streamingFollowers") SubscriberQuota followers, Messages messages,
-            Admission room, FollowListener listener) {}
+            Admission budget, FollowListener listener) {}
 
     /**
      * A stream that has not begun.
@@ -56,13 +54,13 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         this.hasValues = hasValues;
         this.client = client;
         this.readable = readable;
-        this.telling = new SubscriberBuffer(parts.room(), parts.listener()::folded);
+        this.buffer = new SubscriberBuffer(parts.budget(), parts.listener()::folded);
     }
 
-    /** Begins to hear of changes, and waits until none is missed. @throws Problem if that cannot be, or not in time */
+    /** Subscribes, and waits until the subscription is live. @throws Problem if that fails or times out */
     void begin(long since, Duration deadline) {
-        telling.begin(parts.follows(), keys, since);
-        telling.awaitLive(deadline);
+        buffer.begin(parts.follows(), keys, since);
+        buffer.awaitLive(deadline);
     }
 
     /** Makes the stream begin with a {@code reset} event. Must be called before the stream is written. */
@@ -78,7 +76,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     @Override
     public void writeTo(EventStreamWriter out) throws IOException, InterruptedException {
         writer = out;
-        long position = telling.position();
+        long position = buffer.position();
         out.write(isReset ? parts.messages().reset(position) : parts.messages().greeting(position));
         try {
             sendChanges(out);
@@ -90,16 +88,16 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     private void sendChanges(EventStreamWriter out) throws IOException, InterruptedException {
         long writtenNanos = System.nanoTime();
         while (true) {
-            telling.awaitPending(nextPollNanos());
-            List<KeyChange> changes = telling.take(hasValues ? 1 : BATCH);
+            buffer.awaitPending(nextPollNanos());
+            List<KeyChange> changes = buffer.take(hasValues ? 1 : BATCH);
             if (!changes.isEmpty()) {
                 send(out, changes);
                 writtenNanos = System.nanoTime();
-            } else if (telling.hasEnded() || out.hasClientLeft()) {
+            } else if (buffer.hasEnded() || out.hasClientLeft()) {
                 return;
             } else if (System.nanoTime() - writtenNanos >= HEARTBEAT_NANOS) {
-                requireRights();
-                out.write(parts.messages().position(telling.position()));
+                requirePermissions();
+                out.write(parts.messages().position(buffer.position()));
                 writtenNanos = System.nanoTime();
             }
         }
@@ -112,31 +110,31 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     }
 
     private void send(EventStreamWriter out, List<KeyChange> changes) throws IOException, InterruptedException {
-        requireRights();
-        boolean isTold = true;
+        requirePermissions();
+        boolean isSent = true;
         if (hasValues) {
-            isTold = parts.messages().sendWithValue(changes.getFirst(), out);
+            isSent = parts.messages().sendWithValue(changes.getFirst(), out);
         } else {
             out.write(parts.messages().of(changes));
         }
-        telling.sent(changes.getLast());
-        if (isTold) {
+        buffer.sent(changes.getLast());
+        if (isSent) {
             changes.forEach(change -> parts.listener().told(change.kind()));
         } else {
             parts.listener().folded();
         }
     }
 
-    /** The client may read what it could read at the beginning. @throws Problem if it may not, or may read more */
-    private void requireRights() {
+    /** Checks that the readable prefixes are unchanged. @throws Problem if they differ in any way */
+    private void requirePermissions() {
         if (!client.readable().equals(readable)) {
             throw new Problem(Problem.Kind.FORBIDDEN, "the permissions of the token have changed");
         }
     }
 
     @Override
-    public void letGo() {
-        telling.end();
+    public void disconnect() {
+        buffer.end();
         EventStreamWriter out = writer;
         if (out != null) {
             out.close(); // also ends a write that is waiting for a slow client
@@ -145,7 +143,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     @Override
     public void ended() {
-        telling.end();
+        buffer.end();
         parts.followers().leave(this);
     }
 }

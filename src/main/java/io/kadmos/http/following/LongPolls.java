@@ -29,17 +29,17 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * {@code GET /kv/{key}?wait=30s}: holds a request back until the key has something else than the client knows. That is
- * the value that {@code If-None-Match} names, any value if it is {@code *}, and none if there is no such header.
- * Callable from any thread; runs on the thread of the request, and holds no value while it waits.
+ * Long polling, {@code GET /kv/{key}?wait=30s}: delays the response until the key differs from the state that the
+ * client knows. That state is the version in {@code If-None-Match}, any value for {@code *}, or absence without the
+ * header. Thread-safe; holds no value while it waits on the request thread.
  */
 @Component
 final class LongPolls implements KeyHandlers.WaitingReads {
 
-    /** Proxies end most silent requests earlier; a client that wants to wait longer asks again. */
+    /** Proxies close most idle requests earlier. To wait longer, a client repeats the request. */
     static final Duration MAX = Duration.ofMinutes(5);
-    /** How soon the place of a client that has gone is free. */
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    /** How often a waiting request checks whether its client has disconnected. */
+    private static final Duration POLL = Duration.ofSeconds(2);
 
     private final Follows follows;
     private final SubscriberQuota followers;
@@ -61,16 +61,16 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     private record Waiting(ClientNetwork network, SubscriberBuffer changes) implements SubscriberQuota.Client {
 
         @Override
-        public void letGo() {
+        public void disconnect() {
             changes.end();
         }
     }
 
     @Override
     public ReadOutcome read(HttpServletRequest request, Key key, Conditions known, Operations traced) {
-        Duration patience = patience(new Query(request.getQueryString()));
+        Duration timeout = timeout(new Query(request.getQueryString()));
         ReadOutcome news = news(key, known, traced);
-        if (news != null || patience.isZero()) {
+        if (news != null || timeout.isZero()) {
             return news != null ? news : read(key, traced);
         }
         KeyAccess.Client client = access.of(request);
@@ -81,7 +81,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
             news = waitForNews(waiting.changes(), () -> {
                 client.require("GET", key); // it may have lost the right since
                 return news(key, known, traced);
-            }, new Patience(request, key, System.nanoTime() + patience.toNanos()));
+            }, new WaitLimit(request, key, System.nanoTime() + timeout.toNanos()));
         } finally {
             waiting.changes().end();
             followers.leave(waiting);
@@ -90,26 +90,26 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         return news != null ? news : read(key, traced);
     }
 
-    /** How long a request waits: no longer than its client. */
-    private record Patience(HttpServletRequest request, Key key, long untilNanos) {
+    /** The deadline of a wait, which also ends when the client disconnects. */
+    private record WaitLimit(HttpServletRequest request, Key key, long untilNanos) {
 
         private boolean isOver() {
             return System.nanoTime() - untilNanos >= 0 || ServedConnection.hasLeft(request);
         }
 
-        private long nextLookNanos() {
-            return Math.min(untilNanos, System.nanoTime() + LOOK.toNanos());
+        private long nextPollNanos() {
+            return Math.min(untilNanos, System.nanoTime() + POLL.toNanos());
         }
     }
 
-    /** Null if there were none in time. */
+    /** Returns the new state, or null if the key did not change in time. */
     private @Nullable ReadOutcome waitForNews(SubscriberBuffer changes, Supplier<@Nullable ReadOutcome> look,
-            Patience patience) {
-        changes.begin(follows, new Followed.One(patience.key()), Following.NOW);
+            WaitLimit timeout) {
+        changes.begin(follows, new Followed.One(timeout.key()), Following.NOW);
         changes.awaitLive(deadline);
         ReadOutcome news = look.get();
-        while (news == null && !patience.isOver() && !changes.hasEnded()) {
-            news = changes.awaitChange(patience.nextLookNanos()) ? look.get() : null;
+        while (news == null && !timeout.isOver() && !changes.hasEnded()) {
+            news = changes.awaitChange(timeout.nextPollNanos()) ? look.get() : null;
         }
         return news;
     }
@@ -133,7 +133,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         return value.isPresent() == (tags != null) && (tags == null || tags.match(value.map(Read.Value::version)));
     }
 
-    private static Duration patience(Query query) {
+    private static Duration timeout(Query query) {
         if (query.once("consistency").filter("local"::equals).isPresent()) {
             throw new Problem(Kind.BAD_REQUEST, "\"wait\" cannot be combined with \"consistency=local\"");
         }

@@ -23,13 +23,13 @@ import io.kadmos.http.Outcomes;
 import io.kadmos.http.connection.EventStreamWriter;
 import io.kadmos.http.problem.Problem;
 
-/** Writes changes as server-sent events. Callable from any thread; blocks those that want values. */
+/** Formats key changes as server-sent events. Thread-safe; blocks while it reads a value. */
 @Component
 final class Messages {
 
-    /** Clients read larger values by GET: an event is in memory whole, once for each follower. */
+    /** Clients must GET larger values, because each subscriber holds a whole event in memory. */
     static final int MAX_VALUE_BYTES = 64 << 10;
-    /** After a break a client waits so long before it comes again, here or at another node. */
+    /** The client's reconnection delay. */
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LATER = Duration.ofSeconds(5);
 
@@ -45,7 +45,7 @@ final class Messages {
         this.json = json;
     }
 
-    /** The beginning of a stream, which tells the client from where to go on though there is no event yet. */
+    /** The start of a stream, which gives the client a resume position before the first event. */
     byte[] greeting(long position) {
         return ascii("retry: " + RETRY.toMillis() + "\n" + id(position) + "\n");
     }
@@ -70,12 +70,12 @@ final class Messages {
         return known;
     }
 
-    /** A whole stream without an event, for a client that can only come again. */
+    /** An empty stream that makes the client reconnect later. */
     static byte[] notNow(Problem problem) {
         return ascii("retry: " + LATER.toMillis() + "\n: " + problem.getMessage() + "\n\n");
     }
 
-    /** Tells from where to go on, and is no event. */
+    /** A message that only advances the resume position. */
     byte[] position(long position) {
         return ascii(id(position) + "\n");
     }
@@ -88,9 +88,9 @@ final class Messages {
     }
 
     /**
-     * Reads the value of a change and sends both: the state that the read finds, which may be a newer one. The change
-     * goes without a value that is too large, or that cannot be read now. Returns false, and sends nothing, if the
-     * value has gone meanwhile: the next change of the key tells whether it was deleted or has expired.
+     * Reads the key and sends its current state, which may be newer than the change. Omits a value that is too large or
+     * cannot be read now. Returns false and sends nothing if the key no longer exists: its next change reports whether
+     * it was deleted or expired.
      */
     boolean sendWithValue(KeyChange change, EventStreamWriter writer) throws IOException, InterruptedException {
         Found found = change.value();
@@ -113,7 +113,7 @@ final class Messages {
     private ReadOutcome read(KeyChange change) {
         try {
             return operations.get(change.key(), Consistency.LINEARIZABLE, admission);
-        } catch (Problem problem) { // the node has too much to do
+        } catch (Problem problem) { // the node is overloaded
             return new NotApplied(NotApplied.Reason.OVERLOADED);
         }
     }

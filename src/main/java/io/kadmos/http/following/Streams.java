@@ -20,10 +20,9 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * {@code GET /kv/{key}?follow} and {@code GET /kv/?follow}: a stream of server-sent events for each change. The answer
- * begins when the client misses nothing any more. If that cannot be now, a browser is sent a stream that ends at once,
- * so that it comes again. Callable from any thread; runs on the thread of the request, which is released when the
- * stream has started.
+ * Change streams: {@code GET /kv/{key}?follow} and {@code GET /kv/?follow}. The response begins once the subscription
+ * is live. After a transient failure, a browser gets an empty stream so that it reconnects. Thread-safe; the request
+ * thread is released when the stream has started.
  */
 @Component
 final class Streams implements KeyHandlers.Handler {
@@ -63,7 +62,7 @@ final class Streams implements KeyHandlers.Handler {
         }
     }
 
-    /** An {@code EventSource} of a browser gives up for good on any answer that is no stream. */
+    /** A browser's {@code EventSource} stops reconnecting after any response that is not a stream. */
     private static boolean isEventSource(HttpServletRequest request) {
         return EventStreamWriter.CONTENT_TYPE.equals(request.getHeader("Accept"));
     }

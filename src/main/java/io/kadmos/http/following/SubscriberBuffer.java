@@ -17,12 +17,27 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * What the node tells one client from a position on. The event loop adds changes while there is room for them, one
- * other thread takes them. Callable from any thread.
+ * Buffers change events for one subscriber, starting at a resume position. Thread-safe.
+ *
+ * <p><b>Problem.</b> The event loop produces changes and must never block, while a client reads at any speed. Memory
+ * must stay bounded, yet the client must receive the latest state of every key, even if it reconnects.
+ *
+ * <p><b>Approach.</b> The event loop adds changes through the {@link Follower} methods. One other thread calls
+ * {@link #take}, writes the changes, and confirms them with {@link #sent}. {@link PendingChanges} keeps only the latest
+ * change of each key, so a frequently written key costs one entry. When too many keys are pending or the memory budget
+ * is exhausted, {@link #isReady} returns false, and the node delays further changes instead of dropping them. The lock
+ * is never held during I/O.
+ *
+ * <p><b>Complications.</b> The resume position must never pass an unsent change, or a reconnecting client would miss
+ * it. It therefore advances in {@link #sent}. It must also advance on an idle stream, or it would expire, so
+ * {@link #position} adopts the subscription's position when nothing is pending. A new subscription is not live
+ * immediately; callers use {@link #awaitLive} before they respond, so that a failure can still become an HTTP error.
+ * Either side may end the subscription at any time, even before {@link #begin}, and the first reason is kept. The queue
+ * exists only while changes are pending, which keeps idle subscribers cheap.
  */
 final class SubscriberBuffer implements Follower {
 
-    private final MemoryBudget room;
+    private final MemoryBudget budget;
     private final Runnable folded;
 
     private @Nullable Following following;
@@ -32,16 +47,16 @@ final class SubscriberBuffer implements Follower {
     private @Nullable End end;
 
     /**
-     * Something that has not begun. What it runs must return at once.
+     * Creates a buffer that is not subscribed yet.
      *
-     * @param folded runs when a state of a key is left out for a newer one
+     * @param folded runs when a pending change is replaced by a newer one; must not block
      */
-    SubscriberBuffer(MemoryBudget room, Runnable folded) {
-        this.room = room;
+    SubscriberBuffer(MemoryBudget budget, Runnable folded) {
+        this.budget = budget;
         this.folded = folded;
     }
 
-    /** Begins, unless the end has come. */
+    /** Subscribes, unless the buffer has already ended. */
     synchronized void begin(Follows follows, Followed keys, long since) {
         if (end == null) {
             position = since;
@@ -49,7 +64,7 @@ final class SubscriberBuffer implements Follower {
         }
     }
 
-    /** Waits until nothing is missed any more. @throws Problem if that does not come, or not in time */
+    /** Waits until the subscription is live. @throws Problem if it ends or times out first */
     synchronized void awaitLive(Duration deadline) {
         await(() -> isLive || end != null, System.nanoTime() + deadline.toNanos());
         if (end != null) {
@@ -65,7 +80,7 @@ final class SubscriberBuffer implements Follower {
         await(() -> pending != null || end != null, untilNanos);
     }
 
-    /** Waits for a change, and forgets it. Returns whether there was one, not the end or the end of the time. */
+    /** Waits for changes and discards them. Returns false after a timeout or if the subscription has ended. */
     synchronized boolean awaitChange(long untilNanos) {
         awaitPending(untilNanos);
         boolean hasChanged = pending != null;
@@ -73,7 +88,7 @@ final class SubscriberBuffer implements Follower {
         return hasChanged && end == null;
     }
 
-    /** Returns when something is so, or it is too late for that. */
+    /** Waits until the condition holds or the deadline passes. */
     private synchronized void await(BooleanSupplier isSo, long untilNanos) {
         try {
             long left = untilNanos - System.nanoTime();
@@ -106,7 +121,7 @@ final class SubscriberBuffer implements Follower {
             return;
         }
         if (pending == null) {
-            pending = new PendingChanges(room);
+            pending = new PendingChanges(budget);
         }
         if (pending.add(change)) {
             folded.run();
@@ -120,7 +135,7 @@ final class SubscriberBuffer implements Follower {
         notifyAll();
     }
 
-    /** Takes the first changes, at most so many; none if there is none. They are {@link #sent} before the next. */
+    /** Removes up to {@code most} changes. The caller must call {@link #sent} before taking more. */
     synchronized List<KeyChange> take(int most) {
         return pending == null ? List.of() : pending.take(most);
     }
@@ -129,26 +144,26 @@ final class SubscriberBuffer implements Follower {
     synchronized void sent(KeyChange last) {
         position = last.position();
         if (pending != null) {
-            pending.giveBack();
+            pending.releaseSent();
             pending = pending.isEmpty() ? null : pending;
         }
     }
 
-    /** From where the client can go on, which has been sent everything that was taken. */
+    /** The resume position. Every change that was taken must have been sent. */
     synchronized long position() {
-        long reached = following == null ? Following.NOW : following.position(); // before the look at what waits
+        long reached = following == null ? Following.NOW : following.position(); // read before checking pending
         if (pending == null && isLive && reached != Following.NOW) {
             position = reached;
         }
         return position;
     }
 
-    /** Whether the node tells nothing more. */
+    /** Whether the subscription has ended. */
     synchronized boolean hasEnded() {
         return end != null;
     }
 
-    /** Ends it from the client's side. */
+    /** Cancels the subscription and releases its memory. */
     synchronized void end() {
         if (end == null) {
             end = End.CLOSED;

@@ -12,13 +12,12 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * The clients that follow keys in one way: limited by a {@link ClientQuota}. All of them are
- * let go when the node ends, not before load balancers have noticed that it does: so they find another one when they
- * come again. Callable from any thread.
+ * Limits one kind of subscriber with a {@link ClientQuota}. On shutdown it disconnects them all, but only after the
+ * shutdown delay, so that load balancers send their reconnects to another node. Thread-safe.
  */
 public final class SubscriberQuota implements SmartLifecycle {
 
-    /** Behind the farewell, and before the web server, which would wait for them. */
+    /** Stops after the shutdown delay, and before the web server, which would wait for the subscribers. */
     private static final int PHASE = Integer.MAX_VALUE - 2;
 
     private final ClientQuota<Client> clients;
@@ -29,17 +28,17 @@ public final class SubscriberQuota implements SmartLifecycle {
         this.clients = new ClientQuota<>(most, ofOneAddress);
     }
 
-    /** A client that follows. Two are the same only if they are one object. */
+    /** A subscriber, compared by identity. */
     interface Client {
 
         /** Where it is. Never changes. */
         ClientNetwork network();
 
-        /** Ends its answer. */
-        void letGo();
+        /** Ends the subscriber's response. */
+        void disconnect();
     }
 
-    /** Takes a client in, who must {@link #leave}. @throws Problem if there is no place */
+    /** Admits a subscriber, which must later {@link #leave}. @throws Problem if the quota is exhausted */
     void enter(Client client) {
         List<Client> displaced = new ArrayList<>();
         synchronized (this) {
@@ -50,7 +49,7 @@ public final class SubscriberQuota implements SmartLifecycle {
                 throw tooMany();
             }
         }
-        displaced.forEach(Client::letGo);
+        displaced.forEach(Client::disconnect);
     }
 
     /** Lets a client go; without effect if it has left. */
@@ -58,7 +57,7 @@ public final class SubscriberQuota implements SmartLifecycle {
         clients.remove(client.network(), client);
     }
 
-    /** The problem of a client for which there is no place. */
+    /** The problem for an exhausted quota. */
     static Problem tooMany() {
         return new Problem(Kind.NOT_APPLIED, "too many subscribers on this node; see kadmos.http.max-followers and the"
                 + " heap size").withHeader("Retry-After", "10").with("retryable", true);
@@ -83,7 +82,7 @@ public final class SubscriberQuota implements SmartLifecycle {
         return PHASE;
     }
 
-    /** Ends all answers, and takes no more clients. */
+    /** Ends all responses and rejects new subscribers. */
     @Override
     public void stop() {
         List<Client> left;
@@ -91,6 +90,6 @@ public final class SubscriberQuota implements SmartLifecycle {
             isClosed = true;
             left = clients.all();
         }
-        left.forEach(Client::letGo);
+        left.forEach(Client::disconnect);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Clients that follow keys: {@code GET /kv/{key}?wait} waits for a change, {@code ?follow} is a stream of changes. The
- * event loop tells changes; each waiting request and each stream has a virtual thread.
+ * Watching keys: {@code LongPolls} handles {@code ?wait}, and {@code Streams} handles {@code ?follow}. The event loop
+ * adds changes to a {@code SubscriberBuffer}; each long poll and stream has a virtual thread.
  */
 @NullMarked
 package io.kadmos.http.following;

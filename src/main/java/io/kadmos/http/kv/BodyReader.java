@@ -13,8 +13,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Reads the body of a request, within a bound of bytes and 30 seconds. A body that is announced too large is not read
- * at all. Memory is admitted and allocated as bytes arrive. Callable from any thread; blocks.
+ * Reads a request body within a size limit and 30 seconds. A body whose Content-Length is too large is not read. Memory
+ * is reserved and allocated as bytes arrive. Thread-safe; blocks.
  */
 public final class BodyReader {
 
@@ -30,9 +30,9 @@ public final class BodyReader {
     }
 
     /**
-     * Reads the whole body. The caller gives its bytes back to the admission when it needs them no longer.
+     * Reads the whole body. The caller must release its bytes from the {@link Admission}.
      *
-     * @throws Problem if it is too large, too slow or broken, or there is no room for it
+     * @throws Problem if the body is too large, too slow or malformed, or exceeds the memory budget
      */
     public Bytes read(HttpServletRequest request) {
         long announced = request.getContentLengthLong();
@@ -66,7 +66,7 @@ public final class BodyReader {
     private static void fill(ArrivingBytes body, InputStream in) throws IOException {
         long startNanos = System.nanoTime();
         int read = 0;
-        while (read >= 0 && body.hasRoom()) {
+        while (read >= 0 && body.ensureCapacity()) {
             read = body.readFrom(in);
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw tooSlow();

@@ -7,7 +7,7 @@ import java.util.Set;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/** Checks the head of a request whose body is going to be read. Stateless. */
+/** Checks the headers that describe a request body. Stateless. */
 public final class BodyRules {
 
     /** What a form of a web page, or a script without asking first, can send (the Fetch standard §2.2.2). */

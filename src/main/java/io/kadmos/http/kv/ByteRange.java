@@ -8,9 +8,10 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * A part of a value (RFC 9110 §14).
+ * A byte range of a value (RFC 9110 §14). The parsers of Spring and Tomcat are not used, because the gateway accepts
+ * positions that overflow a {@code long}.
  *
- * @param end the position behind the last byte
+ * @param end exclusive
  */
 record ByteRange(int start, int end) {
 
@@ -20,9 +21,9 @@ record ByteRange(int start, int end) {
     private static final int MAX_DIGITS = 15;
 
     /**
-     * The range in a header; empty if the gateway does not understand the header, and so must ignore it.
+     * Parses a Range header; empty if it must be ignored.
      *
-     * @throws Problem if the range begins behind the end of the value
+     * @throws Problem if the range starts at or after the end of the value
      */
     static Optional<ByteRange> parse(String header, int length) {
         Matcher matcher = SINGLE.matcher(header.strip());

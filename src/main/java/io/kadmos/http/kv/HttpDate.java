@@ -38,10 +38,10 @@ public final class HttpDate {
     /** A year of two digits is at most so far ahead, or else in the past (RFC 9110 §5.6.7). */
     private static final int YEARS_AHEAD = 50;
     private static final int CENTURY = 100;
-    /** A minute may have a second of this number, and Java has no room for it. */
+    /** A leap second, which {@code java.time} cannot represent. */
     private static final int LEAP_SECOND = 60;
 
-    /** Every answer with a value tells two times, and most have been told before. */
+    /** A cache: every response with a value has two dates, and most of them repeat. */
     private static final AtomicReferenceArray<@Nullable Formatted> RECENT = new AtomicReferenceArray<>(256);
 
     private HttpDate() {}

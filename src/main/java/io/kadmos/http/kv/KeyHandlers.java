@@ -10,36 +10,32 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.http.Operations;
 
 /**
- * Who answers the requests below {@code /kv/} that are more than one operation on one key.
+ * The handlers for requests under {@code /kv/} other than simple operations on one key.
  *
- * @param listings answers GET of {@code /kv/}: which keys there are
- * @param batches answers POST of {@code /kv/}: operations on keys that stand in the body
- * @param streams answers GET with {@code ?follow}: how keys change
+ * @param listings handles {@code GET /kv/}
+ * @param batches handles {@code POST /kv/}
+ * @param streams handles GET with {@code ?follow}
  * @param waits reads for GET with {@code ?wait}
  */
 public record KeyHandlers(Handler listings, Handler batches, Handler streams, WaitingReads waits) {
 
-    /** Answers requests, each on its own thread. */
+    /** Handles a request on its thread. */
     @FunctionalInterface
     public interface Handler {
 
-        /**
-         * Answers with the help of the operations of this request.
-         *
-         * @throws io.kadmos.http.problem.Problem if the request is wrong, or there is no answer now
-         */
+        /** Writes the response. @throws io.kadmos.http.problem.Problem if the request is invalid or fails */
         void answer(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException;
     }
 
-    /** Reads keys when there is something new to tell. Blocks the thread of the request. */
+    /** Long polling. Blocks the request thread. */
     @FunctionalInterface
     public interface WaitingReads {
 
         /**
-         * Waits, for as long as the request says, until the key has another value than the one that the client knows,
-         * and reads it. The caller gives the bytes of the value back to {@link io.kadmos.http.Admission}.
+         * Waits until the key differs from the state that the client knows or the wait times out, then reads it. The
+         * caller must release the value's bytes from the {@link io.kadmos.http.Admission}.
          *
-         * @throws io.kadmos.http.problem.Problem if the request is wrong, or no more requests can wait now
+         * @throws io.kadmos.http.problem.Problem if the request is invalid or too many are waiting
          */
         ReadOutcome read(HttpServletRequest request, Key key, Conditions known, Operations traced);
     }

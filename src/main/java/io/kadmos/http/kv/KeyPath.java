@@ -9,9 +9,9 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Parses the key of a raw request path: everything behind {@code /kv/}, percent-decoded exactly once. It refuses what a
- * proxy might rewrite, so that a path means the same key behind every proxy: dot segments, raw or encoded, also with
- * parameters behind a semicolon, and control characters. Callable from any thread.
+ * Parses the key from a raw request path: everything after {@code /kv/}, percent-decoded exactly once. To make a path
+ * mean the same key through every proxy, it rejects what a proxy might rewrite: control characters, and dot segments,
+ * whether raw, encoded or with parameters. Thread-safe.
  */
 public final class KeyPath {
 

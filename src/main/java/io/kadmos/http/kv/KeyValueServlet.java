@@ -72,7 +72,7 @@ public final class KeyValueServlet extends HttpServlet {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         RequestTracing.Followed followed = tracing.begin(request);
-        int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // unless there is an answer
+        int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
         try {
             answer(request, response, operations.under(followed.trace()));
             status = response.getStatus();
@@ -154,7 +154,7 @@ public final class KeyValueServlet extends HttpServlet {
         } finally {
             admission.release(value.length());
         }
-        tell(written, response);
+        setWriteHeaders(written, response);
         describe(written.applied(), response);
     }
 
@@ -225,7 +225,7 @@ public final class KeyValueServlet extends HttpServlet {
         OpId op = operationIds.of(request, change.kind(), key);
         Written written = write(request, traced, key,
                 new Mutation(op, conditionsOfMutation(request), new Effect.Update(change, timeToLive, ttl.isEmpty())));
-        tell(written, response);
+        setWriteHeaders(written, response);
         describe(written.applied(), response);
         Body value = written.applied().value();
         if (change instanceof Update.Add && value != null) {
@@ -236,7 +236,7 @@ public final class KeyValueServlet extends HttpServlet {
         }
     }
 
-    private static void tell(Written written, HttpServletResponse response) {
+    private static void setWriteHeaders(Written written, HttpServletResponse response) {
         response.setStatus(written.applied().created()
                 ? HttpServletResponse.SC_CREATED
                 : HttpServletResponse.SC_NO_CONTENT);
@@ -257,7 +257,7 @@ public final class KeyValueServlet extends HttpServlet {
         var _ = query(request, Set.of());
         Conditions conditions = conditionsOfMutation(request);
         OpId op = operationIds.of(request, "DELETE", key);
-        tell(write(request, traced, key, new Mutation(op, conditions, new Effect.Delete())), response);
+        setWriteHeaders(write(request, traced, key, new Mutation(op, conditions, new Effect.Delete())), response);
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);
     }
 

@@ -8,10 +8,10 @@ import org.springframework.format.annotation.DurationFormat.Style;
 import org.springframework.format.annotation.DurationFormat.Unit;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
-/** Parses how long something takes: {@code 500ms}, {@code 30s}, {@code 5m}, {@code 24h}, {@code 7d}. */
+/** Parses durations: {@code 500ms}, {@code 30s}, {@code 5m}, {@code 24h}, {@code 7d}. */
 public final class LengthOfTime {
 
-    /** 12 digits suffice for ten years in the smallest unit, and overflow no long in the greatest unit. */
+    /** Stricter than Spring, which allows signs and more units. 12 digits hold ten years of milliseconds. */
     private static final Pattern SHORT_FORM = Pattern.compile("[0-9]{1,12}(?:ms|s|m|h|d)?");
 
     private LengthOfTime() {}

@@ -30,12 +30,12 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Reads and writes JSON of clients, whose numbers stay the texts that they are: none is too large for that, and none
- * comes out in another form. The caller bounds the length. Callable from any thread.
+ * Reads and writes client JSON with numbers kept as text, so that no number overflows or changes its form. The caller
+ * limits the length. Thread-safe.
  */
 final class LiteralJson {
 
-    /** How deep objects and arrays may lie in each other: each level takes room on the stack of the thread. */
+    /** The maximum nesting depth, because each level uses stack space. */
     static final int MAX_DEPTH = 500;
 
     /** Some editors write it first (RFC 8259 §8.1). */

@@ -23,7 +23,7 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
     /** The limit of a patch, which is held as a tree. The value is streamed and may have any size. */
     static final int MAX_BYTES = 64 << 10;
 
-    /** What patch and value have to be, for a client that is told that one of them is not. */
+    /** The requirements on a patch and its target, for error messages. */
     static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH + " levels deep, without duplicate"
             + " members";
 

@@ -26,7 +26,7 @@ public final class OperationIds {
 
     private final RandomGenerator random;
 
-    /** Draws ids from a generator that several threads may use. */
+    /** Generates IDs with a random generator, which must be thread-safe. */
     public OperationIds(RandomGenerator random) {
         this.random = random;
     }

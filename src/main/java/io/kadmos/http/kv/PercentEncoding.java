@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what is percent-encoded in a path or a query. Everywhere it is text in UTF-8: decoders that put a replacement
- * character in the place of other bytes would take different requests for one. Callable from any thread.
+ * Checks that a percent-encoded path or query is UTF-8. A decoder that substitutes replacement characters would map
+ * different requests to the same one. Stateless.
  */
 public final class PercentEncoding {
 

@@ -14,13 +14,10 @@ import io.kadmos.http.Outcomes;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/**
- * Tells what an operation has brought, or throws the {@link Problem} that its client gets instead. Callable from any
- * thread.
- */
+/** Unwraps successful outcomes, and throws a {@link Problem} for failures. Thread-safe. */
 public record Results(int maxValueBytes) {
 
-    /** The value that a read has found. @throws Problem if there is none, or the cluster cannot tell */
+    /** The value that was read. @throws Problem if the key does not exist or the read failed */
     public static Read.Value found(ReadOutcome outcome, Consistency consistency) {
         return switch (outcome) {
             case Read(var value) -> value.orElseThrow(() -> notFound(consistency));
@@ -29,10 +26,10 @@ public record Results(int maxValueBytes) {
     }
 
     /**
-     * What a write has done.
+     * The result of a successful write.
      *
-     * @param isKeyed whether the client may send it again under the same Idempotency-Key
-     * @throws Problem if it has done nothing, or the cluster cannot tell
+     * @param isKeyed whether the request has an Idempotency-Key
+     * @throws Problem if the write was not applied or its outcome is unknown
      */
     public Written written(WriteOutcome outcome, boolean isKeyed) {
         return switch (outcome) {

@@ -15,7 +15,7 @@ public final class TimeToLive {
 
     private TimeToLive() {}
 
-    /** The time that a text tells. @throws Problem if it is malformed or out of range */
+    /** Parses a TTL. @throws Problem if it is malformed or out of range */
     public static Duration parse(String text) {
         Duration duration = LengthOfTime.parse(text).orElseThrow(() -> Problem.invalid(Kind.BAD_TTL, "ttl", text,
                 "a duration such as 500ms, 30s, 5m, 24h, 7d or PT30S, or a number of seconds"));

@@ -14,8 +14,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * The functions of {@code POST} and {@code PATCH /kv/{key}}: each makes a new value of the present one in one step.
- * Immutable, callable from any thread.
+ * The atomic updates of {@code POST} and {@code PATCH /kv/{key}}. Each computes a new value from the current one.
+ * Immutable.
  */
 sealed interface Update extends Function
         permits Update.Add, Update.Append, Update.Touch, MergePatch {
@@ -68,7 +68,7 @@ sealed interface Update extends Function
         }
     }
 
-    /** Puts bytes behind the present ones, up to a limit; no value counts as one of no bytes. */
+    /** Appends bytes up to a size limit. A missing key counts as an empty value. */
     record Append(Body more, int maxBytes) implements Update {
 
         @Override
@@ -89,7 +89,7 @@ sealed interface Update extends Function
         }
     }
 
-    /** Leaves the value as it is, which gets a new end. */
+    /** Keeps the value, so that only its TTL changes. */
     record Touch() implements Update {
 
         @Override

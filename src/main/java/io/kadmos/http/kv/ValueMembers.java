@@ -4,7 +4,7 @@ import java.util.Map;
 
 import io.kadmos.dht.register.Read.Value;
 
-/** How a value stands in a line of JSON, in backups and in the answers to batches. Stateless. */
+/** The JSON members of a value in backups and batch results. Stateless. */
 public final class ValueMembers {
 
     /** The most bytes of a line without its value, even if every character of the key is escaped. */

@@ -18,10 +18,7 @@ import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/**
- * Writes a value as the answer to a GET or HEAD: preconditions in the order of RFC 9110 §13.2.2, then a range, then
- * bytes.
- */
+/** Writes the response to a GET or HEAD: evaluates preconditions in the order of RFC 9110 §13.2.2, then the range. */
 record ValueResponse(Value value, HttpServletRequest request, HttpServletResponse response, Instant now) {
 
     /** A write gets its version when it starts, and is acknowledged within the request deadline: 2 s by default. */
@@ -83,7 +80,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
                 .filter(time -> !modified || HttpDate.isAfter(time, since.get()));
     }
 
-    /** When the value was set; never later than the answer, though a clock was ahead then (RFC 9110 §8.8.2.1). */
+    /** The time of the write, capped at the response time in case a clock was ahead (RFC 9110 §8.8.2.1). */
     private Instant changed() {
         Instant set = value.version().time();
         return set.isAfter(now) ? now : set;

@@ -1,6 +1,6 @@
 /**
- * {@code /kv/{key}}: the servlet, and the parsers of what a request for a key carries. Runs on the thread of the
- * request.
+ * Requests for a single key: {@code KeyValueServlet}, and the parsers for paths, queries, headers and bodies. Runs on
+ * the request thread.
  */
 @NullMarked
 package io.kadmos.http.kv;

@@ -14,7 +14,7 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 record ListingQuery(KeyRange range, int limit) {
 
-    /** What fits on a screen; who wants more says so. */
+    /** About one screen of keys. */
     static final int DEFAULT_LIMIT = 100;
 
     private static final Set<String> PARAMETERS = Set.of("prefix", "after", "delimiter", "limit", "follow");

@@ -28,9 +28,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * {@code GET /kv/}: answers with a page of keys, or streams all pages as lines of JSON if the client prefers that.
- * Memory holds one page of a stream, so a slow reader slows the listing down. Callable from any thread; runs on the
- * thread of the request.
+ * {@code GET /kv/}: returns a page of keys, or streams all pages as JSON lines if the client prefers that. A stream
+ * holds one page in memory, so a slow reader slows the listing down. Thread-safe.
  */
 public final class Listings implements KeyHandlers.Handler {
 

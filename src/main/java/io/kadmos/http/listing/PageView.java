@@ -15,7 +15,7 @@ import io.kadmos.dht.register.RangePage.Found;
  * The JSON of a page.
  *
  * @param prefixes folders, delimiter included
- * @param next where the next page begins, as its parameter {@code after}; null behind the last one
+ * @param next the {@code after} parameter for the next page; null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record PageView(List<KeyView> keys, List<String> prefixes, @Nullable String next) {
@@ -23,7 +23,7 @@ record PageView(List<KeyView> keys, List<String> prefixes, @Nullable String next
     /** A line of a stream: a key, or a folder. */
     sealed interface Line {}
 
-    /** What is told about a key. */
+    /** The metadata of a key. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record KeyView(String key, String etag, int bytes, String contentType, @Nullable String expiresAt) implements Line {
 
@@ -37,7 +37,7 @@ record PageView(List<KeyView> keys, List<String> prefixes, @Nullable String next
     /** A folder as a line of a stream. */
     record FolderView(String prefix) implements Line {}
 
-    /** A page as one answer. */
+    /** A page as one JSON object. */
     static PageView of(RangePage page) {
         return new PageView(page.entries().stream().flatMap(PageView::key).toList(),
                 page.entries().stream().filter(Folder.class::isInstance).map(Entry::name).toList(), page.next());

@@ -6,8 +6,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why a request failed, as a problem of RFC 9457. The class that finds the reason throws it, without a stack
- * trace; {@link ProblemWriter} answers with it. Not thread-safe.
+ * A failed request, as RFC 9457 problem details. It is thrown without a stack trace, and {@link ProblemWriter} turns it
+ * into the response. Not thread-safe.
  */
 public final class Problem extends RuntimeException {
 
@@ -189,7 +189,7 @@ public final class Problem extends RuntimeException {
         }
     }
 
-    /** Adds a member to the answer. */
+    /** Adds a member to the response body. */
     public Problem with(String name, @Nullable Object value) {
         if (value != null) {
             details.put(name, value);
@@ -205,7 +205,7 @@ public final class Problem extends RuntimeException {
         return copy;
     }
 
-    /** Adds a header to the answer. */
+    /** Adds a response header. */
     public Problem withHeader(String name, String value) {
         headers.put(name, value);
         return this;

@@ -10,8 +10,8 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Answers a request with a problem, as {@code application/problem+json}. For a write to keys the answer also says what
- * became of the write, and whether a retry is safe. Callable from any thread.
+ * Writes a problem as {@code application/problem+json}. For a write to keys, it adds the outcome and whether a retry is
+ * safe. Thread-safe.
  */
 @Component
 public final class ProblemWriter {
@@ -26,7 +26,7 @@ public final class ProblemWriter {
         this.json = json;
     }
 
-    /** Writes the answer; without effect if another answer has begun. */
+    /** Writes the response, unless it is already committed. */
     public void write(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (response.isCommitted()) {
             return;
@@ -44,10 +44,10 @@ public final class ProblemWriter {
     }
 
     /**
-     * The body of an answer.
+     * The response body.
      *
-     * @param method null if the request had none that could be read
-     * @param path as it was sent; null if it could not be read
+     * @param method null if it could not be parsed
+     * @param path as it was sent; null if it could not be parsed
      */
     public byte[] body(Problem problem, @Nullable String method, @Nullable String path) {
         var members = problem.members(path == null ? "" : path);

@@ -11,9 +11,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Refuses a request that its token does not allow. The valve stands behind {@code EdgeValve} and
- * {@link RateLimitValve}: no servlet sees a refused request, and the server does not read its body. Runs on the thread
- * of the request.
+ * Rejects requests that their token does not allow, before a servlet sees them or their body is read. Runs after
+ * {@link EdgeValve} and {@link RateLimitValve}.
  */
 final class AccessValve extends ValveBase {
 

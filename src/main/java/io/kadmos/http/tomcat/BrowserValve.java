@@ -17,21 +17,20 @@ import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Refuses what {@link BrowserRules} do not allow, and answers the preflights of browsers. The valve stands behind
- * {@code EdgeValve} and in front of {@link RateLimitValve}, for a preflight carries no token. Runs on the thread of the
- * request.
+ * Enforces {@link BrowserRules} and serves CORS preflight requests. Runs after {@link EdgeValve} and before
+ * {@link RateLimitValve} and the token check, because a preflight carries no token.
  */
 final class BrowserValve extends ValveBase {
 
     /** The methods of all paths; a path that lacks one of them says so by itself. */
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE";
-    /** The headers of answers that scripts may read besides those that the Fetch standard names. */
+    /** The response headers that scripts may read, in addition to those in the Fetch standard. */
     private static final String EXPOSED = "ETag, Kadmos-Version, Kadmos-Replicas, Kadmos-Expires-At,"
             + " Kadmos-Consistency, Kadmos-Fence, Accept-Ranges, Content-Range, Content-Encoding, Content-Disposition,"
             + " Date, Retry-After, Allow, WWW-Authenticate";
-    /** What a script asks to send, if it is a list of names; longer ones would not fit into the head of an answer. */
+    /** A list of header names that is short enough to echo in the response. */
     private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~, -]{1,1024}");
-    /** Two hours, the most that common browsers keep an answer; each request is checked again anyway. */
+    /** Two hours, the longest that common browsers cache a preflight. Each request is still checked. */
     private static final String MAX_AGE_SECONDS = "7200";
     private static final Pattern PAGES = Pattern.compile("/|/console|/console/.*");
 

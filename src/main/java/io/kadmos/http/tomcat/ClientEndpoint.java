@@ -19,25 +19,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections within {@link ConnectionLimits}. Above them a new connection takes the place of the one whose
- * client has been silent for longest while the node waits for it; if there is none, it is refused. The acceptor's
- * thread calls it, and the thread of {@link ConnectionWatch}.
+ * Accepts connections within {@link ConnectionLimits}. At the limit, a new connection evicts the one that has been
+ * waiting longest for its client, or is rejected if there is none. Called by the acceptor thread and by
+ * {@link ConnectionWatch}.
  */
 final class ClientEndpoint extends NioEndpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoint.class);
     private static final int PREFIX_BYTES = 8;
     private static final byte[] REFUSAL = refusal();
-    /** A client that was heard later than this ago is only slow. */
+    /** The idle time after which a connection can be evicted. */
     private static final long SILENCE_MILLIS = Duration.ofSeconds(1).toMillis();
-    /** A search for a silent client looks at every connection. One that found none is not repeated for so long. */
+    /** The pause after a failed search for an idle connection, because a search scans all connections. */
     private static final long SEARCH_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
     private final OpenConnections accepted = new OpenConnections();
     private final Map<SocketWrapperBase<?>, WatchedConnection> serving = new ConcurrentHashMap<>();
     private volatile ConnectionLimits limits = ConnectionLimits.NONE;
     /** The last search that found no silent client. Of the acceptor's thread. */
-    private @Nullable Search inVain;
+    private @Nullable Search failedSearch;
 
     private record Search(ByteBuffer network, boolean reclaims, long atNanos) {}
 
@@ -61,7 +61,7 @@ final class ClientEndpoint extends NioEndpoint {
     @Override
     protected boolean setSocketOptions(SocketChannel socket) {
         ByteBuffer network = networkOf(socket);
-        if (isFull() && !hasMadeRoom(network)) {
+        if (isFull() && !tryEvict(network)) {
             LOG.debug("connection rejected: connections={} network={}", accepted.count(), network);
             refuse(socket);
             destroySocket(socket); // the caller closes connections that it knows, and never knew this one
@@ -71,7 +71,7 @@ final class ClientEndpoint extends NioEndpoint {
         return super.setSocketOptions(socket);
     }
 
-    /** Ends the connections whose clients have taken too long for a handshake or for the head of a request. */
+    /** Closes connections whose TLS handshake or request headers have timed out. */
     void endLate(long nowNanos, long headNanos) {
         accepted.forgetClosed();
         accepted.forEach((channel, sinceNanos) -> {
@@ -116,12 +116,12 @@ final class ClientEndpoint extends NioEndpoint {
      * share, otherwise one of the network that has the most. The connection must have been idle for a second, unless
      * its network exceeds its share and the new client's network does not.
      */
-    private boolean hasMadeRoom(ByteBuffer network) {
+    private boolean tryEvict(ByteBuffer network) {
         ByteBuffer giving = isShareTaken(network) ? network : accepted.largest().orElse(network);
         long nowNanos = System.nanoTime();
         boolean reclaims = !isShareTaken(network) && accepted.countOf(giving) > limits.ofOneAddress();
-        if (inVain != null && inVain.network().equals(giving) && inVain.reclaims() == reclaims
-                && nowNanos - inVain.atNanos() < SEARCH_PAUSE_NANOS) {
+        if (failedSearch != null && failedSearch.network().equals(giving) && failedSearch.reclaims() == reclaims
+                && nowNanos - failedSearch.atNanos() < SEARCH_PAUSE_NANOS) {
             return false;
         }
         long before = reclaims ? Long.MAX_VALUE : System.currentTimeMillis() - SILENCE_MILLIS;
@@ -132,7 +132,7 @@ final class ClientEndpoint extends NioEndpoint {
             LOG.debug("idle connection evicted: address={}", each.getRemoteAddr());
             close(each);
         });
-        inVain = silent.isEmpty() ? new Search(giving, reclaims, nowNanos) : null;
+        failedSearch = silent.isEmpty() ? new Search(giving, reclaims, nowNanos) : null;
         return silent.isPresent();
     }
 

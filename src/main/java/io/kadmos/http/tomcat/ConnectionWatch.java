@@ -6,17 +6,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the connections of clients that take too long in all, however regularly a byte comes or goes: 30 s for the body
- * of a request, 30 s for its answer, and for its head what {@code server.tomcat.connection-timeout} says, 10 s unless
- * it is set. The web server itself bounds the time between two bytes alone. It looks twice a second, on a thread of its
- * own.
+ * Closes connections that exceed a total time limit: 30 s for the request body, 30 s for the response, and
+ * {@code server.tomcat.connection-timeout} (10 s by default) for the headers. Tomcat limits only the time between two
+ * bytes. Checks twice a second on its own thread.
  */
 final class ConnectionWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionWatch.class);
-    /** Two seconds behind the bound: who reads a body for a client tells it at the bound why the request fails. */
+    /** Two seconds over the limit, so that the body reader can send an error response first. */
     private static final long BODY_NANOS = Duration.ofSeconds(32).toNanos();
-    private static final long ANSWER_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long RESPONSE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final Duration PERIOD = Duration.ofMillis(500);
 
     private final ClientEndpoint endpoint;
@@ -55,7 +54,7 @@ final class ConnectionWatch {
                 look(System.nanoTime());
             } catch (InterruptedException e) {
                 return; // closed
-            } catch (RuntimeException e) { // the edge of the thread: the watch must go on
+            } catch (RuntimeException e) { // top-level handler: the checks must continue
                 LOG.error("connection timeout check failed", e);
             }
         }
@@ -64,7 +63,7 @@ final class ConnectionWatch {
     private void look(long nowNanos) {
         endpoint.endLate(nowNanos, Duration.ofMillis(endpoint.getConnectionTimeout()).toNanos());
         for (WatchedConnection each : endpoint.serving().values()) {
-            if (each.isBodyOlderThan(nowNanos, BODY_NANOS) || each.isAnswerOlderThan(nowNanos, ANSWER_NANOS)) {
+            if (each.isBodyOlderThan(nowNanos, BODY_NANOS) || each.isResponseOlderThan(nowNanos, RESPONSE_NANOS)) {
                 LOG.debug("connection closed because the request body or the response timed out");
                 each.cut();
             }

@@ -15,9 +15,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * The outermost valve of Tomcat. It refuses paths that Tomcat would rewrite before a servlet sees them, and paths and
- * queries that are not UTF-8. It turns the refusals of Tomcat itself into problems: malformed request lines and heads,
- * methods, unknown paths. Runs on the thread of the request.
+ * The first valve that checks a request. It rejects paths that Tomcat would rewrite, and paths and queries that are not
+ * UTF-8. It also turns Tomcat's own errors into problems.
  */
 final class EdgeValve extends ValveBase {
 
@@ -35,7 +34,7 @@ final class EdgeValve extends ValveBase {
         String rawPath = request.getRequestURI();
         ResponseHeaders.set(rawPath, response);
         if (!response.isError() && RequestRefusal.isMalformed(request)) {
-            response.sendError(Response.SC_BAD_REQUEST); // the valves behind this one let it pass
+            response.sendError(Response.SC_BAD_REQUEST); // later valves pass errors through
         }
         getNext().invoke(request, response);
         if (response.isError() && !response.isCommitted()) {
@@ -45,10 +44,7 @@ final class EdgeValve extends ValveBase {
         }
     }
 
-    /**
-     * Whether the web server takes no more requests, because the node shuts down. Tomcat then does not read the head of
-     * a request that still comes, and reports that the head is malformed.
-     */
+    /** Whether Tomcat is paused for shutdown. It then stops reading headers and reports them as malformed. */
     private static boolean isClosing(Request request) {
         return request.getConnector().getProtocolHandler() instanceof AbstractProtocol<?> protocol
                 && protocol.isPaused();

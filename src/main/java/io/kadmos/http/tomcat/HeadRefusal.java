@@ -12,8 +12,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Says what is wrong with the head of a request that Tomcat cannot parse, and what the client can do. Tomcat tells
- * itself only in its log; what it has read until then shows how far it came. Stateless.
+ * Explains why Tomcat could not parse a request line or headers. Tomcat only logs the cause, so this class infers it
+ * from how far the parser got. Stateless.
  */
 final class HeadRefusal {
 

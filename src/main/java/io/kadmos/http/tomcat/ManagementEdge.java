@@ -30,16 +30,16 @@ final class ManagementEdge implements WebServerFactoryCustomizer<TomcatServletWe
     private final ProblemWriter problems;
     private final GatewaySettings settings;
     private final BrowserRules browsers;
-    private final ShutdownDelay farewell;
+    private final ShutdownDelay shutdownDelay;
     private final PathMappedEndpoints endpoints;
     private final ObjectProvider<HealthEndpointGroups> groups;
 
     ManagementEdge(ProblemWriter problems, GatewaySettings settings, BrowserRules browsers,
-            ShutdownDelay farewell, PathMappedEndpoints endpoints, ObjectProvider<HealthEndpointGroups> groups) {
+            ShutdownDelay shutdownDelay, PathMappedEndpoints endpoints, ObjectProvider<HealthEndpointGroups> groups) {
         this.problems = problems;
         this.settings = settings;
         this.browsers = browsers;
-        this.farewell = farewell;
+        this.shutdownDelay = shutdownDelay;
         this.endpoints = endpoints;
         this.groups = groups;
     }
@@ -49,7 +49,7 @@ final class ManagementEdge implements WebServerFactoryCustomizer<TomcatServletWe
         factory.addEngineValves(new EdgeValve(problems, new KeyPath(settings.maxKeyBytes())),
                 new BrowserValve(browsers, problems), new ManagementValve(paths(), problems));
         TomcatEdge.guard(factory, problems);
-        farewell.customize(factory);
+        shutdownDelay.customize(factory);
     }
 
     /** The list of endpoints, each of them, and the health of each group, with the most names below it. */

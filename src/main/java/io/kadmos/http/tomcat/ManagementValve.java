@@ -15,8 +15,8 @@ import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Lets requests through to the paths of the management port and to nothing else: Spring would serve the console there
- * as well, and has endpoints fail that get a path they do not expect. Runs on the thread of the request.
+ * Allows only the management endpoints on the management port. Spring would also serve the console there, and some
+ * endpoints fail on unexpected paths.
  */
 final class ManagementValve extends ValveBase {
 

@@ -41,7 +41,7 @@ final class OpenConnections {
         remove(socket);
     }
 
-    /** Connections end on many threads without a word, and count until this is called. */
+    /** Removes closed connections. Closing sends no notification, so they count until this is called. */
     void forgetClosed() {
         eventStreams.removeIf(socket -> !socket.isOpen());
         for (SocketChannel socket : accepted.keySet()) {
@@ -73,7 +73,7 @@ final class OpenConnections {
         return known != null && known.network().equals(network);
     }
 
-    /** Tells each connection, and when it was accepted. */
+    /** Visits each connection with the time at which it was accepted. */
     void forEach(ObjLongConsumer<SocketChannel> action) {
         accepted.forEach((socket, known) -> action.accept(socket, known.sinceNanos()));
     }

@@ -12,10 +12,9 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Refuses the requests of a client above its rate with 429. The valve stands behind {@code EdgeValve} and in front of
- * {@link AccessValve}, so that it also bounds the guessing of tokens. The pages of the console are exempt, because a
- * browser requests all of them at once. The client's address is that of the connection, or the one in a proxy's header
- * where Tomcat is configured to trust that header. Runs on the thread of the request.
+ * Rejects requests over the rate limit with 429. Runs after {@link EdgeValve} and before {@link AccessValve}, so it
+ * also limits token guessing. Console files are exempt, because a browser requests them all at once. The client address
+ * is that of the connection, or comes from a proxy header if Tomcat is configured to trust it.
  */
 final class RateLimitValve extends ValveBase {
 

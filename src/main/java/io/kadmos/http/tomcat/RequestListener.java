@@ -5,7 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the requests that were answered. Must not block. */
+/** Receives completed requests. Must not block. */
 @FunctionalInterface
 public interface RequestListener {
 

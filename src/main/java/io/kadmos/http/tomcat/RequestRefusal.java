@@ -13,8 +13,8 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Says why Tomcat or Spring refused a request that could be read, and what the client can do. They tell only a status;
- * the request itself shows the reason. Stateless.
+ * Explains why Tomcat or Spring rejected a parsed request. They report only a status, so this class infers the cause
+ * from the request. Stateless.
  */
 final class RequestRefusal {
 

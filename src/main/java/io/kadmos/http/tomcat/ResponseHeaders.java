@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers that every answer carries, refusals too. A browser takes no answer for anything but what it says that it
- * is, gives none to a page of another origin unasked, and runs nothing of it: a value may be a page that a stranger
- * wrote, and would otherwise act as a page of this node. The console has a policy of its own. Stateless.
+ * The security headers of every response, including errors. They forbid content sniffing, cross-origin embedding and
+ * script execution: a value may be untrusted HTML, which would otherwise run in this node's origin. The console has its
+ * own policy. Stateless.
  */
 final class ResponseHeaders {
 
@@ -36,7 +36,7 @@ final class ResponseHeaders {
         of(rawPath, KEYS).forEach(response::setHeader);
     }
 
-    /** The same as lines of a head, each behind a line break. */
+    /** The headers as text, each preceded by a line break. */
     static String lines(@Nullable String rawPath) {
         return of(rawPath, KEYS).entrySet().stream().map(each -> "\r\n" + each.getKey() + ": " + each.getValue())
                 .collect(Collectors.joining());

@@ -20,10 +20,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Lets clients go before the gateway closes. From the moment the node is ending, every answer closes its connection, so
- * that no client sends a request on a connection that is about to break. The gateway goes on serving until readiness
- * has been down for the delay: by then load balancers have noticed. Readiness goes down first, with the event that this
- * class listens to. Blocks the thread that stops the process, for at most the delay.
+ * Drains connections before the gateway closes. Once readiness goes down, every response closes its connection, so that
+ * no client reuses a connection that is about to break. The gateway keeps serving until readiness has been down for the
+ * delay, which gives load balancers time to notice. Blocks the shutdown thread for at most the delay.
  */
 public final class ShutdownDelay
         implements
@@ -42,7 +41,7 @@ public final class ShutdownDelay
     private volatile boolean isEnding;
     private volatile long endingSinceNanos;
 
-    /** A farewell that takes this long. */
+    /** Delays the shutdown by this duration. */
     public ShutdownDelay(Duration delay) {
         this.delay = delay;
     }
@@ -60,7 +59,7 @@ public final class ShutdownDelay
         } else if (hasServed && !isEnding) {
             endingSinceNanos = System.nanoTime();
             isEnding = true;
-            connectors.forEach(ShutdownDelay::closeBehindEveryAnswer);
+            connectors.forEach(ShutdownDelay::disableKeepAlive);
         }
     }
 
@@ -74,7 +73,7 @@ public final class ShutdownDelay
         return isRunning;
     }
 
-    /** Stops behind the drain of a pod, whose time counts, and before the web server. */
+    /** Stops after a pod's drain, which counts towards the delay, and before the web server. */
     @Override
     public int getPhase() {
         return Integer.MAX_VALUE - 1;
@@ -103,11 +102,11 @@ public final class ShutdownDelay
     }
 
     /** A connection for one request: Tomcat looks at the bound with every request. */
-    private static void closeBehindEveryAnswer(Connector connector) {
+    private static void disableKeepAlive(Connector connector) {
         ((AbstractHttp11Protocol<?>) connector.getProtocolHandler()).setMaxKeepAliveRequests(1);
     }
 
-    /** Closes behind the answers to requests that were under way when the end began. */
+    /** Closes the connections of requests that were in flight when the shutdown began. */
     private final class ClosingValve extends ValveBase {
 
         ClosingValve() {

@@ -20,16 +20,15 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Reads the requests of one connection after the other. What cannot be read as the head of a request of HTTP/1.x it
- * answers by itself, as HTTP/1.1, and closes the connection. Tomcat would take a request line without a version for
- * HTTP/0.9, and answer it, and the next connection's bad request line too, with a body and without a status line. Runs
- * on the thread of the request.
+ * Rejects anything that is not an HTTP/1.x request with an HTTP/1.1 problem response, and closes the connection. Tomcat
+ * would treat a request line without a version as HTTP/0.9 and respond without a status line, and would do the same for
+ * a malformed request line on the next connection.
  */
 final class StrictHttp11Processor extends WatchedConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrictHttp11Processor.class);
     private static final String HTTP2 = "h2c";
-    /** So much of what is there is read before the close, which would overtake the answer (RFC 9112 §9.6). */
+    /** Unread input is drained up to this size, because a reset could discard the response (RFC 9112 §9.6). */
     private static final int MAX_DRAINED_BYTES = 256 << 10;
     private static final int DRAIN_BUFFER_BYTES = 16 << 10;
 
@@ -49,7 +48,7 @@ final class StrictHttp11Processor extends WatchedConnection {
         return heads;
     }
 
-    /** A client that begins with the preface of HTTP/2 gets an answer too, unless the node speaks it. */
+    /** Also rejects the HTTP/2 preface with a problem, unless HTTP/2 is enabled. */
     @Override
     public SocketState service(SocketWrapperBase<?> connection) throws IOException {
         SocketState state = super.service(connection);

@@ -23,8 +23,8 @@ import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
- * Configures Tomcat for the gateway. It leaves paths alone, because the key is the raw path. It bounds the time of slow
- * clients. Its answers reveal nothing about itself.
+ * Configures Tomcat for the gateway: no path rewriting, because the key is the raw path; time limits for slow clients;
+ * and no server details in responses.
  */
 @Component
 final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {

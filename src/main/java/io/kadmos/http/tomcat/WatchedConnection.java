@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.http.connection.ServedConnection;
 
 /**
- * Handles the requests of one connection after the other, and tells {@link ConnectionWatch} while it does. Its thread
- * may change at every request; the watch reads from its own thread.
+ * Processes the requests of one connection and exposes their progress to {@link ConnectionWatch}, which reads it from
+ * its own thread. Each request may run on a different thread.
  */
 class WatchedConnection extends Http11Processor implements ServedConnection.Control {
 
@@ -108,7 +108,7 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         head.setAttribute(ServedConnection.ATTRIBUTE, this);
     }
 
-    /** The watch bounds the time for an answer, and leaves streams alone: there each write has a bound. */
+    /** Streams are exempt from the total response time limit, and have a timeout per write instead. */
     private void setStreams(boolean value) {
         streams = value;
         socketWrapper.setWriteTimeout(value ? protocol.getConnectionTimeout() : NO_TIMEOUT);
@@ -127,15 +127,15 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         }
     }
 
-    /** Whether the first byte of a head came longer ago, while the processor waits for more of it. */
+    /** Whether incomplete request headers began to arrive more than {@code nanos} ago. */
     boolean isHeadOlderThan(long nowNanos, long nanos) {
         long start = request.getStartTimeNanos();
         return start != NEVER && nowNanos - start > nanos;
     }
 
     /**
-     * Whether the body of the request that is being served has been on its way for longer. If the answer came before
-     * the end of the body, the client has a second to take it: the web server would read on to the end.
+     * Whether the request body has been arriving for more than {@code nanos}. After an early response, the client gets
+     * one second to read it; Tomcat would keep reading the body to its end.
      */
     boolean isBodyOlderThan(long nowNanos, long nanos) {
         long start = request.getStartTimeNanos();
@@ -147,14 +147,14 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         return response.isCommitted() && nowNanos - response.getCommitTimeNanos() <= nanos;
     }
 
-    /** Whether the answer to the request that is being served has been on its way for longer. */
-    boolean isAnswerOlderThan(long nowNanos, long nanos) {
+    /** Whether sending the response has taken more than {@code nanos}. */
+    boolean isResponseOlderThan(long nowNanos, long nanos) {
         long committed = response.getCommitTimeNanos();
         return response.isCommitted() && committed != NEVER && nowNanos - committed > nanos
                 && nowNanos - servingSinceNanos > nanos && !streams;
     }
 
-    /** Whether the request that is being served needs bytes of its client, or its answer needs the client to read. */
+    /** Whether the current request is waiting for the client to send or to read. */
     boolean isWaitingForClient() {
         return !streams && (response.isCommitted() || !isRequestBodyFullyRead());
     }

@@ -35,7 +35,7 @@ final class PendingChangesTest {
 
         assertThat(pending.take(2)).hasSize(2);
         assertThat(room.bytes()).isEqualTo(4 * PendingChanges.BYTES_OF_CHANGE);
-        pending.giveBack();
+        pending.releaseSent();
         assertThat(room.bytes()).isEqualTo(2 * PendingChanges.BYTES_OF_CHANGE);
 
         pending.take(3);
@@ -54,10 +54,10 @@ final class PendingChangesTest {
         assertThat(pending.isReady()).isFalse();
 
         assertThat(pending.take(1)).containsExactly(change("a", 1));
-        pending.giveBack();
+        pending.releaseSent();
         assertThat(pending.isReady()).isTrue();
         assertThat(pending.take(9)).containsExactly(change("b", 2), change("c", 3));
-        pending.giveBack();
+        pending.releaseSent();
         assertThat(room.bytes()).isEqualTo(ROOM_FOR * PendingChanges.BYTES_OF_CHANGE / 8 * 7);
     }
 

@@ -12,19 +12,19 @@ import io.kadmos.http.problem.Problem;
 final class SubscriberQuotaTest {
 
     private final SubscriberQuota followers = new SubscriberQuota(3, 2);
-    private final AtomicInteger letGo = new AtomicInteger();
+    private final AtomicInteger disconnect = new AtomicInteger();
 
     /** A client that counts when it is let go. */
     private record Counting(ClientNetwork network, Object name, AtomicInteger ended) implements SubscriberQuota.Client {
 
         @Override
-        public void letGo() {
+        public void disconnect() {
             ended.incrementAndGet();
         }
     }
 
     private SubscriberQuota.Client client(String address) {
-        return new Counting(ClientNetwork.of(address), new Object(), letGo);
+        return new Counting(ClientNetwork.of(address), new Object(), disconnect);
     }
 
     @Test
@@ -36,10 +36,10 @@ final class SubscriberQuotaTest {
         followers.enter(newest);
         assertThatThrownBy(() -> followers.enter(client("192.0.2.1"))).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.headers()).containsKey("Retry-After"));
-        assertThat(letGo).hasValue(0);
+        assertThat(disconnect).hasValue(0);
 
         followers.enter(client("192.0.2.2"));
-        assertThat(letGo).hasValue(1);
+        assertThat(disconnect).hasValue(1);
         followers.leave(newest);
         assertThat(followers.count()).as("the newest client was displaced").isEqualTo(3);
         assertThatThrownBy(() -> followers.enter(client("192.0.2.3"))).hasMessageContaining("max-followers");
@@ -54,7 +54,7 @@ final class SubscriberQuotaTest {
         followers.enter(client("192.0.2.1"));
         followers.enter(client("192.0.2.2"));
         followers.stop();
-        assertThat(letGo).hasValue(2);
+        assertThat(disconnect).hasValue(2);
         assertThatThrownBy(() -> followers.enter(client("192.0.2.1"))).hasMessageContaining("shutting down");
     }
 }
