@@ -123,7 +123,7 @@ final class BackupIT {
         String half = backup.lines().limit(10).reduce("", (a, b) -> a + b + "\n");
         HttpResponse<String> refused = gateway.send("POST", "/cluster/import", half);
         assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(refused.body()).contains("\"type\":\"/problems/bad-request\"", "cut off behind 9 keys",
+        assertThat(refused.body()).contains("\"type\":\"/problems/bad-request\"", "truncated after 9 keys",
                 "\"line\":11", "\"imported\":9");
     }
 

@@ -62,113 +62,140 @@ public final class Problem extends RuntimeException {
      * these constants; the meaning and the client action are Markdown.
      */
     public enum Kind {
+        /** {@code /problems/bad-key}. */
         BAD_KEY(400, "bad-key", "Invalid key", """
                 The path, parameter or batch line does not contain a valid key. A key is non-empty UTF-8 of
                 limited length, without control characters and without `.` or `..` segments.""", """
                 Correct the key as `detail` describes. Percent-encode it in a path."""),
+        /** {@code /problems/bad-ttl}. */
         BAD_TTL(400, "bad-ttl", "Invalid TTL", """
                 The time to live is malformed, or is not between 1 ms and 10 years.""", """
                 Send a duration such as `500ms`, `30s`, `5m`, `24h`, `7d` or `PT30S`, or a number of seconds."""),
+        /** {@code /problems/bad-request}. */
         BAD_REQUEST(400, "bad-request", "Invalid request", """
                 A parameter, a header or the body is invalid. This type also covers client errors that have no
                 type of their own, so the status can differ from 400, for example 406, 417 or 501.""", """
                 Correct the request as `detail` describes. For a batch or an import, `line` is the number of
                 the invalid line. An import keeps the keys that it wrote before that line."""),
+        /** {@code /problems/unauthenticated}. */
         UNAUTHENTICATED(401, "unauthenticated", "Authentication required", """
                 Token authentication is on, and the token is missing, malformed or unknown.""", """
                 Send a valid token in the header `Authorization: Bearer <token>`."""),
+        /** {@code /problems/forbidden}. */
         FORBIDDEN(403, "forbidden", "Forbidden", """
                 The token lacks a required permission, the request comes from a web page whose origin is not
                 allowed, or the `Host` header names a host that is not allowed.""", """
                 Use a token with the permission, or ask the operator to change the setting that `detail`
                 names. POST and PATCH on a key require both `read` and `write`."""),
+        /** {@code /problems/not-found}. */
         NOT_FOUND(404, "not-found", "Key not found", """
                 A majority of the replicas confirmed that the key does not exist. With `consistency=local`,
                 only one replica was asked, which may be stale. A node or network failure never causes this
                 error.""", """
                 Treat the key as absent. Create it with PUT before you use PATCH or `?touch`."""),
+        /** {@code /problems/unknown-path}. */
         UNKNOWN_PATH(404, "unknown-path", "Unknown path", """
                 This port serves nothing at the path. The error says nothing about any key.""", """
                 Check the path and the port. Keys are under `/kv/`."""),
+        /** {@code /problems/node-not-found}. */
         NODE_NOT_FOUND(404, "node-not-found", "Node not found", """
                 The node ID is unknown or the node does not respond. For a force-removal, the node is alive,
                 has already left, or never was a member.""", """
                 Look up the ID and state of the node with `GET /cluster/nodes`."""),
+        /** {@code /problems/method-not-allowed}. */
         METHOD_NOT_ALLOWED(405, "method-not-allowed", "Method not allowed", """
                 The path does not support the request method.""", """
                 Use a method from the `Allow` response header."""),
+        /** {@code /problems/recovery-refused}. */
         RECOVERY_REFUSED(409, "recovery-refused", "Recovery was refused or is incomplete", """
                 The node refused a recovery, a force-removal or a request to discard corrupt copies, or has
                 not finished it yet.""", """
                 Read the cause in `detail`. `confirm` must be the cluster ID. If the recovery is still
                 running, repeat the request later."""),
+        /** {@code /problems/unsuitable-value}. */
         UNSUITABLE_VALUE(409, "unsuitable-value", "The update cannot be applied to this value", """
                 `?add` found a value that is not a 64-bit integer or would overflow it, `?append` found a
                 different `Content-Encoding`, or PATCH found a value that is not JSON.""", """
                 Read the value, then correct the request or replace the value with PUT."""),
+        /** {@code /problems/too-old}. */
         TOO_OLD(410, "too-old", "The change stream cannot be resumed", """
                 The event ID has expired, is unknown, or was issued by another cluster.""", """
                 Reconnect without the event ID, then list the keys. With the parameter `reset`, the stream
                 begins with a `reset` event instead of this error."""),
+        /** {@code /problems/length-required}. */
         LENGTH_REQUIRED(411, "length-required", "Content-Length required", """
                 An HTTP/1.0 request that takes a body has no `Content-Length` header.""", """
                 Send `Content-Length`, with 0 for an empty body, or use HTTP/1.1."""),
+        /** {@code /problems/precondition-failed}. */
         PRECONDITION_FAILED(412, "precondition-failed", "Precondition failed", """
                 The current version does not satisfy `If-Match`, `If-None-Match` or, on a read,
                 `If-Unmodified-Since`. If the key exists, the `ETag` response header has its current version.
                 A weak ETag never satisfies `If-Match`.""", """
                 Read the key again, and repeat the request with the new ETag if you still want the change."""),
+        /** {@code /problems/value-too-large}. */
         VALUE_TOO_LARGE(413, "value-too-large", "Value too large", """
                 The request body, a patch, a batch line or the result of an update exceeds its size limit.
                 `detail` states the limit in bytes.""", """
                 Send less data, or split the value across several keys."""),
+        /** {@code /problems/batch-too-large}. */
         BATCH_TOO_LARGE(413, "batch-too-large", "Batch too large", """
                 The batch exceeds the limit on operations or bytes; the members `operations` and `bytes` have
                 the limits. If the response status is 413, no operation was applied. If the error is a result
                 line, that line and all later lines were not applied.""", """
                 Send the remaining operations in smaller batches."""),
+        /** {@code /problems/uri-too-long}. */
         URI_TOO_LONG(414, "uri-too-long", "URI too long", """
                 The request line exceeds `server.max-http-request-header-size`. The member `limit` has the
                 limit in bytes.""", """
                 Shorten the path or the query."""),
+        /** {@code /problems/unsupported-media-type}. */
         UNSUPPORTED_MEDIA_TYPE(415, "unsupported-media-type", "Unsupported media type", """
                 The request does not support this `Content-Type` or `Content-Encoding`. Under `/cluster`,
                 requests from browsers must not use the content types of HTML forms.""", """
                 Send the content type or encoding that `detail` names."""),
+        /** {@code /problems/range-not-satisfiable}. */
         RANGE_NOT_SATISFIABLE(416, "range-not-satisfiable", "Range not satisfiable", """
                 The requested range starts at or after the end of the value.""", """
                 Request a range within the size that the `Content-Range` response header reports."""),
+        /** {@code /problems/rate-limited}. */
         RATE_LIMITED(429, "rate-limited", "Too many requests", """
                 The client address exceeded the node's rate limit. Each operation in a batch counts as one
                 request.""", """
                 Wait for the time in `Retry-After`, then retry at a lower rate."""),
+        /** {@code /problems/headers-too-large}. */
         HEADERS_TOO_LARGE(431, "headers-too-large", "Request headers too large", """
                 The request has too many headers, or they exceed `server.max-http-request-header-size`. The
                 members `limitHeaders` and `limit` have the limits.""", """
                 Send fewer or shorter headers. Large cookies are a common cause."""),
+        /** {@code /problems/internal}. */
         INTERNAL(500, "internal", "Internal error", """
                 The node failed unexpectedly, which indicates a bug. The outcome of a write is unknown.""", """
                 Treat a write as for `outcome-unknown`. Report the error together with the log of the node."""),
+        /** {@code /problems/not-applied}. */
         NOT_APPLIED(503, "not-applied", "The request was not applied", """
                 The node cannot serve the request now, for example because it has no quorum, is overloaded, or
                 is starting or shutting down. This attempt had no effect and never will, with two exceptions:
                 a batch whose `outcome` is `unknown`, and an import, which keeps the keys that it has written.""", """
                 Wait for the time in `Retry-After`, then retry on any node. Keep the same `Idempotency-Key`,
                 because an earlier attempt may have been applied."""),
+        /** {@code /problems/outcome-unknown}. */
         OUTCOME_UNKNOWN(503, "outcome-unknown", "The outcome of the write is unknown", """
                 The write was sent to the replicas, but a majority did not confirm it in time. It may have
                 been applied, may take effect later, or may never take effect.""", """
                 If the request had an `Idempotency-Key`, repeat it with the same one within 10 minutes: the
                 write is applied at most once. Otherwise a retry may apply the write twice, and a read that
                 does not show the write does not prove that it failed."""),
+        /** {@code /problems/incomplete}. */
         INCOMPLETE(503, "incomplete", "The import is incomplete", """
                 Some keys of an import could not be written. The members `imported`, `skipped` and `failed`
                 have the counts. The imported keys remain.""", """
                 Fix the cause that `detail` reports, then repeat the import."""),
+        /** {@code /problems/http-version}. */
         HTTP_VERSION(505, "http-version", "HTTP/1.1 required", """
                 A streamed response is too large to spool for an HTTP/1.0 client, which could not otherwise
                 detect a truncated response. A batch may have been applied partly or completely.""", """
                 Use HTTP/1.1. In nginx, set `proxy_http_version 1.1`."""),
+        /** {@code /problems/storage-full}. */
         STORAGE_FULL(507, "storage-full", "Insufficient storage", """
                 The replicas have too little free disk space to accept the write. Reads and deletes still
                 work.""", """
