@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class AccessTokens {
 
-    /** The most tokens. A request's token is compared with each of them, which takes some microseconds for so many. */
+    /** The maximum number of tokens. Comparing a request's token with all of them takes microseconds. */
     static final int MAX_TOKENS = 256;
 
     private final List<AccessToken> tokens;

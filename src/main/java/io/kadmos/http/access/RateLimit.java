@@ -9,7 +9,7 @@ public final class RateLimit {
     private final int requestsPerSecond;
     private final RateLimiter limiter;
 
-    /** Allows every client so many requests a second; 0 for no limit. */
+    /** A limit in requests per second per client; 0 for no limit. */
     public RateLimit(int requestsPerSecond) {
         this.requestsPerSecond = requestsPerSecond;
         this.limiter = new RateLimiter(Math.max(1, requestsPerSecond), System::nanoTime);

@@ -30,7 +30,7 @@ final class RateLimiter {
     private record Generations(Map<ClientNetwork, AtomicLong> young, Map<ClientNetwork, AtomicLong> old) {}
 
     /**
-     * Allows every client so many requests a second.
+     * A limit in requests per second per client.
      *
      * @param nanoClock as {@link System#nanoTime()}
      */

@@ -70,7 +70,7 @@ public final class TokenAuthorization {
         }
     }
 
-    /** Requires the rights that a method needs. @throws Problem if the token lacks one, or is unknown by now */
+    /** Checks the permissions for a method. @throws Problem if the token lacks one or has been revoked */
     void require(String bearer, String method, Key key) {
         require(find(bearer), rights(method), key);
     }

@@ -89,7 +89,7 @@ final class BackupController {
         return compressed ? Compression.compress(kept) : kept;
     }
 
-    /** Reads the head of a compressed body within the time that every body has, and the rest of it in its own time. */
+    /** Reads the gzip header within the normal body time limit, then exempts the rest of the body from it. */
     private static InputStream open(HttpServletRequest request) throws IOException {
         InputStream plain = Compression.plain(request);
         ServedConnection.markStream(request, true);

@@ -34,7 +34,7 @@ import io.kadmos.http.problem.Problem;
  */
 final class Import {
 
-    /** After so many failed keys the import stops. */
+    /** The number of failed keys at which the import stops. */
     static final int MAX_FAILURES = 100;
     private static final Duration CLOCK_DIFFERENCE = Duration.ofDays(1);
 

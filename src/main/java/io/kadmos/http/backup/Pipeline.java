@@ -20,7 +20,7 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 final class Pipeline<T> implements AutoCloseable {
 
-    /** Enough to hide round trips and disk syncs; the values of so many keys are in memory at once. */
+    /** Enough to hide round trips and disk syncs. Each task holds a value in memory. */
     static final int MAX_IN_FLIGHT = 16;
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -28,7 +28,7 @@ final class Pipeline<T> implements AutoCloseable {
     private final int most;
     private final Sink<T> sink;
 
-    /** Runs so many tasks at once. */
+    /** A pipeline with a limit on concurrent tasks. */
     Pipeline(int inFlightAtMost, Sink<T> sink) {
         this.most = Math.min(inFlightAtMost, MAX_IN_FLIGHT);
         this.sink = sink;

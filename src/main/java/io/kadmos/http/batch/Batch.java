@@ -38,11 +38,11 @@ final class Batch {
         /** No more lines will be read. Called once, from the thread that reads them. */
         void linesEnded();
 
-        /** Closes the connection, so that a thread that waits for it goes on when it is interrupted. */
+        /** Closes the connection, so that an interrupt releases a thread that is blocked on it. */
         void close();
     }
 
-    /** How many lines were answered. */
+    /** The number of results written. */
     int answered() {
         return answered;
     }
@@ -114,7 +114,7 @@ final class Batch {
             reply.writeTo(out);
             reply.take();
         } finally {
-            reply.abandon(); // unless it is taken
+            reply.abandon(); // no effect if the result was sent
         }
     }
 

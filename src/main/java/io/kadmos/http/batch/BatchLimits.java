@@ -4,14 +4,14 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * The bounds of a batch.
+ * The limits of a batch.
  *
- * @param operations the most lines
- * @param bytes the most bytes of all lines together
+ * @param operations the maximum number of lines
+ * @param bytes the maximum total size of the lines
  */
 public record BatchLimits(int operations, long bytes) {
 
-    /** The problem of a batch above a bound; {@code outcome} says what became of it. */
+    /** The problem for a batch over a limit. {@code outcome} says which operations were not applied. */
     Problem exceeded(String outcome) {
         return new Problem(Kind.BATCH_TOO_LARGE, "a batch must have at most " + operations + " operations and " + bytes
                 + " bytes; " + outcome).with("operations", operations).with("bytes", bytes);

@@ -11,7 +11,7 @@ sealed interface BatchOperation {
 
     Key key();
 
-    /** The method of a request that asks for the same. */
+    /** The HTTP method of the equivalent single request. */
     String method();
 
     /** The size of the value that the operation holds in memory. */
@@ -31,9 +31,9 @@ sealed interface BatchOperation {
     }
 
     /**
-     * To change a key.
+     * A put or delete.
      *
-     * @param isKeyed whether the client may send it again under the same idempotency key
+     * @param isKeyed whether the line has an idempotency key
      * @param ifMatch the condition as the client wrote it
      */
     record Write(Key key, Mutation mutation, boolean isKeyed, Optional<String> ifMatch) implements BatchOperation {

@@ -29,7 +29,7 @@ final class BatchOperationReader {
     /** Enough to share event loop iterations and disk syncs, while leaving most admission permits to others. */
     static final int MAX_BEGUN = 64;
 
-    /** What a line takes besides its bytes until its answer is taken: its key, its futures, or its problem. */
+    /** The memory that a pending line needs in addition to its value: its key, futures or problem. */
     private static final int LINE_OVERHEAD_BYTES = 1024;
     private static final String REST_UNDONE = "this line and all later lines were not applied";
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);

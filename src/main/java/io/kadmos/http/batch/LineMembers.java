@@ -71,17 +71,17 @@ final class LineMembers {
         }
     }
 
-    /** Takes a text out, if it is there. */
+    /** Consumes a string member, if present. */
     Optional<String> text(String name) {
         return Optional.ofNullable((String) members.remove(name));
     }
 
-    /** Takes the value out, if it is there. */
+    /** Consumes the value, if present. */
     Optional<Bytes> value() {
         return Optional.ofNullable((Bytes) members.remove(VALUE));
     }
 
-    /** Requires that everything was taken. @throws Problem that names what has no meaning here */
+    /** Checks that all members were consumed. @throws Problem that names the unknown members */
     void requireNone() {
         if (!members.isEmpty()) {
             throw bad("unknown members for this operation: "

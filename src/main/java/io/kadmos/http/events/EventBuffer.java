@@ -57,10 +57,7 @@ public final class EventBuffer {
         return closing.isDone();
     }
 
-    /**
-     * Takes all events that there are, and waits for one if there is none. Empty if no event came in time, or if the
-     * buffer is closed.
-     */
+    /** Removes all events, waiting for one if necessary. Empty after a timeout or if the buffer is closed. */
     List<NodeEvent> take(Duration timeout) throws InterruptedException {
         List<NodeEvent> taken = new ArrayList<>();
         long deadline = System.nanoTime() + timeout.toNanos();

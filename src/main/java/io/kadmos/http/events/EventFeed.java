@@ -34,10 +34,7 @@ public final class EventFeed implements Consumer<NodeEvent> {
         }
     }
 
-    /**
-     * A buffer that receives every rare event from now on. Empty if there are too many followers or the
-     * node is shutting down.
-     */
+    /** Adds a subscriber. Empty if there are too many or the node is shutting down. */
     synchronized Optional<EventBuffer> follow(ClientNetwork client) {
         EventBuffer buffer = new EventBuffer(client);
         if (closed || !quota.add(client, buffer, EventBuffer::close)) {
@@ -47,20 +44,20 @@ public final class EventFeed implements Consumer<NodeEvent> {
         return Optional.of(buffer);
     }
 
-    /** Closes a buffer and removes its follower. */
+    /** Closes a buffer and removes its subscriber. */
     synchronized void leave(EventBuffer buffer) {
         buffer.close();
         quota.remove(buffer.client(), buffer);
         followers = quota.all();
     }
 
-    /** Ends the streams of all followers, and takes no further ones. */
+    /** Ends all streams and rejects new subscribers. */
     public synchronized void close() {
         closed = true;
         followers.forEach(EventBuffer::close);
     }
 
-    /** How many followers there are. */
+    /** The number of subscribers. */
     public int followers() {
         return followers.size();
     }

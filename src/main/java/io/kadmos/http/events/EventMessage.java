@@ -32,7 +32,7 @@ record EventMessage(String name, Object content) {
 
     record Trouble(String kind, String detail) {}
 
-    /** The first message to a follower. */
+    /** The first message of a stream. */
     static EventMessage snapshot(ClusterView cluster, NodesView nodes) {
         return new EventMessage("snapshot", new Snapshot(cluster, nodes.nodes()));
     }

@@ -30,7 +30,7 @@ final class EventStream implements EventStreamWriter.Source {
     private final EventBuffer buffer;
     private final EventFeed feed;
     private final EventMessage snapshot;
-    /** Distinguishes the message IDs of this stream from those of the follower's other streams. */
+    /** Distinguishes the message IDs of this stream from those of the subscriber's other streams. */
     private final long beganMillis = System.currentTimeMillis();
     private long messages;
 

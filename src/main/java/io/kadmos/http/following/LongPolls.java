@@ -79,7 +79,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         followers.enter(waiting);
         try {
             news = waitForNews(waiting.changes(), () -> {
-                client.require("GET", key); // it may have lost the right since
+                client.require("GET", key); // the permission may have been revoked
                 return news(key, known, traced);
             }, new WaitLimit(request, key, System.nanoTime() + timeout.toNanos()));
         } finally {

@@ -17,10 +17,10 @@ public final class BodyRules {
     private BodyRules() {}
 
     /**
-     * Requires that the body has an end. In HTTP/1.1 a request without a length has no body (RFC 9112 §6.3); in
-     * HTTP/1.0 it may have one, whose end cannot be told.
+     * Checks that the end of the body can be determined. In HTTP/1.1, a request without a length has no body (RFC 9112
+     * §6.3); in HTTP/1.0, it may have a body of unknown length.
      *
-     * @throws Problem if the request is one of HTTP/1.0 without a length
+     * @throws Problem if an HTTP/1.0 request has no Content-Length
      */
     public static void requireLength(HttpServletRequest request) {
         if ("HTTP/1.0".equals(request.getProtocol()) && request.getHeader("Content-Length") == null) {

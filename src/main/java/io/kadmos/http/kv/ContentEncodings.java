@@ -35,7 +35,7 @@ public final class ContentEncodings {
         return checked(String.join(", ", headers.stream().map(String::strip).toList()));
     }
 
-    /** The same text. @throws Problem if it is malformed or too long */
+    /** Validates and returns an encoding. @throws Problem if it is malformed or too long */
     public static String checked(String encoding) {
         if (!isValid(encoding)) {
             throw new Problem(Kind.BAD_REQUEST, "Content-Encoding must be a comma-separated list of codings, such as"

@@ -33,7 +33,7 @@ public final class ContentTypes {
         return checked(headers.size() > 1 ? "" : headers.getFirst().strip());
     }
 
-    /** The same text. @throws Problem if it is no media type, or too long */
+    /** Validates and returns a media type. @throws Problem if it is malformed or too long */
     public static String checked(String type) {
         if (!isValid(type)) {
             throw new Problem(Kind.BAD_REQUEST, "Content-Type must be one media type of at most "

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats and parses times in HTTP headers, which have no fractions of a second (RFC 9110 §5.6.7). It writes one form
- * and reads all three: {@code Sun, 06 Nov 1994 08:49:37 GMT}, {@code Sunday, 06-Nov-94 08:49:37 GMT} and
- * {@code Sun Nov  6 08:49:37 1994}. The name of the weekday says nothing that the date does not, so it is not compared.
+ * Formats and parses HTTP dates, which have a resolution of one second (RFC 9110 §5.6.7). It writes one form and reads
+ * all three: {@code Sun, 06 Nov 1994 08:49:37 GMT}, {@code Sunday, 06-Nov-94 08:49:37 GMT} and the asctime form. The
+ * weekday is redundant, so it is not checked against the date.
  */
 public final class HttpDate {
 
@@ -35,7 +35,7 @@ public final class HttpDate {
             Pattern.compile(LONG_DAY + ", (?<day>[0-9]{2})-" + MONTH + "-(?<year>[0-9]{2}) " + TIME + " GMT"),
             Pattern.compile(SHORT_DAY + " " + MONTH + " (?<day>[0-9]{2}| [0-9]) " + TIME + " (?<year>[0-9]{4})"));
 
-    /** A year of two digits is at most so far ahead, or else in the past (RFC 9110 §5.6.7). */
+    /** A two-digit year is at most this many years ahead, and otherwise in the past (RFC 9110 §5.6.7). */
     private static final int YEARS_AHEAD = 50;
     private static final int CENTURY = 100;
     /** A leap second, which {@code java.time} cannot represent. */

@@ -27,7 +27,7 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
     static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH + " levels deep, without duplicate"
             + " members";
 
-    /** Parses a patch of values of at most so many bytes. @throws Problem if it is too large, or not JSON */
+    /** Parses a patch. @throws Problem if it is too large or not JSON */
     static MergePatch parse(Bytes body, int maxValueBytes) {
         if (body.length() > MAX_BYTES) {
             throw new Problem(Kind.VALUE_TOO_LARGE, "a patch must be at most " + MAX_BYTES + " bytes")

@@ -36,7 +36,7 @@ public final class OperationIds {
         return of(idempotencyKey(request), kind, key);
     }
 
-    /** The same for an Idempotency-Key that came elsewhere than in a header. */
+    /** The operation ID for an idempotency key from a batch line or a header. */
     public OpId of(Optional<String> idempotencyKey, String kind, Key key) {
         return idempotencyKey.map(given -> hash(given, kind, key)).orElseGet(() -> OpId.once(random.nextLong()));
     }
@@ -47,7 +47,7 @@ public final class OperationIds {
         return given.isEmpty() ? Optional.empty() : Optional.of(checked(given.size() > 1 ? "" : given.getFirst()));
     }
 
-    /** The same text. @throws Problem if it is no Idempotency-Key */
+    /** Validates and returns an Idempotency-Key. @throws Problem if it is malformed */
     public static String checked(String idempotencyKey) {
         if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_LENGTH
                 || !idempotencyKey.chars().allMatch(c -> c > ' ' && c < 0x7f)) {

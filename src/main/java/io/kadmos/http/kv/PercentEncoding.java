@@ -30,7 +30,7 @@ public final class PercentEncoding {
         }
     }
 
-    /** Whether a percent sign begins no escape: decoders drop it, fail by it, or take it for itself. */
+    /** Whether a percent sign starts no valid escape. Decoders disagree on what that means. */
     public static boolean isBroken(String raw) {
         return raw.indexOf('%') >= 0 && BROKEN.matcher(raw).find();
     }

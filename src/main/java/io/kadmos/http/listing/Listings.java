@@ -46,9 +46,9 @@ public final class Listings implements KeyHandlers.Handler {
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
 
     /**
-     * Answers with at most so many keys and folders on a page.
+     * Lists at most {@code maxPageKeys} keys and folders per page.
      *
-     * @param readable the prefixes of all keys that the client of a request may read, asked anew for each page
+     * @param readable the prefixes that the client of a request may read; called again for each page
      */
     public Listings(int maxPageKeys, Function<HttpServletRequest, List<String>> readable, Admission admission,
             JsonMapper json, Spools spools) {

@@ -167,7 +167,7 @@ final class ClientEndpoint extends NioEndpoint {
             return;
         }
         try {
-            socket.write(ByteBuffer.wrap(REFUSAL)); // a new connection takes it at once
+            socket.write(ByteBuffer.wrap(REFUSAL)); // a new socket's send buffer is empty
         } catch (IOException e) {
             LOG.debug("rejected connection was already closed", e);
         }
@@ -180,7 +180,7 @@ final class ClientEndpoint extends NioEndpoint {
                     : new byte[0];
             return ByteBuffer.wrap(address, 0, Math.min(address.length, PREFIX_BYTES)).slice();
         } catch (IOException e) {
-            return ByteBuffer.allocate(0); // it has gone already
+            return ByteBuffer.allocate(0); // already closed
         }
     }
 

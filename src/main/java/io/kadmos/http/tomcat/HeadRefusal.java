@@ -17,7 +17,7 @@ import io.kadmos.http.problem.Problem.Kind;
  */
 final class HeadRefusal {
 
-    /** The message of Tomcat, whatever its language, for a head that does not fit into its buffer. */
+    /** Tomcat's localized message for headers that do not fit into its buffer. */
     private static final String TOO_LARGE = StringManager.getManager("org.apache.coyote.http11")
             .getString("iib.requestheadertoolarge.error");
 
@@ -26,7 +26,7 @@ final class HeadRefusal {
 
     private HeadRefusal() {}
 
-    /** The problem of a head that Tomcat gave up to parse, or whose first line names no version. */
+    /** The problem for a request that Tomcat could not parse, or that has no HTTP version. */
     static Problem of(Request head, AbstractHttp11Protocol<?> protocol) {
         Throwable failure = (Throwable) head.getAttribute(RequestDispatcher.ERROR_EXCEPTION);
         if (failure == null) {

@@ -24,7 +24,7 @@ import io.kadmos.http.problem.ProblemWriter;
 @ConditionalOnManagementPort(ManagementPortType.DIFFERENT)
 final class ManagementEdge implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
 
-    /** More than any endpoint but health takes; its components have no parts, and Spring fails by longer paths. */
+    /** More path segments than any endpoint needs. Health allows fewer, because Spring fails on longer paths. */
     private static final int MAX_NAMES = 4;
 
     private final ProblemWriter problems;

@@ -44,10 +44,7 @@ final class RequestRefusal {
         };
     }
 
-    /**
-     * Whether a proxy, Tomcat or Spring would take the path for another one or fail by it, or path and query are not
-     * text in UTF-8.
-     */
+    /** Whether a proxy, Tomcat or Spring could misread the path, or the path or query is not UTF-8. */
     static boolean isMalformed(HttpServletRequest request) {
         String path = request.getRequestURI();
         return isPathMalformed(path) || isAmbiguous(path) || !PercentEncoding.isUtf8(request.getQueryString());

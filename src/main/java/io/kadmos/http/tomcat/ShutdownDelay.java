@@ -101,7 +101,7 @@ public final class ShutdownDelay
         }
     }
 
-    /** A connection for one request: Tomcat looks at the bound with every request. */
+    /** Takes effect on open connections too, because Tomcat checks the limit on every request. */
     private static void disableKeepAlive(Connector connector) {
         ((AbstractHttp11Protocol<?>) connector.getProtocolHandler()).setMaxKeepAliveRequests(1);
     }

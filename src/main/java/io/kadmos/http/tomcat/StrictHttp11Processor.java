@@ -101,7 +101,7 @@ final class StrictHttp11Processor extends WatchedConnection {
         }
     }
 
-    /** While Tomcat takes no more requests, it does not read heads to their ends; its valves know that. */
+    /** A paused Tomcat does not finish reading headers; {@link EdgeValve} handles that case. */
     private boolean isUnreadable(Request head, Response answer) {
         return !protocol.isPaused() && (head.getAttribute(RequestDispatcher.ERROR_EXCEPTION) != null
                 || head.protocol().equals("")

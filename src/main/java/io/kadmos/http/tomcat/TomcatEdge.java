@@ -81,9 +81,9 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
         http.setRelaxedQueryChars(RELAXED + Objects.requireNonNullElse(http.getRelaxedQueryChars(), ""));
     }
 
-    /** The other bounds are those of {@code server.tomcat}, with their defaults in {@code application.yml}. */
+    /** The other limits are in {@code server.tomcat}, with defaults in {@code application.yml}. */
     private static void limitTimes(Connector connector) {
-        connector.setMaxCookieCount(-1); // no part of the node reads them, and all headers together have a bound
+        connector.setMaxCookieCount(-1); // cookies are never read, and the total header size is limited
         AbstractHttp11Protocol<?> http = (AbstractHttp11Protocol<?>) connector.getProtocolHandler();
         http.setDisableUploadTimeout(false);
         http.setConnectionUploadTimeout((int) BODY_TIMEOUT.toMillis());

@@ -102,7 +102,7 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         }
     }
 
-    /** The head of the next request has been read. */
+    /** Called when the headers of a request have been read. */
     protected final void began(Request head) {
         setStreams(false);
         head.setAttribute(ServedConnection.ATTRIBUTE, this);
@@ -159,7 +159,7 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         return !streams && (response.isCommitted() || !isRequestBodyFullyRead());
     }
 
-    /** Closes the connection, drops what the client has not taken, and wakes the thread that waits for it. */
+    /** Closes the connection, discards unsent bytes, and interrupts the thread that is blocked on it. */
     void cut() {
         SocketWrapperBase<?> connection = socketWrapper;
         if (connection != null) {
@@ -172,7 +172,7 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         }
     }
 
-    /** Without this the system would go on sending to a slow client for minutes after the connection is closed. */
+    /** Otherwise the kernel would keep sending to a slow client for minutes after the close. */
     private static void dropUnsent(SocketWrapperBase<?> connection) {
         SocketChannel channel = ((NioChannel) connection.getSocket()).getIOChannel();
         try {
