@@ -12,15 +12,14 @@ import io.kadmos.platform.NativeHeap;
 import io.kadmos.platform.PrivateFiles;
 
 /**
- * Starts a node and its gateway. With {@code --local-cluster} the process runs five nodes, for trials. Spring scans
- * only the packages that have beans: reading the hundreds of classes of the core would add a tenth of a second to every
- * start.
+ * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}. Spring scans only the
+ * packages that contain beans: reading the hundreds of core classes would add 100 ms to every startup.
  */
 @SpringBootApplication(scanBasePackages = {"io.kadmos.config", "io.kadmos.http", "io.kadmos.observability",
         "io.kadmos.console"})
 public class Kadmos {
 
-    /** Starts the process, or says why not. There is no log yet: what is asked for and what is wrong is printed. */
+    /** Starts the process. Logging is not set up yet, so help and argument errors are printed directly. */
     @SuppressWarnings("checkstyle:ConsoleOutput")
     public static void main(String[] arguments) {
         switch (CommandLine.read(List.of(arguments))) {
@@ -45,13 +44,13 @@ public class Kadmos {
 
     private static void prepare() {
         FatalErrorHandler.install();
-        forgetAddressesSoon();
+        shortenDnsCache();
         NativeHeap.keepSmall();
         PrivateFiles.byDefault();
     }
 
-    /** The address of a host name changes when a node is replaced; Java would cache the old one for 30 seconds. */
-    private static void forgetAddressesSoon() {
+    /** The address of a host name changes when a node is replaced; Java would cache the old address for 30 s. */
+    private static void shortenDnsCache() {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }

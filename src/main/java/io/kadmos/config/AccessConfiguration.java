@@ -17,7 +17,7 @@ import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.access.RateLimit;
 import io.kadmos.http.access.TokenAuthorization;
 
-/** Wires the authorization of clients, and reloads tokens and the keyring of the cluster when their files change. */
+/** Wires client authorization, and reloads the tokens and the cluster keyring when their files change. */
 @Configuration(proxyBeanMethods = false)
 class AccessConfiguration {
 
@@ -45,7 +45,7 @@ class AccessConfiguration {
         return new KeyAccess(limit, authorization.getIfAvailable());
     }
 
-    /** Begins after the start of the node: an earlier change is seen then. */
+    /** Starts watching after the node has started. A change made during startup is picked up then. */
     @Bean
     SmartInitializingSingleton keyringChanges(KeyringSource keyring, ReloadTimer timer, Node node) {
         return () -> keyring.follow(timer, changed -> node.replaceKeyring(changed).join());

@@ -13,9 +13,9 @@ import java.util.Optional;
 import io.kadmos.dht.id.Endpoint;
 
 /**
- * The address that the node binds, and the endpoint at which other nodes reach it. The wildcard {@code 0.0.0.0} stands
- * for all addresses of the machine: it becomes {@code ::}, which takes IPv4 as well, where the machine has no IPv4
- * address that others can reach, or advertises one of IPv6.
+ * The address that the node binds and the endpoint that it advertises to other nodes. The wildcard {@code 0.0.0.0}
+ * means all local addresses. It becomes the dual-stack wildcard {@code ::} if the machine has no reachable IPv4 address
+ * or advertises an IPv6 address.
  */
 record Addresses(InetAddress bind, Endpoint advertised) {
 
@@ -25,7 +25,7 @@ record Addresses(InetAddress bind, Endpoint advertised) {
         return of(peer, ofThisMachine());
     }
 
-    /** The same for a machine with these addresses, in the order of its interfaces. */
+    /** Chooses the addresses for a machine that has the given addresses, in interface order. */
     static Addresses of(KadmosSettings.Peer peer, List<InetAddress> machine) {
         List<InetAddress> reachable = machine.stream()
                 .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress()).toList();
@@ -39,13 +39,13 @@ record Addresses(InetAddress bind, Endpoint advertised) {
                 Endpoint.of(advertised.getAddress(), peer.port()));
     }
 
-    /** Of the addresses of a name, the first one of the family that the node binds; of another one if there is none. */
+    /** Returns the first address in the family of the bind address, or else the first address. */
     static InetAddress chosen(List<InetAddress> addresses, InetAddress bind) {
         return addresses.stream().filter(each -> each.getAddress().length == bind.getAddress().length).findFirst()
                 .orElse(addresses.getFirst());
     }
 
-    /** Whether a host is an address and not a name. */
+    /** Whether a host is an IP address literal. */
     static boolean isNumeric(String host) {
         try {
             InetAddress.ofLiteral(host);
@@ -60,7 +60,7 @@ record Addresses(InetAddress bind, Endpoint advertised) {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
-            throw new SettingException("kadmos.node.name is missing, and this machine has no host name to use instead");
+            throw new SettingException("kadmos.node.name must be set, because the host name cannot be resolved");
         }
     }
 
@@ -68,11 +68,13 @@ record Addresses(InetAddress bind, Endpoint advertised) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            throw Setting.refusal(key, host, "an address, or a name that has one");
+            throw Setting.refusal(key, host, "an IP address or a resolvable host name");
         }
     }
 
-    /** The bound address. For a wildcard, the first one of its family that other machines can reach; :: takes both. */
+    /**
+     * Returns the bind address or, for a wildcard, the first reachable address of its family; :: accepts both families.
+     */
     private static InetAddress reachable(InetAddress bind, List<InetAddress> reachable) {
         if (!bind.isAnyLocalAddress()) {
             return bind;

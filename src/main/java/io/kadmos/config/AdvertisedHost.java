@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import io.kadmos.dht.id.Endpoint;
 
 /**
- * The endpoint at which other nodes reach this one, for a name that may have other addresses later. As long as the name
- * has the address in use, that address stays. For one thread at a time.
+ * Tracks the advertised endpoint when it is given as a host name whose addresses may change. The current address is
+ * kept for as long as the name resolves to it. Not thread-safe.
  */
 final class AdvertisedHost {
 
@@ -36,13 +36,13 @@ final class AdvertisedHost {
                 changed);
     }
 
-    /** In an order of their own: name servers answer in a different one each time. */
+    /** Resolves the host and sorts the result, because DNS servers vary the order. */
     private static List<InetAddress> addresses(String host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host))
                     .sorted(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned)).toList();
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("the name has no address now", e);
+            throw new IllegalArgumentException("the host name cannot be resolved", e);
         }
     }
 

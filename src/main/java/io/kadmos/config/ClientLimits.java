@@ -1,17 +1,17 @@
 package io.kadmos.config;
 
 /**
- * How many clients there may be at a time.
+ * Limits on concurrent clients.
  *
- * @param connections of each port, those with a stream of changes not counted
- * @param withStreams connections of the client port, event streams included
- * @param streams of changes
- * @param waits requests that wait for a change: each takes what a connection takes, so half of these is left to others
+ * @param connections maximum connections per port, not counting change streams
+ * @param withStreams maximum connections on the client port, including event streams
+ * @param streams maximum change streams
+ * @param waits maximum long polls; each occupies a connection, so half of the connections are left for other requests
  */
 record ClientLimits(int connections, int withStreams, int streams, int waits) {
 
     /**
-     * As many as a setting allows, as the process may open files for, and as the heap has room for.
+     * Derives the limits from the setting, the open file limit and the heap size, whichever is lowest.
      *
      * @param hasTls whether the client port uses TLS
      */

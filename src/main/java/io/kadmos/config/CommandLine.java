@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What the arguments of the process ask for. Spring would ignore a setting without its two dashes, read a missing value
- * as an empty one, and join repeated values with a comma. Such a near miss of a real setting or flag ends the start
- * before anything is made. {@link SettingsCheck} warns about arguments that resemble no setting.
+ * The action that the command line requests. Spring would ignore a setting without its two dashes, read a missing value
+ * as empty, and join repeated values with a comma. Such a near miss of a real setting or flag aborts startup before
+ * anything is created. {@link SettingsCheck} warns about arguments that resemble no setting.
  */
 public sealed interface CommandLine {
 
@@ -19,20 +19,20 @@ public sealed interface CommandLine {
     /** Start several nodes in this process, for trials. The other arguments, whose number is given, are ignored. */
     record Local(int ignoredArguments) implements CommandLine {}
 
-    /** Print something and end with code 0. */
+    /** Print text and exit with code 0. */
     record Print(String text) implements CommandLine {}
 
-    /** Print one line and end with code 1. */
+    /** Print a one-line error and exit with code 1. */
     record Refuse(String line) implements CommandLine {}
 
-    /** Spring's own switches: these alone need no value. */
+    /** Spring's own switches, the only options that need no value. */
     Set<String> SWITCHES = Set.of("--debug", "--trace");
     /** The flags of Kadmos. */
     Set<String> FLAGS = Set.of("--help", "-h", "--version", "--local-cluster");
-    /** An argument that asks for a protection which the local cluster does not have. */
+    /** Matches a security setting that the local cluster does not support. */
     Pattern PROTECTION = Pattern.compile("--(kadmos\\.http\\.auth|(management\\.)?server\\.ssl)\\..*");
 
-    /** Reads the arguments of the process. Blocks where text is to be printed: it stands on the class path. */
+    /** Parses the arguments. May block to read help text from the class path. */
     static CommandLine read(List<String> arguments) {
         if (arguments.contains("--help") || arguments.contains("-h")) {
             return new Print(HelpText.settings());
@@ -59,7 +59,7 @@ public sealed interface CommandLine {
 
     private static Optional<String> malformed(String argument, String name) {
         if (argument.startsWith("--=")) {
-            return Optional.of("the argument \"" + printable(argument) + "\" is not understood: " + hint(argument));
+            return Optional.of("invalid argument \"" + printable(argument) + "\": " + hint(argument));
         }
         boolean isOption = argument.startsWith("--");
         if ((isOption && argument.contains("=")) || SWITCHES.contains(argument)) {
@@ -77,8 +77,9 @@ public sealed interface CommandLine {
             return Optional.empty();
         }
         return Optional.of(isOption
-                ? "the argument " + printable(argument) + " has no value: write " + printable(name) + "=VALUE"
-                : "the argument \"" + printable(argument) + "\" is not understood: " + hint(argument));
+                ? "argument " + printable(argument) + " has no value: it must be written as " + printable(name)
+                        + "=VALUE"
+                : "invalid argument \"" + printable(argument) + "\": " + hint(argument));
     }
 
     /** Repeating a list in the same spelling adds elements. Repeating another setting would garble its value. */
@@ -99,7 +100,8 @@ public sealed interface CommandLine {
         String setting = name.substring(2);
         return !names.knows(setting) || (names.isList(setting) && earlier.stream().allMatch(name::equals))
                 ? Optional.empty()
-                : Optional.of(printable(name) + " is given twice: give it once; a list is written with commas");
+                : Optional.of(printable(name) + " is given twice: it must be given once; separate list elements with"
+                        + " commas");
     }
 
     /** Whether two names are equal, or one is a list and the other is an element of it. */
@@ -109,14 +111,14 @@ public sealed interface CommandLine {
 
     private static String hint(String argument) {
         if (argument.startsWith("-D")) {
-            return "Java's own options stand before -jar, a setting is --name=value";
+            return "JVM options must come before -jar, and a setting must be written as --name=value";
         }
         return argument.startsWith("-") && argument.length() > 2 && argument.charAt(1) != '-'
-                ? "write -" + printable(argument)
-                : "a setting is --name=value, and --help lists them all";
+                ? "it must be written as -" + printable(argument)
+                : "a setting must be written as --name=value; see --help";
     }
 
-    /** An argument as part of one line. */
+    /** Replaces control characters, so that the message stays on one line. */
     private static String printable(String argument) {
         return argument.codePoints().map(each -> Character.isISOControl(each) ? '?' : each)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append).toString();

@@ -7,18 +7,18 @@ import org.springframework.context.annotation.Configuration;
 
 import io.kadmos.http.tomcat.ConnectionCustomizer;
 
-/** Bounds the connections of both ports. */
+/** Limits the connections on the client port and the management port. */
 final class ConnectionConfiguration {
 
     private ConnectionConfiguration() {}
 
-    /** The port of clients. */
+    /** The client port. */
     @Configuration(proxyBeanMethods = false)
     static class Gateway {
 
         @Bean
-        ConnectionCustomizer clientConnections(KadmosSettings settings, ClientLimits places) {
-            return new ConnectionCustomizer(places.connections(), places.withStreams(), settings.http()::ofOneAddress);
+        ConnectionCustomizer clientConnections(KadmosSettings settings, ClientLimits limits) {
+            return new ConnectionCustomizer(limits.connections(), limits.withStreams(), settings.http()::ofOneAddress);
         }
     }
 
@@ -30,8 +30,8 @@ final class ConnectionConfiguration {
     static class Management {
 
         @Bean
-        ConnectionCustomizer managementConnections(KadmosSettings settings, ClientLimits places) {
-            return new ConnectionCustomizer(places.connections(), places.connections(), settings.http()::ofOneAddress);
+        ConnectionCustomizer managementConnections(KadmosSettings settings, ClientLimits limits) {
+            return new ConnectionCustomizer(limits.connections(), limits.connections(), settings.http()::ofOneAddress);
         }
     }
 }

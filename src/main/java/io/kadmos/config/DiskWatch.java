@@ -6,7 +6,7 @@ import io.kadmos.dht.storage.StorageException;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.platform.DiskListener;
 
-/** Measures the writes of a disk, and ends the process when the disk fails. Called on the threads of the disk. */
+/** Records disk write times, and halts the process when the disk fails. Called on the disk's threads. */
 record DiskWatch(NodeMeters meters) implements DiskListener {
 
     @Override

@@ -7,10 +7,12 @@ import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.DrainStatus.State;
 
 /**
- * Decides how long a pod waits for its drain: as long as the drain makes progress, and then for a timeout. The pod
- * waits beyond that while slots would lose their majority without the nodes that drain, or their next members still
- * take them over, or a member has yet to release this node, so that of several pods each goes only when the rest can do
- * without it. The end of all waiting is the grace period, which Kubernetes enforces. For one thread.
+ * Decides how long a pod waits for its drain: while the drain makes progress, and then for a timeout.
+ *
+ * <p>The pod waits beyond the timeout while slots would lose their quorum without the draining nodes, while new
+ * replicas are still transferring state, or while a replica has yet to release this node. When several pods terminate
+ * together, each therefore stops only once the cluster no longer needs it. The upper limit is the grace period, which
+ * Kubernetes enforces. Not thread-safe.
  */
 final class DrainTimeout {
 
@@ -20,13 +22,13 @@ final class DrainTimeout {
         DRAINED,
         /** The drain has made progress within the timeout: the pod waits. */
         MOVING,
-        /** The drain stands still, but slots need this node: the pod waits. */
+        /** The drain has stalled, but slots need this node: the pod waits. */
         NEEDED,
-        /** The drain stands still, and every slot keeps its majority: the pod stops. */
+        /** The drain has stalled, and every slot keeps its quorum: the pod stops. */
         STALLED
     }
 
-    /** The numbers that change when a drain gets on. Large slots take minutes each, so rows count as well. */
+    /** The counters that change when a drain makes progress. A large slot takes minutes, so rows count too. */
     private record Progress(int moved, int needing, DrainStatus.ReadBack readBack, long rowsSent) {}
 
     private final Duration timeout;
@@ -38,10 +40,10 @@ final class DrainTimeout {
     }
 
     /**
-     * Judges a look at the drain.
+     * Evaluates the latest drain status.
      *
-     * @param rowsSent how many rows this node has handed over
-     * @param now by a clock that never steps
+     * @param rowsSent the number of rows that this node has transferred
+     * @param now the time on a monotonic clock
      */
     Verdict judge(DrainStatus status, long rowsSent, Duration now) {
         if (status.state() == State.DRAINED) {

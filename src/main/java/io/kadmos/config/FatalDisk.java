@@ -6,8 +6,9 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * Ends a process whose disk failed. From then on it is unknown what is durable, and a node that went on would break its
- * promises. So the process halts at once and closes nothing in order; its supervisor starts it again.
+ * Halts the process after a disk failure. It is then unknown which writes are durable, and a node that continued could
+ * break its Paxos promises. The process therefore skips the orderly shutdown and relies on its supervisor to restart
+ * it.
  */
 final class FatalDisk {
 
@@ -18,7 +19,7 @@ final class FatalDisk {
     private FatalDisk() {}
 
     static void halt(StorageException failure) {
-        LOG.error("the disk failed, this process ends at once: {}", failure.getMessage());
+        LOG.error("the disk failed, exiting immediately: {}", failure.getMessage());
         Runtime.getRuntime().halt(EXIT_STATUS);
     }
 }

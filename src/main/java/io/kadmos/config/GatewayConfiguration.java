@@ -36,7 +36,7 @@ import io.kadmos.observability.NodeMeters;
 @Configuration(proxyBeanMethods = false)
 class GatewayConfiguration {
 
-    /** Before anything is made that a start would leave behind. */
+    /** Checks the web server settings before any bean creates files that a failed startup would leave behind. */
     @Bean
     static BeanFactoryPostProcessor webServerSettings(Environment environment) {
         return _ -> WebServerSettings.check(environment);
@@ -48,7 +48,7 @@ class GatewayConfiguration {
     }
 
     @Bean
-    ShutdownDelay farewell(KadmosSettings settings) {
+    ShutdownDelay shutdownDelay(KadmosSettings settings) {
         return new ShutdownDelay(settings.node().stopDelay());
     }
 
@@ -69,17 +69,17 @@ class GatewayConfiguration {
     }
 
     @Bean
-    SubscriberQuota streamingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
-        return followers("stream", places.streams(), settings, meters);
+    SubscriberQuota streamingFollowers(KadmosSettings settings, ClientLimits limits, NodeMeters meters) {
+        return followers("stream", limits.streams(), settings, meters);
     }
 
     @Bean
-    SubscriberQuota waitingFollowers(KadmosSettings settings, ClientLimits places, NodeMeters meters) {
-        return followers("wait", places.waits(), settings, meters);
+    SubscriberQuota waitingFollowers(KadmosSettings settings, ClientLimits limits, NodeMeters meters) {
+        return followers("wait", limits.waits(), settings, meters);
     }
 
-    private static SubscriberQuota followers(String kind, int most, KadmosSettings settings, NodeMeters meters) {
-        SubscriberQuota followers = new SubscriberQuota(most, settings.http().ofOneAddress(most));
+    private static SubscriberQuota followers(String kind, int limit, KadmosSettings settings, NodeMeters meters) {
+        SubscriberQuota followers = new SubscriberQuota(limit, settings.http().ofOneAddress(limit));
         meters.followers(kind, followers::count);
         return followers;
     }
@@ -97,7 +97,7 @@ class GatewayConfiguration {
         return new KeyHandlers(listings, batches, streams, waits);
     }
 
-    /** Spring would bind every request to its thread: keys do not need that, and its dispatcher does it anyway. */
+    /** Disables Spring's per-thread request context: key requests do not need it, and the dispatcher sets its own. */
     @Bean
     FilterRegistrationBean<RequestContextFilter> noRequestContext() {
         var registration = new FilterRegistrationBean<>(new RequestContextFilter());

@@ -6,23 +6,27 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.core.io.ClassPathResource;
 
-/** What the process prints about itself: its settings from their metadata and defaults, and its version. */
+/** Builds the output of {@code --help} from the setting metadata and defaults, and that of {@code --version}. */
 final class HelpText {
 
     private static final String USAGE = """
-            Kadmos is a key-value store that any HTTP client can use and no single machine can lose.
+            Kadmos is a replicated, linearizable key-value store with an HTTP API.
 
-            java -jar kadmos.jar [--name=value ...]   one node
-            java -jar kadmos.jar --local-cluster      five nodes in this process, for trials
-            java -jar kadmos.jar --help               this text
-            java -jar kadmos.jar --version            the version
+            java -jar kadmos.jar [--name=value ...]   start one node
+            java -jar kadmos.jar --local-cluster      start five nodes in one process, for local trials
+            java -jar kadmos.jar --help               print this help
+            java -jar kadmos.jar --version            print the version
 
-            Each setting may also stand in the environment (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)
-            or in an application.yml. Spring Boot's own settings are taken as well.
+            Settings can also be environment variables (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)
+            or entries in an application.yml. Spring Boot's settings apply too. See docs/reference/configuration.md.
             """;
+
+    /** One line of a description, wrapped at a space so that the help fits into 100 columns. */
+    private static final Pattern LINE = Pattern.compile("(\\S.{0,93}|\\S+)(?: +|$)");
 
     private HelpText() {}
 
@@ -31,9 +35,9 @@ final class HelpText {
         Map<String, String> defaults = SettingNames.defaults();
         List<SettingMetadata> described = SettingMetadata.read().stream()
                 .filter(each -> !each.isRemoved() && defaults.containsKey(each.name())).toList();
-        return USAGE + section("Settings of Kadmos", described, defaults, "kadmos.")
-                + section("Settings of Spring Boot's server", described, defaults, "server.")
-                + section("Settings of Spring Boot's management server", described, defaults, "management.server.");
+        return USAGE + section("Kadmos settings", described, defaults, "kadmos.")
+                + section("Spring Boot server settings", described, defaults, "server.")
+                + section("Spring Boot management server settings", described, defaults, "management.server.");
     }
 
     /** The name and the version of this program. */
@@ -44,7 +48,7 @@ final class HelpText {
             try (InputStream in = resource.getInputStream()) {
                 build.load(in);
             } catch (IOException e) {
-                throw new UncheckedIOException("the version cannot be read", e);
+                throw new UncheckedIOException("cannot read the version", e);
             }
         }
         return "Kadmos " + build.getProperty("build.version", "unknown") + "\n";
@@ -54,10 +58,12 @@ final class HelpText {
             String prefix) {
         return settings.stream().filter(each -> each.name().startsWith(prefix))
                 .map(each -> "  --" + each.name() + "=" + defaults.get(each.name()) + "\n" + description(each))
-                .sorted().distinct().collect(Collectors.joining("", "\n" + title + ", each with its default:\n\n", ""));
+                .sorted().distinct().collect(Collectors.joining("", "\n" + title + ", with their defaults:\n\n", ""));
     }
 
     private static String description(SettingMetadata setting) {
-        return setting.description().isEmpty() ? "" : "      " + setting.description() + "\n";
+        String range = setting.range().map(each -> " Must be " + each + ".").orElse("");
+        return LINE.matcher(setting.summary() + range).results().map(line -> "      " + line.group(1) + "\n")
+                .collect(Collectors.joining());
     }
 }

@@ -20,7 +20,7 @@ final class InvisibleCharacters {
 
     private InvisibleCharacters() {}
 
-    /** Logs a warning for each end of a secret that is invisible, naming the setting or file that it is from. */
+    /** Logs a warning for invisible characters at either end of a secret, naming its setting or file. */
     static void report(String source, String secret) {
         int[] characters = secret.codePoints().toArray();
         int start = 0;
@@ -48,7 +48,7 @@ final class InvisibleCharacters {
         SettingWarnings.warn(position + characters.limit(MAX_NAMED).mapToObj(InvisibleCharacters::describe)
                 .collect(Collectors.joining(", ")) + ", which is part of the key: every node must have the same bytes."
                 + " A keyring file drops white space at both ends, but kadmos.cluster.secret keeps it. Removing the"
-                + " bytes changes the key; see \"Invisible characters in a secret\" in configuration.md.");
+                + " bytes changes the key; see docs/reference/configuration.md#invisible-characters-in-a-secret");
     }
 
     private static String describe(int character) {

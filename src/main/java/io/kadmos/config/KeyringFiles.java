@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import io.kadmos.dht.channel.Keyring;
 
 /**
- * The content of a keyring directory: for each key a file {@code <name>.key} with its secret, and a file
- * {@code primary} with the name of the key that seals. White space around either is ignored, and so are other files.
+ * The content of a keyring directory: a file {@code <name>.key} with the secret of each key, and a file {@code primary}
+ * that names the key that encrypts. Surrounding white space and other files are ignored.
  */
 record KeyringFiles(SortedMap<String, String> secrets, String primary) {
 
@@ -27,7 +27,7 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
         try (DirectoryStream<Path> keys = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path each : keys) {
                 if (secrets.size() == Keyring.MAX_KEYS) {
-                    throw new IllegalArgumentException("at most " + Keyring.MAX_KEYS + " keys, here are more");
+                    throw new IllegalArgumentException("the directory must have at most " + Keyring.MAX_KEYS + " keys");
                 }
                 String file = each.getFileName().toString();
                 secrets.put(file.substring(0, file.length() - SUFFIX.length()),
@@ -39,10 +39,10 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
         return new KeyringFiles(secrets, SettingFiles.text(directory.resolve("primary"), MAX_FILE_BYTES).strip());
     }
 
-    /** The keyring. @throws IllegalArgumentException with the reason in one line if the files make none */
+    /** Builds the keyring. @throws IllegalArgumentException with a one-line reason if the files are invalid */
     Keyring keyring() {
-        String sealing = secrets.get(primary);
-        if (sealing == null) {
+        String primarySecret = secrets.get(primary);
+        if (primarySecret == null) {
             throw new IllegalArgumentException("the file primary must name one of " + secrets.keySet()
                     .stream().sorted().toList() + ", without " + SUFFIX);
         }
@@ -55,7 +55,7 @@ record KeyringFiles(SortedMap<String, String> secrets, String primary) {
         });
         List<String> others = secrets.entrySet().stream().filter(each -> !each.getKey().equals(primary))
                 .map(Map.Entry::getValue).toList();
-        return Keyring.of(sealing, others);
+        return Keyring.of(primarySecret, others);
     }
 
     /** Omits the secrets. */

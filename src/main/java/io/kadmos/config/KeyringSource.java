@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.channel.Keyring;
 
 /**
- * The source of the cluster's keys: a secret, which stays, or a directory, which may change. A node that is alone and
- * has neither draws a secret of its own.
+ * The source of the cluster keys: a fixed secret or a reloadable keyring directory. A single node with neither
+ * generates its own secret.
  */
 final class KeyringSource {
 
@@ -22,10 +22,10 @@ final class KeyringSource {
     }
 
     /**
-     * The source that the settings name.
+     * Returns the source that the settings select.
      *
-     * @param ownSecret the secret of this node, drawn if it is asked for the first time
-     * @throws SettingException if the directory is not valid
+     * @param ownSecret supplies this node's own secret, generating it on first use
+     * @throws SettingException if the keyring directory is invalid
      */
     static KeyringSource of(KadmosSettings.Cluster cluster, boolean insecure, Supplier<String> ownSecret) {
         if (cluster.keyringDir() != null) {
@@ -42,7 +42,7 @@ final class KeyringSource {
         return new KeyringSource(insecure ? Keyring.insecure(cluster.name()) : Keyring.of(ownSecret.get()), null);
     }
 
-    /** The keys at the start. */
+    /** The keyring at startup. */
     Keyring keyring() {
         return keyring;
     }

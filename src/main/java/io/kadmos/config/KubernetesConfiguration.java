@@ -15,19 +15,19 @@ import io.kadmos.kubernetes.ApiServer;
 import io.kadmos.kubernetes.Pod;
 import io.kadmos.kubernetes.ServiceAccount;
 
-/** Wires the drain of a node in a pod of a StatefulSet that is scaled down. */
+/** Wires the automatic drain of a node whose StatefulSet is scaled down. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty("kadmos.kubernetes.scale-down-detection")
 class KubernetesConfiguration {
 
-    private static final String DETECTION = "kadmos.kubernetes.scale-down-detection=true needs ";
+    private static final String DETECTION = "kadmos.kubernetes.scale-down-detection=true requires ";
     /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(15);
 
     @Bean
     PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, Environment environment) {
         Pod pod = Pod.named(identity.nodeName()).orElseThrow(() -> new SettingException(DETECTION
-                + "kadmos.node.name to be the name of a pod of a StatefulSet, like kadmos-0, not "
+                + "kadmos.node.name to be the name of a StatefulSet pod, such as kadmos-0, not "
                 + identity.nodeName()));
         ApiServer server = new ApiServer(address(settings.kubernetes(), environment), account(settings.kubernetes()),
                 API_TIMEOUT);
@@ -37,7 +37,7 @@ class KubernetesConfiguration {
     private static ServiceAccount account(KadmosSettings.Kubernetes settings) {
         Path directory = Path.of(settings.serviceAccountDir());
         if (!Files.isReadable(directory.resolve("token"))) {
-            throw new SettingException(DETECTION + "the token of a service account in"
+            throw new SettingException(DETECTION + "a service account token in"
                     + " kadmos.kubernetes.service-account-dir=" + directory);
         }
         return new ServiceAccount(directory);
@@ -50,8 +50,8 @@ class KubernetesConfiguration {
         }
         String host = environment.getProperty("KUBERNETES_SERVICE_HOST");
         if (host == null) {
-            throw new SettingException(DETECTION + "kadmos.kubernetes.api-server outside of Kubernetes, which would"
-                    + " set KUBERNETES_SERVICE_HOST");
+            throw new SettingException(DETECTION + "kadmos.kubernetes.api-server if KUBERNETES_SERVICE_HOST is not"
+                    + " set");
         }
         String port = environment.getProperty("KUBERNETES_SERVICE_PORT", "443");
         return URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);

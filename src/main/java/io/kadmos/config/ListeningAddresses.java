@@ -13,9 +13,9 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Whether the node can serve HTTP where the settings want it to. Spring listens last, when the node has long joined its
- * cluster; so this looks before anything else begins, by listening for a moment. A program that takes the port right
- * after is found out by Spring.
+ * Checks that the HTTP ports are usable by binding them briefly. Spring binds them last, long after the node has joined
+ * its cluster, so this check runs before anything else. Spring still detects a port that another program takes in
+ * between.
  */
 final class ListeningAddresses {
 
@@ -58,8 +58,8 @@ final class ListeningAddresses {
                         .ifBound((Map<String, Object> bundles) -> names.addAll(bundles.keySet()));
             }
             if (!bundle.isEmpty() && !names.contains(bundle)) {
-                throw Setting.refusal(prefix + ".ssl.bundle", bundle, "the name of a bundle below spring.ssl.bundle.pem"
-                        + " or spring.ssl.bundle.jks, which has " + names);
+                throw Setting.refusal(prefix + ".ssl.bundle", bundle, "the name of a bundle under"
+                        + " spring.ssl.bundle.pem or spring.ssl.bundle.jks; defined bundles: " + names);
             }
         });
     }

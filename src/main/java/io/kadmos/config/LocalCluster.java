@@ -17,9 +17,9 @@ import io.kadmos.dht.node.Readiness;
 import io.kadmos.platform.OwnSecret;
 
 /**
- * Runs five nodes in one process for trials, each with its own Spring context, ports and data directory. They do the
- * same as in five processes. A second start finds the data of the first. All ports are on loopback, and the nodes share
- * a random secret, so that other machines, and other users of this one, cannot speak to them.
+ * Runs five nodes in one process for local trials, each with its own Spring context, ports and data directory. They
+ * behave as they would in five processes, and keep their data across restarts. All ports are on loopback, and the nodes
+ * share a random secret, so other machines and other local users cannot send them peer messages.
  */
 public final class LocalCluster {
 
@@ -29,7 +29,7 @@ public final class LocalCluster {
     private static final int HTTP_PORT = 8080;
     private static final int MANAGEMENT_PORT = 9080;
     private static final int UDP_PORT = 7400;
-    /** For messages of progress: the logs of the nodes would repeat everything five times. */
+    /** A short log pattern for progress messages. The nodes' own logs would repeat everything five times. */
     private static final String PATTERN = "%d{HH:mm:ss} %5p %m%n%wEx";
     private static final long POLL_MILLIS = 200;
 
@@ -57,7 +57,7 @@ public final class LocalCluster {
         return new SpringApplicationBuilder(application).run(arguments(index, secret).toArray(String[]::new));
     }
 
-    /** The settings of one node; what the environment says about secrets does not count. */
+    /** The settings of one node. They override any secret in the environment. */
     static List<String> arguments(int index, String secret) {
         return List.of(
                 "--server.address=127.0.0.1",
@@ -83,16 +83,16 @@ public final class LocalCluster {
                 "--logging.pattern.console=" + PATTERN);
     }
 
-    /** Polls, because only an operator waits for the answer, and no code does. */
+    /** Polls readiness, which is sufficient because only an operator waits for the result. */
     private void awaitReady() {
-        List<String> told = new ArrayList<>(all().map(i -> "").toList());
+        List<String> logged = new ArrayList<>(all().map(i -> "").toList());
         boolean ready = false;
         while (!ready) {
             ready = true;
             for (int i = 0; i < NODES; i++) {
                 Readiness readiness = nodes.get(i).readiness().join();
                 ready &= readiness.isReady();
-                if (!told.set(i, readiness.message()).equals(readiness.message())) {
+                if (!logged.set(i, readiness.message()).equals(readiness.message())) {
                     LOG.info("{} is {}: {}", name(i), readiness.reason().code(), readiness.message());
                 }
             }

@@ -10,9 +10,8 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.platform.FatalErrorHandler;
 
 /**
- * Sees every exception that is logged, and ends the process if a {@link VirtualMachineError} is behind it. Libraries
- * catch everything at the edges of their threads, log it and go on; after such an error nothing may go on. Callable
- * from any thread.
+ * Inspects every logged exception, and halts the process if its cause is a {@link VirtualMachineError}. Libraries catch
+ * everything in their top-level handlers, log it and continue, which is unsafe after such an error. Thread-safe.
  */
 final class LoggedErrors extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
@@ -20,7 +19,7 @@ final class LoggedErrors extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     private LoggedErrors() {}
 
-    /** Listens to the log of this process, once however many nodes it runs. The logging system must be set up. */
+    /** Attaches the appender once per process, however many nodes it runs. Logging must already be set up. */
     static void watch() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             var root = context.getLogger(Logger.ROOT_LOGGER_NAME);

@@ -12,6 +12,7 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.event.NodeEvent;
@@ -43,6 +44,7 @@ import io.kadmos.platform.VertxEventLoop;
 /** Wires a node. Spring closes these beans in reverse: node, socket, storage, event loop. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(KadmosSettings.class)
+@Import(OriginalValues.class)
 class NodeConfiguration {
 
     @Bean
@@ -58,7 +60,7 @@ class NodeConfiguration {
     }
 
     @Bean
-    ClientLimits clientPlaces(KadmosSettings settings, HeapShares shares, ServerProperties server) {
+    ClientLimits clientLimits(KadmosSettings settings, HeapShares shares, ServerProperties server) {
         return ClientLimits.of(settings.http().maxFollowers(), shares, Ssl.isEnabled(server.getSsl()),
                 OpenFiles.ofThisProcess());
     }
@@ -125,7 +127,7 @@ class NodeConfiguration {
         return Addresses.of(settings.peer());
     }
 
-    /** Begins after the start of the node: an earlier change is seen then. */
+    /** Starts watching after the node has started. A change made during startup is picked up then. */
     @Bean
     SmartInitializingSingleton advertisedHostChanges(KadmosSettings settings, Addresses addresses, ReloadTimer timer,
             Node node) {

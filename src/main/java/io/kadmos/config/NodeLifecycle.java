@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.storage.StorageException;
 
-/** Starts the node before the gateway takes requests, and closes it after the gateway has answered the last one. */
+/** Starts the node before the gateway accepts requests, and closes it after the gateway's last response. */
 final class NodeLifecycle implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);

@@ -23,11 +23,11 @@ import io.kadmos.platform.RocksLibrary;
 import io.kadmos.platform.StorageDirectory;
 
 /**
- * The disk of a node, and the name of the node, which depends on what the disk's directory stores.
+ * The node's disk and its name, which may come from the data directory.
  *
- * @param nodeName the configured name, else the one in the directory, else the host name
- * @param ownSecret the secret that the node keeps on its disk, drawn if there is none yet (in memory: a new one)
- * @param bytes how many bytes the disk takes; callable from any thread
+ * @param nodeName the configured name, else the name stored in the directory, else the host name
+ * @param ownSecret supplies the node's own secret, generating it if none is stored (always with the memory engine)
+ * @param bytes supplies the size of the stored data; thread-safe
  */
 record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> ownSecret, LongSupplier bytes,
         Runnable closing) implements AutoCloseable {
@@ -82,7 +82,8 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
 
     /**
      * No other node has the secret that a node generates for itself. In version 0.1.0 a node without a secret used the
-     * public key of {@code kadmos.peer.insecure}, so other nodes may have joined it; that key is never used unasked.
+     * public key of {@code kadmos.peer.insecure}, so other nodes may have joined it. That key is now used only if the
+     * setting is true.
      */
     private static void checkOwnSecret(Path dataDirectory, boolean hasOtherMembers) {
         if (!hasOtherMembers) {

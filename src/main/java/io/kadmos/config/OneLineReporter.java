@@ -9,7 +9,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Reports a failed start as one line of the log instead of a page. */
+/** Reports a failed startup as one log line instead of Spring's multi-line report. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class OneLineReporter implements FailureAnalysisReporter {
 
@@ -19,7 +19,7 @@ final class OneLineReporter implements FailureAnalysisReporter {
 
     @Override
     public void report(FailureAnalysis analysis) {
-        // application.yml says so as well, but a start may fail before that is read.
+        // application.yml disables this logger too, but startup may fail before that file is read.
         LoggingSystem.get(OneLineReporter.class.getClassLoader()).setLogLevel(PAGES, LogLevel.OFF);
         LOG.error("Kadmos does not start: {}", analysis.getDescription().replaceAll("\\s*\\n\\s*", " "));
     }

@@ -4,37 +4,37 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * How the connections of clients share the open files that the operating system allows this process. Every connection
- * is one of them. Without these bounds clients could take the last one, and the disk would fail.
+ * Divides the process's file descriptor limit among client connections. Without these limits, clients could use the
+ * last descriptor, and disk operations would fail.
  *
- * @param limit the most files that the process may have open
+ * @param limit the maximum number of open files of the process
  */
 record OpenFiles(long limit) {
 
-    /** Java's own files, the tables and logs of the disk, the sockets of peers: measured, rounded up. */
-    private static final long OF_THE_NODE = 512;
+    /** Reserved for the JVM, RocksDB's tables and logs, and peer sockets: measured, rounded up. */
+    private static final long RESERVED = 512;
     private static final int PORTS = 2;
     /** Enough for probes and an operator. */
-    private static final long LEAST_CONNECTIONS = 16;
+    private static final long MIN_CONNECTIONS = 16;
 
-    /** Those of this process. */
+    /** Reads the limit of this process. */
     static OpenFiles ofThisProcess() {
         return new OpenFiles(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE);
     }
 
-    /** The most connections with a stream of changes: they stay for long, so they may be the greater part. */
+    /** The maximum number of change streams. They are long-lived, so they get the larger share. */
     int followers() {
-        return (int) Math.clamp(ofConnections() / 8 * 5, LEAST_CONNECTIONS, Integer.MAX_VALUE);
+        return (int) Math.clamp(ofConnections() / 8 * 5, MIN_CONNECTIONS, Integer.MAX_VALUE);
     }
 
-    /** The most other connections that each of the two ports may have, beside so many with a stream. */
+    /** The maximum number of other connections on each of the two ports, given the number of change streams. */
     int connectionsOfOnePort(int followers) {
-        return (int) Math.clamp((ofConnections() - followers) / PORTS, LEAST_CONNECTIONS, Integer.MAX_VALUE);
+        return (int) Math.clamp((ofConnections() - followers) / PORTS, MIN_CONNECTIONS, Integer.MAX_VALUE);
     }
 
     private long ofConnections() {
-        return limit - OF_THE_NODE;
+        return limit - RESERVED;
     }
 }

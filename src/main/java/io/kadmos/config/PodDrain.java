@@ -16,34 +16,34 @@ import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.kubernetes.PodTerminationKind;
 
 /**
- * Drains a node whose pod goes for good before the process ends. A node whose pod comes back stops at once and moves
- * nothing. This bean is the first to stop, so the gateway and the node go on serving meanwhile. In doubt the node hands
- * nothing over, because the volume of a pod outlives the pod. Blocks the thread that stops the process for as long as
- * {@link DrainTimeout} says.
+ * Drains the node at shutdown if its pod is being removed permanently. If the pod will return, the node stops without
+ * moving data. It does the same if the API server's response is inconclusive, because the volume outlives the pod. This
+ * bean stops first, so the gateway and the node keep serving during the drain. Blocks the shutdown thread for as long
+ * as {@link DrainTimeout} decides.
  */
 final class PodDrain implements SmartLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(PodDrain.class);
     private static final Duration POLL = Duration.ofMillis(500);
-    /** A node that is slow to answer may still get on; liveness gives it as long. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
-    /** Kubernetes ends the grace period without a warning, so the log tells every ten seconds what that would cost. */
-    private static final int LOOKS_A_LINE = 20;
+    /** A node that responds slowly may still make progress. The liveness probe allows about as long. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
+    /** Kubernetes kills the pod without warning after the grace period, so progress is logged every 10 s. */
+    private static final int POLLS_PER_LOG_LINE = 20;
 
     private final Node node;
-    private final Supplier<PodTerminationKind> fate;
+    private final Supplier<PodTerminationKind> termination;
     private final Duration timeout;
     private volatile boolean isRunning;
 
     /**
-     * A drain that begins only if the pod goes for good.
+     * Creates a drain that runs only if the pod is removed permanently.
      *
-     * @param fate finds out what becomes of the pod; it may block for a bounded time
-     * @param timeout for how long the drain may make no progress
+     * @param termination determines why the pod is terminating; may block for a limited time
+     * @param timeout how long the drain may make no progress
      */
-    PodDrain(Node node, Supplier<PodTerminationKind> fate, Duration timeout) {
+    PodDrain(Node node, Supplier<PodTerminationKind> termination, Duration timeout) {
         this.node = node;
-        this.fate = fate;
+        this.termination = termination;
         this.timeout = timeout;
     }
 
@@ -57,7 +57,7 @@ final class PodDrain implements SmartLifecycle {
         return isRunning;
     }
 
-    /** The last to start, and the first to stop: it stops before everything that serves. */
+    /** Starts last and stops first, before any component that serves requests. */
     @Override
     public int getPhase() {
         return Integer.MAX_VALUE;
@@ -67,13 +67,13 @@ final class PodDrain implements SmartLifecycle {
     @Override
     public void stop() {
         isRunning = false;
-        switch (fate.get()) {
-            case PodTerminationKind.Kept(var reason) -> LOG.info("this pod stops and its slots stay: {}", reason);
+        switch (termination.get()) {
+            case PodTerminationKind.Kept(var reason) -> LOG.info("stopping without a drain: {}", reason);
             case PodTerminationKind.Unknown(var reason) ->
-                LOG.warn("this pod stops and its slots stay, because it is not known whether it goes for good: {}",
+                LOG.warn("stopping without a drain, because it is unknown whether this pod will return: {}",
                         reason);
             case PodTerminationKind.Gone(var reason) -> {
-                LOG.info("this pod goes for good, so its slots are handed over first: {}", reason);
+                LOG.info("draining before shutdown, because this pod is being removed permanently: {}", reason);
                 leave();
             }
         }
@@ -81,39 +81,40 @@ final class PodDrain implements SmartLifecycle {
 
     /** A failed drain does not end the wait: the node resumes it as soon as it can. */
     private void leave() {
-        DrainTimeout patience = new DrainTimeout(timeout);
+        DrainTimeout drainTimeout = new DrainTimeout(timeout);
         try {
-            for (int look = 0;; look++) {
-                DrainStatus status = answer(node.drain());
-                long rowsSent = answer(node.status()).transfers().outgoing().keys();
-                Verdict verdict = patience.judge(status, rowsSent, Duration.ofNanos(System.nanoTime()));
+            for (int poll = 0;; poll++) {
+                DrainStatus status = await(node.drain());
+                long rowsSent = await(node.status()).transfers().outgoing().keys();
+                Verdict verdict = drainTimeout.judge(status, rowsSent, Duration.ofNanos(System.nanoTime()));
                 if (verdict == Verdict.DRAINED || verdict == Verdict.STALLED) {
-                    tell(verdict, status);
+                    log(verdict, status);
                     return;
                 }
-                if (look % LOOKS_A_LINE == 0) {
-                    tell(verdict, status);
+                if (poll % POLLS_PER_LOG_LINE == 0) {
+                    log(verdict, status);
                 }
                 Thread.sleep(POLL);
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("this node does not answer, so its slots stay: {}", e.toString());
+            LOG.warn("stopping without finishing the drain, because the node is not responding: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            LOG.warn("the drain was interrupted: what is not handed over stays on the volume of this pod");
+            LOG.warn("the drain was interrupted; data that was not transferred stays on this pod's volume");
         }
     }
 
-    private static <T> T answer(Future<T> question) throws InterruptedException, ExecutionException, TimeoutException {
-        return question.get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    private static <T> T await(Future<T> response) throws InterruptedException, ExecutionException, TimeoutException {
+        return response.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void tell(Verdict verdict, DrainStatus status) {
+    private void log(Verdict verdict, DrainStatus status) {
         switch (verdict) {
             case DRAINED, MOVING -> LOG.info("{}", status.detail());
-            case NEEDED -> LOG.warn("the drain stands still, and this pod stays until its grace period ends; start the"
-                    + " nodes that are down, or add one: {}", status.detail());
-            case STALLED -> LOG.warn("the drain has stood still for {} s, the rest stays on the volume of this pod: {}",
+            case NEEDED -> LOG.warn("the drain has stalled, waiting until the grace period ends: {}; start the nodes"
+                    + " that are down, or add a node", status.detail());
+            case STALLED -> LOG.warn("the drain has stalled for {} s, the remaining data stays on this pod's volume:"
+                    + " {}",
                     timeout.toSeconds(), status.detail());
         }
     }

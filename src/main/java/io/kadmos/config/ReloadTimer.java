@@ -11,14 +11,13 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.platform.FatalErrorHandler;
 
 /**
- * Reads files again every three seconds, on a thread of its own. It polls, because events of the file system get lost
- * on network volumes, and when Kubernetes replaces a mounted secret: it changes the target of a symbolic link above the
- * files.
+ * Reloads files every three seconds on its own thread. It polls because file system events are lost on network volumes,
+ * and when Kubernetes updates a mounted secret by changing a symbolic link above the files.
  */
 final class ReloadTimer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReloadTimer.class);
-    /** Short for an operator who waits for a change, and cheap for the machine. */
+    /** Short enough for an operator who waits for a change, and cheap. */
     private static final Duration PERIOD = Duration.ofSeconds(3);
 
     private final ScheduledExecutorService thread = Executors
@@ -28,10 +27,10 @@ final class ReloadTimer implements AutoCloseable {
     <C, T> void watch(Reloaded<C, T> files, Consumer<T> changed) {
         var _ = thread.scheduleWithFixedDelay(() -> {
             try {
-                files.look(changed);
-            } catch (RuntimeException | Error e) { // the edge of the thread: else the timer ends unheard
+                files.poll(changed);
+            } catch (RuntimeException | Error e) { // top-level handler: an exception would cancel the timer
                 FatalErrorHandler.check(e);
-                LOG.error("files that settings name could not be read again", e);
+                LOG.error("cannot reload a file that a setting names", e);
             }
         }, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }

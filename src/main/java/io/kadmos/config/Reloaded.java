@@ -7,13 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that a setting names, and that an operator may replace while the node runs. Files that are not valid at the
- * start stop the start. Later the last valid content stays in force, and the log reports the reason once. A change
- * counts when two readings in a row see it, so that no file is judged while it is being written. For one thread at a
- * time.
+ * Files that a setting names and that an operator may replace while the node runs. Invalid files abort startup. Later,
+ * the last valid content stays in use and the error is logged once. A change is applied only after two consecutive
+ * reads return the same content, so that a half-written file is not used. Not thread-safe.
  *
  * @param <C> the content of the files, comparable by {@code equals}
- * @param <T> what the content means; its text goes into the log
+ * @param <T> the parsed content; its {@code toString} is logged
  */
 final class Reloaded<C, T> {
 
@@ -21,12 +20,12 @@ final class Reloaded<C, T> {
 
     private final String setting;
     private final Supplier<C> files;
-    private final Function<C, T> meaning;
+    private final Function<C, T> parser;
     private final T first;
     private Seen<C> latest;
-    private Seen<C> judged;
+    private Seen<C> handled;
 
-    /** What a reading found. */
+    /** The result of one read. */
     private sealed interface Seen<C> {
 
         record Contents<C>(C contents) implements Seen<C> {}
@@ -34,41 +33,41 @@ final class Reloaded<C, T> {
         record Problem<C>(String message) implements Seen<C> {}
     }
 
-    private Reloaded(String setting, Supplier<C> files, Function<C, T> meaning, C contents) {
+    private Reloaded(String setting, Supplier<C> files, Function<C, T> parser, C contents) {
         this.setting = setting;
         this.files = files;
-        this.meaning = meaning;
-        this.first = meaning.apply(contents);
-        this.judged = new Seen.Contents<>(contents);
-        this.latest = judged;
+        this.parser = parser;
+        this.first = parser.apply(contents);
+        this.handled = new Seen.Contents<>(contents);
+        this.latest = handled;
     }
 
     /**
      * Reads the files for the first time.
      *
-     * @param setting key and value, as messages name them
-     * @param files reads the files; it and {@code meaning} throw an {@link IllegalArgumentException} with the reason if
-     *        they are not valid
-     * @throws SettingException if the files are not valid
+     * @param setting the setting's name and value, for messages
+     * @param files reads the files; it and {@code parser} throw an {@link IllegalArgumentException} with the reason if
+     *        the files are invalid
+     * @throws SettingException if the files are invalid
      */
-    static <C, T> Reloaded<C, T> read(String setting, Supplier<C> files, Function<C, T> meaning) {
+    static <C, T> Reloaded<C, T> read(String setting, Supplier<C> files, Function<C, T> parser) {
         try {
-            return new Reloaded<>(setting, files, meaning, files.get());
+            return new Reloaded<>(setting, files, parser, files.get());
         } catch (IllegalArgumentException e) {
             throw new SettingException(setting + " is not valid: " + e.getMessage());
         }
     }
 
-    /** What the files meant at the first reading. */
+    /** The parsed content at startup. */
     T first() {
         return first;
     }
 
-    /** Reads the files again; if they have changed and are valid, passes what they mean now to the consumer. */
-    void look(Consumer<T> changed) {
-        Seen<C> now = see();
-        if (now.equals(latest) && !now.equals(judged)) {
-            judged = now;
+    /** Reads the files again. If they have changed and are valid, passes the parsed content to the consumer. */
+    void poll(Consumer<T> changed) {
+        Seen<C> now = readFiles();
+        if (now.equals(latest) && !now.equals(handled)) {
+            handled = now;
             switch (now) {
                 case Seen.Contents<C>(var contents) -> apply(contents, changed);
                 case Seen.Problem<C>(var message) -> refuse(message);
@@ -77,7 +76,7 @@ final class Reloaded<C, T> {
         latest = now;
     }
 
-    private Seen<C> see() {
+    private Seen<C> readFiles() {
         try {
             return new Seen.Contents<>(files.get());
         } catch (IllegalArgumentException e) {
@@ -87,9 +86,9 @@ final class Reloaded<C, T> {
 
     private void apply(C contents, Consumer<T> changed) {
         try {
-            T means = meaning.apply(contents);
-            changed.accept(means);
-            LOG.info("{} has changed and is in force: {}", setting, means);
+            T parsed = parser.apply(contents);
+            changed.accept(parsed);
+            LOG.info("{} has changed and is in force: {}", setting, parsed);
         } catch (IllegalArgumentException e) {
             refuse(String.valueOf(e.getMessage()));
         }

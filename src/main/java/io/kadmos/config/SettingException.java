@@ -1,7 +1,7 @@
 package io.kadmos.config;
 
-/** A setting is not valid; the message names it and what is allowed, in one line. */
-final class SettingException extends RuntimeException {
+/** A setting is invalid. The one-line message names the setting and states the requirement. */
+sealed class SettingException extends RuntimeException permits OutOfRangeException {
 
     SettingException(String message) {
         super(message);

@@ -15,7 +15,7 @@ import java.nio.file.Path;
  */
 final class SettingFiles {
 
-    /** What a message about a wrong encoding requires. */
+    /** The requirement in an error about a wrong encoding. */
     static final String ENCODINGS = "it must be text in UTF-8, or in UTF-16 with a byte order mark";
 
     private SettingFiles() {}
@@ -53,7 +53,7 @@ final class SettingFiles {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
-                throw new IllegalArgumentException(file + " has more than " + maxBytes + " bytes");
+                throw new IllegalArgumentException(file + " is too large: it must be at most " + maxBytes + " bytes");
             }
             return bytes;
         } catch (IOException e) {

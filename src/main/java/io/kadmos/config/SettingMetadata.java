@@ -7,26 +7,30 @@ import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A setting as the metadata on the class path describe it: Spring Boot's own settings and those of Kadmos, which the
- * compiler takes from {@link KadmosSettings}.
+ * A setting as described by the configuration metadata on the class path. The metadata covers Spring Boot's settings
+ * and those that the compiler extracts from {@code KadmosSettings}.
  *
- * @param name in lower case with hyphens, like {@code kadmos.node.data-dir}
+ * @param name in lower case with hyphens, such as {@code kadmos.node.data-dir}
  * @param type the name of a Java type
- * @param description a sentence; empty if there is none
- * @param isRemoved whether the setting has no effect any more
- * @param replacement the name of the setting that took its place; null if none did
+ * @param description plain text, optionally followed by "Range:" and "Reason:" parts; may be empty
+ * @param isRemoved whether the setting no longer has an effect
+ * @param replacement the name of the setting that replaced it; null if there is none
  */
 record SettingMetadata(String name, String type, String description, boolean isRemoved,
         @Nullable String replacement) {
 
-    /** In the packaged jar the files of all libraries stand in this one, one object after the other. */
+    /** In the packaged jar, this file contains the metadata of all libraries as consecutive JSON objects. */
     private static final String RESOURCE = "META-INF/spring-configuration-metadata.json";
+    private static final Pattern RANGE = Pattern.compile(" Range: (.*?)\\.(?: Reason: |$)");
+    private static final Pattern REASON = Pattern.compile(" Reason: (.*)");
 
     /** Reads all metadata. Blocks for some tens of milliseconds. */
     static List<SettingMetadata> read() {
@@ -40,12 +44,12 @@ record SettingMetadata(String name, String type, String description, boolean isR
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("the metadata of the settings cannot be read", e);
+            throw new UncheckedIOException("cannot read the configuration metadata", e);
         }
         return all;
     }
 
-    /** Whether names of the user's own choice stand behind this one: those of a map, or of the parts of a list. */
+    /** Whether user-chosen names may follow this name: the keys of a map, or the fields of list elements. */
     boolean isOpen() {
         return type.startsWith("java.util.Map") || (type.startsWith("java.util.List") && !type.contains("java.lang."));
     }
@@ -55,10 +59,30 @@ record SettingMetadata(String name, String type, String description, boolean isR
         return type.startsWith("java.util.List") || type.startsWith("java.util.Set") || type.endsWith("[]");
     }
 
+    /** The description without the range and the reason. */
+    String summary() {
+        return description.split(" (Range|Reason): ", 2)[0];
+    }
+
+    /** The valid values, as words that complete "must be". */
+    Optional<String> range() {
+        return part(RANGE);
+    }
+
+    /** The reason for the default. */
+    Optional<String> reason() {
+        return part(REASON);
+    }
+
+    private Optional<String> part(Pattern pattern) {
+        return pattern.matcher(description).results().map(match -> match.group(1)).findFirst();
+    }
+
     private static SettingMetadata of(JsonNode property) {
         JsonNode deprecation = property.path("deprecation");
         return new SettingMetadata(property.path("name").asString(), property.path("type").asString(""),
-                property.path("description").asString(""), deprecation.path("level").asString("").equals("error"),
+                property.path("description").asString("").replaceAll("\\s+", " "),
+                deprecation.path("level").asString("").equals("error"),
                 deprecation.path("replacement").asStringOpt().orElse(null));
     }
 }

@@ -20,15 +20,16 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * The names of all settings, and which of them a misspelt one means. The names in {@code application.yml}, which has
- * every setting of Kadmos, are known at once; the metadata of all libraries are only read for others. For one thread.
+ * Knows the names of all settings, and suggests corrections for misspelled names. The names in {@code application.yml},
+ * which lists every Kadmos setting, are loaded eagerly. The library metadata is read only for other names. Not
+ * thread-safe.
  */
 final class SettingNames {
 
-    /** Roots of settings. Names below others may serve as placeholders in files and belong to their authors. */
+    /** Prefixes of settings. Names with other prefixes may be user-defined placeholders. */
     private static final Pattern ROOTS = Pattern.compile("(kadmos|server|spring|management|logging)[._].*",
             Pattern.CASE_INSENSITIVE);
-    /** What Spring Boot reads and has no metadata for. */
+    /** Settings that Spring Boot reads but has no metadata for. */
     private static final Set<String> UNDESCRIBED = Set.of("spring.application.json");
     private static final Pattern INDEX = Pattern.compile("\\[[^\\]]*]");
     private static final Pattern VARIABLE_INDEX = Pattern.compile("_[0-9]+(?=_|$)");
@@ -56,28 +57,28 @@ final class SettingNames {
         return defaults;
     }
 
-    /** The names of settings that need a value, because their default is one. */
+    /** The names of the settings that have a non-empty default. */
     Collection<String> needingValues() {
         return defaults.entrySet().stream().filter(each -> !each.getValue().isBlank()).map(each -> each.getKey())
                 .filter(each -> each.indexOf('[') < 0).toList();
     }
 
-    /** What a setting is by default. */
+    /** The default value of a setting. */
     String defaultOf(String name) {
         return defaults.getOrDefault(name, "");
     }
 
-    /** Whether a name, wherever it stands, can only be meant for a setting. */
+    /** Whether a name has a prefix that is reserved for settings. */
     static boolean claims(String name) {
         return ROOTS.matcher(name).matches();
     }
 
-    /** A name as Spring compares it: the case of letters, hyphens and underscores mean nothing. */
+    /** Normalizes a name as Spring does, ignoring case, hyphens and underscores. */
     static String flat(String name) {
         return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
     }
 
-    /** The name of a list instead of one of its elements. */
+    /** Removes list indexes from a name. */
     static String withoutIndex(String name) {
         return INDEX.matcher(name).replaceAll("");
     }
@@ -111,7 +112,7 @@ final class SettingNames {
                         .anyMatch(each -> Similarity.isTypo(flat(each).replace(".", ""), letters));
     }
 
-    /** The setting that a misspelt name means: the one that took its place, or the most similar one. */
+    /** Suggests a setting for an unknown name: its replacement, or the most similar setting. */
     Optional<String> meantBy(String name) {
         String flat = withoutIndex(flat(name));
         Optional<String> replacement = metadata().stream()
@@ -125,7 +126,7 @@ final class SettingNames {
                                 .thenComparing(Comparator.naturalOrder())));
     }
 
-    /** The variable that a misspelt one means. */
+    /** Suggests an environment variable for a misspelled one. */
     Optional<String> variableMeantBy(String variable) {
         return meantBy(variable.replace('_', '.')).or(() -> Stream
                 .concat(defaults.keySet().stream(), valid().map(SettingMetadata::name))

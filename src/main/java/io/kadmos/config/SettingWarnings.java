@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Reports settings that are questionable but do not stop the start. */
+/** Logs questionable settings that do not abort startup. */
 final class SettingWarnings {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.kadmos.Kadmos");

@@ -13,9 +13,9 @@ import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Reports mistakes in the settings that Spring would ignore silently. A mistake stops the start only if it would weaken
- * security or is a near miss of a real setting; any other gets a warning. Runs before the first bean, so a start that
- * ends here has made no directory and sent nothing.
+ * Reports configuration mistakes that Spring would ignore silently. A mistake aborts startup only if it would weaken
+ * security or is a near miss of a real setting; any other mistake gets a warning. Runs before the first bean is
+ * created, so a failed check has created no directory and sent no message.
  */
 final class SettingsCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -46,10 +46,10 @@ final class SettingsCheck implements ApplicationContextInitializer<ConfigurableA
                 continue;
             }
             if (name.startsWith("kadmos.") && !MAY_BE_EMPTY.contains(name)) {
-                throw Setting.refusal(name, value, "a value; to have the default, " + names.defaultOf(name)
-                        + ", leave the setting out");
+                throw Setting.refusal(name, value, "non-empty; omit the setting to use the default, "
+                        + names.defaultOf(name));
             }
-            SettingWarnings.warn(name + " is empty, so its default does not apply; leave the setting out to use "
+            SettingWarnings.warn(name + " is empty, so its default does not apply; omit the setting to use "
                     + names.defaultOf(name));
         }
     }
@@ -61,7 +61,7 @@ final class SettingsCheck implements ApplicationContextInitializer<ConfigurableA
                 .orElse("");
         if (!arguments.isBlank()) {
             SettingWarnings.warn("ignoring the arguments " + arguments
-                    + ": a setting must be written as --name=value, and an option of Java must come before -jar");
+                    + ": a setting must be written as --name=value, and JVM options must come before -jar");
         }
     }
 

@@ -3,7 +3,7 @@ package io.kadmos.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A part of a whole, 0 to 1, written as a percentage. */
+/** A fraction from 0 to 1, written as a percentage. */
 record Share(double fraction) {
 
     private static final Pattern PERCENT = Pattern.compile("([0-9]{1,3}(?:\\.[0-9]{1,3})?) ?%");
@@ -13,7 +13,7 @@ record Share(double fraction) {
         Matcher matcher = PERCENT.matcher(text.strip());
         double percent = matcher.matches() ? Double.parseDouble(matcher.group(1)) : Double.NaN;
         if (!(percent >= 0 && percent <= 100)) {
-            throw new ValueNotAllowedException("0% to 100%");
+            throw new ValueNotAllowedException("between 0% and 100%");
         }
         return new Share(percent / 100);
     }

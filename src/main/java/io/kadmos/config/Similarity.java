@@ -1,17 +1,17 @@
 package io.kadmos.config;
 
-/** How much two names differ. */
+/** Compares names by edit distance. */
 final class Similarity {
 
-    /** A name is a misspelt one if at most every fifth letter is wrong, and two may be in any case. */
+    /** A name counts as misspelled if at most one letter in five is wrong. Two mistakes are always allowed. */
     private static final int LETTERS_PER_MISTAKE = 5;
     private static final int MISTAKES = 2;
-    /** Longer names are no setting's; the work grows with the square. */
+    /** No setting has a longer name, and the cost of a comparison is quadratic. */
     private static final int MAX_LENGTH = 200;
 
     private Similarity() {}
 
-    /** Whether one name may be meant for the other. */
+    /** Whether two names are similar enough to suggest one for the other. */
     static boolean isClose(String one, String other) {
         int allowed = Math.max(MISTAKES, Math.min(one.length(), other.length()) / LETTERS_PER_MISTAKE);
         return Math.abs(one.length() - other.length()) <= allowed && other.length() <= MAX_LENGTH
@@ -23,7 +23,7 @@ final class Similarity {
         return Math.abs(one.length() - other.length()) <= MISTAKES && edits(one, other) <= MISTAKES;
     }
 
-    /** How many letters have to be inserted, deleted or replaced to make one name the other (Levenshtein). */
+    /** The Levenshtein distance between two names. */
     static int edits(String one, String other) {
         int[] above = new int[other.length() + 1];
         for (int j = 0; j < above.length; j++) {

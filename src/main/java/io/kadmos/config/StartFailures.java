@@ -25,11 +25,11 @@ import org.yaml.snakeyaml.reader.ReaderException;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.platform.PortUnavailableException;
 
-/** Describes in one line why the node does not start, for failures that an operator can correct. */
+/** Describes a startup failure in one line, if an operator can correct it. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class StartFailures implements FailureAnalyzer {
 
-    /** The method of {@code SpringApplication} that collects all settings, in the stack of what fails there. */
+    /** The {@code SpringApplication} method that loads the settings, as it appears in a stack trace. */
     private static final String READING_SETTINGS = "prepareEnvironment";
 
     @Override
@@ -48,31 +48,31 @@ final class StartFailures implements FailureAnalyzer {
                     + ": it is in use (server.port, management.server.port)";
             case UnboundConfigurationPropertiesException unknown -> unknown.getUnboundProperties().stream()
                     .map(each -> each.getName().toString()).sorted()
-                    .collect(Collectors.joining(", ", "", " is not a setting of Kadmos"));
+                    .collect(Collectors.joining(", ", "", " is not a Kadmos setting"));
             case BindException binding -> conversion(binding);
             case FileNotFoundException missing -> "cannot read " + missing.getMessage();
-            case NoSuchFileException missing -> "cannot read " + missing.getFile() + ": there is no such file";
-            case PlaceholderResolutionException open -> open.getMessage() + ": a setting refers to another one, or to"
-                    + " an environment variable, that is not there";
+            case NoSuchFileException missing -> "cannot read " + missing.getFile() + ": no such file";
+            case PlaceholderResolutionException open -> open.getMessage() + ": a setting refers to an undefined"
+                    + " setting or environment variable";
             case YAMLException yaml when yaml.getCause() instanceof CharacterCodingException ->
-                "a YAML file of settings is not valid UTF-8: " + SettingFiles.ENCODINGS;
-            case ReaderException yaml -> "a YAML file of settings contains the character U+%04X: %s"
+                "a YAML configuration file is not valid UTF-8: " + SettingFiles.ENCODINGS;
+            case ReaderException yaml -> "a YAML configuration file contains the character U+%04X: %s"
                     .formatted(yaml.getCodePoint(), SettingFiles.ENCODINGS);
             default -> null;
         });
     }
 
-    /** Whatever fails before there is a context fails by a file, a variable or an argument that Spring cannot read. */
+    /** A failure before the context exists is caused by a file, variable or argument that Spring cannot read. */
     private static Optional<String> settingsUnread(Throwable failure) {
         if (Stream.of(failure.getStackTrace()).noneMatch(frame -> frame.getMethodName().equals(READING_SETTINGS))) {
             return Optional.empty();
         }
         return Optional.of(Stream.iterate(failure, each -> each != null, Throwable::getCause)
                 .map(Throwable::getMessage).filter(Objects::nonNull).distinct()
-                .collect(Collectors.joining(": ", "its settings cannot be read: ", "")).replaceAll("\\s+", " "));
+                .collect(Collectors.joining(": ", "cannot read the settings: ", "")).replaceAll("\\s+", " "));
     }
 
-    /** A value that is not of the type of its setting: no number, no duration and so on. */
+    /** Describes a value that cannot be converted to the type of its setting. */
     private static @Nullable String conversion(BindException failure) {
         ConfigurationProperty property = failure.getProperty();
         if (property == null) {
@@ -82,18 +82,25 @@ final class StartFailures implements FailureAnalyzer {
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return property.getName() + "=" + property.getValue() + " is not valid: allowed is "
-                + (cause instanceof ValueNotAllowedException wrong ? wrong.allowed() : values(failure));
+        return Setting.invalid(property.getName().toString(), String.valueOf(property.getValue()),
+                cause instanceof ValueNotAllowedException wrong ? wrong.allowed() : values(failure));
     }
 
     private static String values(BindException failure) {
         Class<?> type = failure.getTarget().getType().toClass();
         if (type == InetAddress.class) {
-            return "an address, or a name that has one";
+            return "an IP address or a resolvable host name";
         }
         return type.isEnum()
                 ? Stream.of(type.getEnumConstants()).map(each -> each.toString().toLowerCase(Locale.ROOT))
                         .collect(Collectors.joining(" or "))
-                : "a value of type " + type.getSimpleName().toLowerCase(Locale.ROOT);
+                : switch (type.getSimpleName()) {
+                    case "int", "Integer" -> "a 32-bit integer";
+                    case "double" -> "a number";
+                    case "boolean", "Boolean" -> "true or false";
+                    case "Duration" -> "a duration with one unit, such as 500ms, 30s or 10m";
+                    case "DataSize" -> "a size such as 512B, 64KB or 1MB";
+                    default -> "a value of type " + type.getSimpleName().toLowerCase(Locale.ROOT);
+                };
     }
 }

@@ -24,7 +24,7 @@ import io.kadmos.observability.RequestSpan;
 import io.kadmos.observability.Tracing;
 import io.kadmos.observability.TracingSettings;
 
-/** Wires tracing if the settings name a collector. Without one, no class of OpenTelemetry is loaded. */
+/** Wires tracing if a collector is configured. Otherwise no OpenTelemetry class is loaded. */
 @Configuration(proxyBeanMethods = false)
 @Conditional(TracingConfiguration.IsWanted.class)
 class TracingConfiguration {
@@ -66,7 +66,7 @@ class TracingConfiguration {
         return otel;
     }
 
-    /** Whether the settings name a collector; a blank setting, the default, names none. */
+    /** Whether a collector is configured. The default endpoint is blank, which means none. */
     static final class IsWanted implements Condition {
 
         @Override

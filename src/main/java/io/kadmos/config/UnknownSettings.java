@@ -12,9 +12,9 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Finds names that are not settings, which Spring would ignore silently. A name stops the start if it is a near miss of
- * a real setting or looks like a security setting. Other names get a warning, because scripts, placeholders and other
- * programs have names of their own.
+ * Finds unknown setting names, which Spring would ignore silently. A name aborts startup if it is a near miss of a real
+ * setting or looks like a security setting. Other names get a warning, because scripts, placeholders and other programs
+ * use names of their own.
  */
 final class UnknownSettings {
 
@@ -25,8 +25,8 @@ final class UnknownSettings {
     /** An operator who sets a name in these groups relies on a protection that the node would not have. */
     private static final Pattern SECURITY = Pattern.compile("(kadmos[._](http[._]auth[._]|cluster[._](secret|keyring))"
             + "|(management[._])?server[._]ssl[._]|spring[._](ssl|security)[._]).*", Pattern.CASE_INSENSITIVE);
-    /** Facts that Spring puts among the settings itself. */
-    private static final String FACTS = "applicationInfo";
+    /** A property source that Spring itself fills with information about the application. */
+    private static final String APPLICATION_INFO = "applicationInfo";
     private static final String KADMOS = "kadmos";
 
     private final SettingNames names;
@@ -36,11 +36,11 @@ final class UnknownSettings {
         this.names = names;
     }
 
-    /** @throws SettingException with all names that stop the start */
+    /** @throws SettingException listing all names that abort startup */
     static void check(ConfigurableEnvironment environment, SettingNames names) {
         UnknownSettings unknown = new UnknownSettings(names);
         environment.getPropertySources().stream().filter(EnumerablePropertySource.class::isInstance)
-                .filter(each -> !each.getName().equals(FACTS)).map(each -> (EnumerablePropertySource<?>) each)
+                .filter(each -> !each.getName().equals(APPLICATION_INFO)).map(each -> (EnumerablePropertySource<?>) each)
                 .forEach(source -> {
                     if (source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
                         unknown.variables(source);
@@ -64,7 +64,7 @@ final class UnknownSettings {
                         || SECURITY.matcher(each).matches() || (isBound && each.startsWith(KADMOS + "."))));
     }
 
-    /** The environment is shared with other programs, so only a variable of Kadmos can stop the start. */
+    /** The environment is shared with other programs, so only a KADMOS_* variable can abort startup. */
     private void variables(EnumerablePropertySource<?> source) {
         Stream.of(source.getPropertyNames()).filter(SettingNames::claims)
                 .filter(each -> !isServiceLink(each, Objects.toString(source.getProperty(each), "")))

@@ -1,12 +1,12 @@
 package io.kadmos.config;
 
-/** A value cannot be what its setting wants. The setting is known to the one that catches this. */
+/** A converter rejected a value. {@code StartFailures} adds the name of the setting to the message. */
 final class ValueNotAllowedException extends IllegalArgumentException {
 
     private final String allowed;
 
     ValueNotAllowedException(String allowed) {
-        super("allowed is " + allowed);
+        super("must be " + allowed);
         this.allowed = allowed;
     }
 

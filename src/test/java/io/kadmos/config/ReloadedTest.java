@@ -30,10 +30,10 @@ final class ReloadedTest {
         Reloaded<String, Integer> number = read();
         for (String written : List.of("2", "23", "234")) {
             file = written;
-            number.look(changes::add);
+            number.poll(changes::add);
         }
         assertThat(changes).isEmpty();
-        number.look(changes::add);
+        number.poll(changes::add);
         assertThat(changes).containsExactly(234);
     }
 
@@ -58,8 +58,8 @@ final class ReloadedTest {
     }
 
     private void lookTwice(Reloaded<String, Integer> number) {
-        number.look(changes::add);
-        number.look(changes::add);
+        number.poll(changes::add);
+        number.poll(changes::add);
     }
 
     private Reloaded<String, Integer> read() {

@@ -18,6 +18,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.server.PortInUseException;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 import io.kadmos.dht.storage.StorageException;
 
@@ -142,5 +143,6 @@ final class StartFailuresTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableConfigurationProperties(KadmosSettings.class)
+    @Import(OriginalValues.class)
     static class SettingsOnly {}
 }
