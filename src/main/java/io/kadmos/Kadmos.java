@@ -5,8 +5,8 @@ import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-import io.kadmos.config.CommandLine;
-import io.kadmos.config.LocalCluster;
+import io.kadmos.config.startup.CommandLine;
+import io.kadmos.config.wiring.LocalCluster;
 import io.kadmos.platform.FatalErrorHandler;
 import io.kadmos.platform.NativeHeap;
 import io.kadmos.platform.PrivateFiles;
@@ -15,7 +15,7 @@ import io.kadmos.platform.PrivateFiles;
  * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}. Spring scans only the
  * packages that contain beans: reading the hundreds of core classes would add 100 ms to every startup.
  */
-@SpringBootApplication(scanBasePackages = {"io.kadmos.config", "io.kadmos.http", "io.kadmos.observability",
+@SpringBootApplication(scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.observability",
         "io.kadmos.console"})
 public class Kadmos {
 

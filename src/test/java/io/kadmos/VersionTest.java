@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.config.CommandLine;
+import io.kadmos.config.startup.CommandLine;
 
 final class VersionTest {
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.test.util.ReflectionTestUtils;
 
-import io.kadmos.config.CommandLine;
+import io.kadmos.config.startup.CommandLine;
 import io.kadmos.dht.message.RequestType;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.register.KeyChange;
@@ -37,7 +37,7 @@ final class CodeNames {
     static List<String> collect() throws IOException, ClassNotFoundException {
         CodeNames code = new CodeNames();
         code.constants();
-        code.settings("kadmos", Class.forName("io.kadmos.config.KadmosSettings"));
+        code.settings("kadmos", Class.forName("io.kadmos.config.settings.KadmosSettings"));
         code.members("json key-event ", Class.forName("io.kadmos.http.following.ChangeView"));
         for (Class<?> event : Class.forName("io.kadmos.http.events.EventMessage").getDeclaredClasses()) {
             if (event.isRecord()) {

@@ -54,9 +54,9 @@ final class JarIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-            "-kadmos.node.data-dir=x | the argument \"-kadmos.node.data-dir=x\" is not understood: write --kadmos.",
+            "-kadmos.node.data-dir=x | invalid argument \"-kadmos.node.data-dir=x\": it must be written as --kadmos.",
             "--server.prot=8081      | unknown setting server.prot; did you mean server.port?",
-            "--server.port=99999     | server.port=99999 is not valid: allowed is -1 to 65535"})
+            "--server.port=99999 | invalid value \"99999\" for server.port: must be between -1 and 65535"})
     void refusesWhatItDoesNotUnderstandBeforeItMakesAnything(String argument, String line) throws Exception {
         Run run = run(argument);
 

@@ -82,7 +82,7 @@ final class ScaleDownIT {
 
     private static void restart(ProcessNode node) throws Exception {
         node.terminate();
-        assertThat(node.output()).contains("its slots stay: the StatefulSet wants the ordinals 0 to 3")
+        assertThat(node.output()).contains("without a drain: the StatefulSet wants the ordinals 0 to 3")
                 .doesNotContain("drain state=");
         node.start();
         node.awaitReady();
@@ -99,7 +99,7 @@ final class ScaleDownIT {
             }
         }
         for (ProcessNode leaver : leavers) {
-            assertThat(leaver.output()).contains("goes for good",
+            assertThat(leaver.output()).contains("removed permanently",
                     "values were read back: stopping this node loses nothing");
             assertThat(cluster.statesOf(leaver.name())).containsOnly("gone");
         }
@@ -107,7 +107,7 @@ final class ScaleDownIT {
 
     private static void restartUnasked(ProcessNode node) throws Exception {
         node.terminate();
-        assertThat(node.output()).contains("because it is not known whether it goes for good")
+        assertThat(node.output()).contains("because it is unknown whether this pod will return")
                 .doesNotContain("drain state=");
         node.start();
         node.awaitReady();

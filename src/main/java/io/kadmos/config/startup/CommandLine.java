@@ -1,0 +1,126 @@
+package io.kadmos.config.startup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The action that the command line requests. Spring would ignore a setting without its two dashes, read a missing value
+ * as empty, and join repeated values with a comma. Such a near miss of a real setting or flag aborts startup before
+ * anything is created. {@link SettingsCheck} warns about arguments that resemble no setting.
+ */
+public sealed interface CommandLine {
+
+    /** Start one node. */
+    record OneNode() implements CommandLine {}
+
+    /** Start several nodes in this process, for trials. The other arguments, whose number is given, are ignored. */
+    record Local(int ignoredArguments) implements CommandLine {}
+
+    /** Print text and exit with code 0. */
+    record Print(String text) implements CommandLine {}
+
+    /** Print a one-line error and exit with code 1. */
+    record Refuse(String line) implements CommandLine {}
+
+    /** Spring's own switches, the only options that need no value. */
+    Set<String> SWITCHES = Set.of("--debug", "--trace");
+    /** The flags of Kadmos. */
+    Set<String> FLAGS = Set.of("--help", "-h", "--version", "--local-cluster");
+    /** Matches a security setting that the local cluster does not support. */
+    Pattern PROTECTION = Pattern.compile("--(kadmos\\.http\\.auth|(management\\.)?server\\.ssl)\\..*");
+
+    /** Parses the arguments. May block to read help text from the class path. */
+    static CommandLine read(List<String> arguments) {
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            return new Print(HelpText.settings());
+        }
+        if (arguments.contains("--version")) {
+            return new Print(HelpText.version());
+        }
+        if (arguments.contains("--local-cluster")) {
+            return arguments.stream().anyMatch(PROTECTION.asMatchPredicate())
+                    ? new Refuse("--local-cluster supports neither tokens nor TLS: start single nodes instead")
+                    : new Local(arguments.size() - 1);
+        }
+        List<String> given = new ArrayList<>();
+        for (String each : arguments) {
+            String name = each.split("=", 2)[0];
+            Optional<String> problem = malformed(each, name).or(() -> repeated(name, given));
+            if (problem.isPresent()) {
+                return new Refuse(problem.get());
+            }
+            given.add(name);
+        }
+        return new OneNode();
+    }
+
+    private static Optional<String> malformed(String argument, String name) {
+        if (argument.startsWith("--=")) {
+            return Optional.of("invalid argument \"" + printable(argument) + "\": " + hint(argument));
+        }
+        boolean isOption = argument.startsWith("--");
+        if ((isOption && argument.contains("=")) || SWITCHES.contains(argument)) {
+            return Optional.empty();
+        }
+        String bare = name.replaceFirst("^(-D|\\p{Pd}+)", "");
+        Optional<String> flag = FLAGS.stream().filter(each -> each.startsWith("--"))
+                .filter(each -> Similarity.edits(each.substring(2), bare) <= (each.equals("--help") ? 1 : 2))
+                .findFirst();
+        if (flag.isPresent()) {
+            return Optional.of("unknown argument \"" + printable(argument) + "\"; did you mean " + flag.get() + "?");
+        }
+        SettingNames names = new SettingNames();
+        if (!names.knows(bare) && !names.isNearMiss(bare)) {
+            return Optional.empty();
+        }
+        return Optional.of(isOption
+                ? "argument " + printable(argument) + " has no value: it must be written as " + printable(name)
+                        + "=VALUE"
+                : "invalid argument \"" + printable(argument) + "\": " + hint(argument));
+    }
+
+    /** Repeating a list in the same spelling adds elements. Repeating another setting would garble its value. */
+    private static Optional<String> repeated(String name, List<String> given) {
+        if (!name.startsWith("--") || SWITCHES.contains(name)) {
+            return Optional.empty();
+        }
+        if (given.contains("--")) {
+            return Optional.of(printable(name) + " would be ignored: it must come before the argument --");
+        }
+        String flat = SettingNames.flat(name);
+        List<String> earlier = given.stream().filter(each -> each.startsWith("--"))
+                .filter(each -> overlap(SettingNames.flat(each), flat)).toList();
+        if (earlier.isEmpty()) {
+            return Optional.empty();
+        }
+        SettingNames names = new SettingNames();
+        String setting = name.substring(2);
+        return !names.knows(setting) || (names.isList(setting) && earlier.stream().allMatch(name::equals))
+                ? Optional.empty()
+                : Optional.of(printable(name) + " is given twice: it must be given once; separate list elements with"
+                        + " commas");
+    }
+
+    /** Whether two names are equal, or one is a list and the other is an element of it. */
+    private static boolean overlap(String one, String other) {
+        return one.equals(other) || one.startsWith(other + "[") || other.startsWith(one + "[");
+    }
+
+    private static String hint(String argument) {
+        if (argument.startsWith("-D")) {
+            return "JVM options must come before -jar, and a setting must be written as --name=value";
+        }
+        return argument.startsWith("-") && argument.length() > 2 && argument.charAt(1) != '-'
+                ? "it must be written as -" + printable(argument)
+                : "a setting must be written as --name=value; see --help";
+    }
+
+    /** Replaces control characters, so that the message stays on one line. */
+    private static String printable(String argument) {
+        return argument.codePoints().map(each -> Character.isISOControl(each) ? '?' : each)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append).toString();
+    }
+}

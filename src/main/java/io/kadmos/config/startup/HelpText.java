@@ -1,0 +1,69 @@
+package io.kadmos.config.startup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.springframework.core.io.ClassPathResource;
+
+/** Builds the output of {@code --help} from the setting metadata and defaults, and that of {@code --version}. */
+final class HelpText {
+
+    private static final String USAGE = """
+            Kadmos is a replicated, linearizable key-value store with an HTTP API.
+
+            java -jar kadmos.jar [--name=value ...]   start one node
+            java -jar kadmos.jar --local-cluster      start five nodes in one process, for local trials
+            java -jar kadmos.jar --help               print this help
+            java -jar kadmos.jar --version            print the version
+
+            Settings can also be environment variables (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)
+            or entries in an application.yml. Spring Boot's settings apply too. See docs/reference/configuration.md.
+            """;
+
+    /** One line of a description, wrapped at a space so that the help fits into 100 columns. */
+    private static final Pattern LINE = Pattern.compile("(\\S.{0,93}|\\S+)(?: +|$)");
+
+    private HelpText() {}
+
+    /** The settings of Kadmos and those of Spring Boot that operators change, with their defaults. */
+    static String settings() {
+        Map<String, String> defaults = SettingNames.defaults();
+        List<SettingMetadata> described = SettingMetadata.read().stream()
+                .filter(each -> !each.isRemoved() && defaults.containsKey(each.name())).toList();
+        return USAGE + section("Kadmos settings", described, defaults, "kadmos.")
+                + section("Spring Boot server settings", described, defaults, "server.")
+                + section("Spring Boot management server settings", described, defaults, "management.server.");
+    }
+
+    /** The name and the version of this program. */
+    static String version() {
+        Properties build = new Properties();
+        var resource = new ClassPathResource("META-INF/build-info.properties");
+        if (resource.exists()) {
+            try (InputStream in = resource.getInputStream()) {
+                build.load(in);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read the version", e);
+            }
+        }
+        return "Kadmos " + build.getProperty("build.version", "unknown") + "\n";
+    }
+
+    private static String section(String title, List<SettingMetadata> settings, Map<String, String> defaults,
+            String prefix) {
+        return settings.stream().filter(each -> each.name().startsWith(prefix))
+                .map(each -> "  --" + each.name() + "=" + defaults.get(each.name()) + "\n" + description(each))
+                .sorted().distinct().collect(Collectors.joining("", "\n" + title + ", with their defaults:\n\n", ""));
+    }
+
+    private static String description(SettingMetadata setting) {
+        String range = setting.range().map(each -> " Must be " + each + ".").orElse("");
+        return LINE.matcher(setting.summary() + range).results().map(line -> "      " + line.group(1) + "\n")
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,199 @@
+package io.kadmos.config.wiring;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.info.BuildProperties;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+import io.kadmos.config.settings.KadmosSettings;
+import io.kadmos.config.settings.KeyringSource;
+import io.kadmos.config.settings.OriginalValues;
+import io.kadmos.config.settings.ReloadTimer;
+import io.kadmos.dht.channel.ChannelSettings;
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.NodeIdentity;
+import io.kadmos.dht.node.NodePorts;
+import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.routing.KademliaSettings;
+import io.kadmos.dht.slot.SlotSettings;
+import io.kadmos.http.Admission;
+import io.kadmos.http.GatewaySettings;
+import io.kadmos.http.OperationListener;
+import io.kadmos.http.batch.BatchListener;
+import io.kadmos.http.events.EventFeed;
+import io.kadmos.http.following.FollowListener;
+import io.kadmos.http.tomcat.RequestListener;
+import io.kadmos.observability.NodeMeters;
+import io.kadmos.observability.RequestTimers;
+import io.kadmos.platform.DnsSeeds;
+import io.kadmos.platform.SeedAddress;
+import io.kadmos.platform.UdpTransport;
+import io.kadmos.platform.VertxEventLoop;
+
+/** Wires a node. Spring closes these beans in reverse: node, socket, storage, event loop. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(KadmosSettings.class)
+@Import(OriginalValues.class)
+class NodeConfiguration {
+
+    @Bean
+    GatewaySettings gatewaySettings(KadmosSettings settings) {
+        return new GatewaySettings(settings.http().requestDeadline(), settings.http().maxInFlight(),
+                settings.http().requestsPerSecond(), (int) settings.limits().maxValueBytes().toBytes(),
+                settings.limits().maxKeyBytes());
+    }
+
+    @Bean
+    HeapShares heapShares(KadmosSettings settings) {
+        return HeapShares.of((long) (Runtime.getRuntime().maxMemory() * settings.limits().heapShare().fraction()));
+    }
+
+    @Bean
+    ClientLimits clientLimits(KadmosSettings settings, HeapShares shares, ServerProperties server) {
+        return ClientLimits.of(settings.http().maxFollowers(), shares, Ssl.isEnabled(server.getSsl()),
+                OpenFiles.ofThisProcess());
+    }
+
+    @Bean
+    Admission admission(GatewaySettings settings, HeapShares shares, NodeMeters meters) {
+        Admission admission = new Admission(settings.maxInFlight(), shares.clientBytes());
+        meters.inFlightRequests(admission::inFlight);
+        return admission;
+    }
+
+    @Bean
+    OperationListener operationListener(NodeMeters meters) {
+        return meters::operationEnded;
+    }
+
+    @Bean
+    BatchListener batchListener(NodeMeters meters) {
+        return meters::batchEnded;
+    }
+
+    @Bean
+    FollowListener followListener(NodeMeters meters) {
+        return new FollowListener() {
+
+            @Override
+            public void told(KeyChange.Kind kind) {
+                meters.changeTold(kind);
+            }
+
+            @Override
+            public void folded() {
+                meters.changeFolded();
+            }
+        };
+    }
+
+    @Bean
+    RequestListener requestListener(RequestTimers timers) {
+        return timers::answered;
+    }
+
+    @Bean
+    RandomGenerator random() {
+        return new SecureRandom();
+    }
+
+    @Bean
+    VertxEventLoop eventLoop(NodeMeters meters) {
+        LoggedErrors.watch();
+        return VertxEventLoop.start(bug -> meters.bugCaught());
+    }
+
+    @Bean
+    NodeStorage storage(KadmosSettings settings, HeapShares shares, VertxEventLoop loop, RandomGenerator random,
+            NodeMeters meters) {
+        NodeStorage storage = NodeStorage.open(settings, shares, loop, random, new DiskWatch(meters));
+        meters.storageBytes(storage.bytes());
+        return storage;
+    }
+
+    @Bean
+    Addresses addresses(KadmosSettings settings) {
+        return Addresses.of(settings.peer());
+    }
+
+    /** Starts watching after the node has started. A change made during startup is picked up then. */
+    @Bean
+    SmartInitializingSingleton advertisedHostChanges(KadmosSettings settings, Addresses addresses, ReloadTimer timer,
+            Node node) {
+        return () -> AdvertisedHost.follow(settings.peer(), addresses.bind(), timer,
+                changed -> node.advertise(changed).join());
+    }
+
+    @Bean
+    UdpTransport transport(KadmosSettings settings, Addresses addresses, VertxEventLoop loop) {
+        return UdpTransport.bind(loop, addresses.bind(), settings.peer().port());
+    }
+
+    @Bean
+    NodePorts nodePorts(KadmosSettings settings, VertxEventLoop loop, UdpTransport transport, NodeStorage storage,
+            RandomGenerator random) {
+        List<SeedAddress> seeds = settings.peer().seeds().stream().map(SeedAddress::parse).toList();
+        return new NodePorts(loop, transport, storage.disk(), new DnsSeeds(seeds, loop), random);
+    }
+
+    @Bean
+    KeyringSource keyringSource(KadmosSettings settings, NodeStorage storage) {
+        return KeyringSource.of(settings.cluster(), settings.peer().insecure(), storage.ownSecret());
+    }
+
+    @Bean
+    NodeIdentity nodeIdentity(KadmosSettings settings, NodeStorage storage, Addresses addresses, KeyringSource keyring,
+            ObjectProvider<BuildProperties> build) {
+        String release = build.stream().map(BuildProperties::getVersion).findFirst().orElse("unknown");
+        return new NodeIdentity(settings.cluster().name(), storage.nodeName(), storage.diskId(),
+                addresses.advertised(), release, keyring.keyring());
+    }
+
+    @Bean(destroyMethod = "")
+    Node node(KadmosSettings settings, HeapShares shares, NodePorts ports, NodeIdentity identity,
+            List<Consumer<NodeEvent>> listeners) {
+        return new Node(nodeSettings(settings, shares, identity.nodeName()), ports, identity,
+                listeners.stream().reduce(Consumer::andThen).orElseThrow());
+    }
+
+    @Bean
+    EventFeed eventFeed(KadmosSettings settings) {
+        return new EventFeed(settings.http().ofOneAddress(EventFeed.MAX_FOLLOWERS));
+    }
+
+    @Bean(initMethod = "start")
+    NodeLifecycle nodeLifecycle(Node node, NodeIdentity identity) {
+        return new NodeLifecycle(node, "node " + identity.nodeName() + " " + identity.id() + " on UDP "
+                + identity.advertised());
+    }
+
+    private static NodeSettings nodeSettings(KadmosSettings settings, HeapShares shares, String nodeName) {
+        KademliaSettings paper = KademliaSettings.DEFAULT;
+        ChannelSettings channel = ChannelSettings.DEFAULT;
+        return new NodeSettings(
+                new FormingPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
+                        SlotSpace.DEFAULT),
+                new KademliaSettings(settings.kademlia().k(), settings.kademlia().alpha(), paper.replacements(),
+                        paper.bucketRefresh(), paper.callTimeout()),
+                MembershipSettings.DEFAULT,
+                new ChannelSettings(settings.peer().maxDatagramBytes(), shares.reassemblyBytes(),
+                        shares.sendingBytes(), channel.largeMessageIdle(), channel.wireVersions()),
+                RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()),
+                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()));
+    }
+}

@@ -1,0 +1,121 @@
+package io.kadmos.config.wiring;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+
+import io.kadmos.config.wiring.DrainTimeout.Verdict;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.DrainStatus;
+import io.kadmos.kubernetes.PodTerminationKind;
+
+/**
+ * Drains the node at shutdown if its pod is being removed permanently. If the pod will return, the node stops without
+ * moving data. It does the same if the API server's response is inconclusive, because the volume outlives the pod. This
+ * bean stops first, so the gateway and the node keep serving during the drain. Blocks the shutdown thread for as long
+ * as {@link DrainTimeout} decides.
+ */
+final class PodDrain implements SmartLifecycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PodDrain.class);
+    private static final Duration POLL = Duration.ofMillis(500);
+    /** A node that responds slowly may still make progress. The liveness probe allows about as long. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
+    /** Kubernetes kills the pod without warning after the grace period, so progress is logged every 10 s. */
+    private static final int POLLS_PER_LOG_LINE = 20;
+
+    private final Node node;
+    private final Supplier<PodTerminationKind> termination;
+    private final Duration timeout;
+    private volatile boolean isRunning;
+
+    /**
+     * Creates a drain that runs only if the pod is removed permanently.
+     *
+     * @param termination determines why the pod is terminating; may block for a limited time
+     * @param timeout how long the drain may make no progress
+     */
+    PodDrain(Node node, Supplier<PodTerminationKind> termination, Duration timeout) {
+        this.node = node;
+        this.termination = termination;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public void start() {
+        isRunning = true;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Starts last and stops first, before any component that serves requests. */
+    @Override
+    public int getPhase() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns when the node may stop. */
+    @Override
+    public void stop() {
+        isRunning = false;
+        switch (termination.get()) {
+            case PodTerminationKind.Kept(var reason) -> LOG.info("stopping without a drain: {}", reason);
+            case PodTerminationKind.Unknown(var reason) ->
+                LOG.warn("stopping without a drain, because it is unknown whether this pod will return: {}",
+                        reason);
+            case PodTerminationKind.Gone(var reason) -> {
+                LOG.info("draining before shutdown, because this pod is being removed permanently: {}", reason);
+                leave();
+            }
+        }
+    }
+
+    /** A failed drain does not end the wait: the node resumes it as soon as it can. */
+    private void leave() {
+        DrainTimeout drainTimeout = new DrainTimeout(timeout);
+        try {
+            for (int poll = 0;; poll++) {
+                DrainStatus status = await(node.drain());
+                long rowsSent = await(node.status()).transfers().outgoing().keys();
+                Verdict verdict = drainTimeout.judge(status, rowsSent, Duration.ofNanos(System.nanoTime()));
+                if (verdict == Verdict.DRAINED || verdict == Verdict.STALLED) {
+                    log(verdict, status);
+                    return;
+                }
+                if (poll % POLLS_PER_LOG_LINE == 0) {
+                    log(verdict, status);
+                }
+                Thread.sleep(POLL);
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("stopping without finishing the drain, because the node is not responding: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            LOG.warn("the drain was interrupted; data that was not transferred stays on this pod's volume");
+        }
+    }
+
+    private static <T> T await(Future<T> response) throws InterruptedException, ExecutionException, TimeoutException {
+        return response.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void log(Verdict verdict, DrainStatus status) {
+        switch (verdict) {
+            case DRAINED, MOVING -> LOG.info("{}", status.detail());
+            case NEEDED -> LOG.warn("the drain has stalled, waiting until the grace period ends: {}; start the nodes"
+                    + " that are down, or add a node", status.detail());
+            case STALLED -> LOG.warn("the drain has stalled for {} s, the remaining data stays on this pod's volume:"
+                    + " {}",
+                    timeout.toSeconds(), status.detail());
+        }
+    }
+}

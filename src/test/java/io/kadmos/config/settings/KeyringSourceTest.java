@@ -1,0 +1,40 @@
+package io.kadmos.config.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Which secret a node takes. */
+final class KeyringSourceTest {
+
+    private int drawn;
+
+    @Test
+    void aNodeThatIsAloneDrawsASecret() {
+        keys(null, false);
+        assertThat(drawn).isEqualTo(1);
+    }
+
+    @Test
+    void aSecretThatIsConfiguredCountsBeforeTheOwnOne() {
+        keys("sixteen characters", false);
+        assertThat(drawn).isZero();
+    }
+
+    @Test
+    void whereNoneIsWantedNoneIsDrawn() {
+        keys(null, true);
+        assertThat(drawn).isZero();
+    }
+
+    private void keys(@Nullable String secret, boolean insecure) {
+        KeyringSource source = KeyringSource.of(new KadmosSettings.Cluster("kadmos", List.of(), secret, null), insecure,
+                () -> {
+                    drawn++;
+                    return "0123456789abcdef";
+                });
+        assertThat(source.keyring()).isNotNull();
+    }
+}
