@@ -95,7 +95,8 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        the NAME of the key that encrypts outgoing traffic. Incoming traffic is accepted under any of the keys.
      *        Reloaded every 3 seconds; invalid content is logged and the last valid keyring stays in use.
      */
-    public record Cluster(String name, List<String> initialMembers, @Nullable String secret, @Nullable String keyringDir) {
+    public record Cluster(String name, List<String> initialMembers, @Nullable String secret,
+            @Nullable String keyringDir) {
 
         public Cluster {
             Setting.name("kadmos.cluster.name", name);
@@ -141,7 +142,8 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param insecure Run without a cluster secret. Anyone who can reach the UDP port can read and write all data, so
      *        tokens and client certificates protect nothing. A configured secret or keyring takes precedence.
      */
-    public record Peer(int port, String bindHost, @Nullable String advertisedHost, List<String> seeds, int maxDatagramBytes,
+    public record Peer(int port, String bindHost, @Nullable String advertisedHost, List<String> seeds,
+            int maxDatagramBytes,
             boolean insecure) {
 
         public Peer {

@@ -1,6 +1,5 @@
 package io.kadmos.config.settings;
 
-
 /** A value is outside the range of its setting. {@link OriginalValues} restores the value as it was typed. */
 final class OutOfRangeException extends SettingException {
 

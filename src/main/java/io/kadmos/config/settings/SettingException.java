@@ -1,6 +1,5 @@
 package io.kadmos.config.settings;
 
-
 /** A setting is invalid. The one-line message names the setting and states the requirement. */
 public sealed class SettingException extends RuntimeException permits OutOfRangeException {
 

@@ -1,6 +1,5 @@
 package io.kadmos.config.settings;
 
-
 /** A converter rejected a value. {@code StartFailures} adds the name of the setting to the message. */
 public final class ValueNotAllowedException extends IllegalArgumentException {
 

@@ -1,6 +1,5 @@
 package io.kadmos.config.startup;
 
-
 /** Compares names by edit distance. */
 final class Similarity {
 

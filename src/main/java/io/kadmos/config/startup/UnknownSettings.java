@@ -44,7 +44,8 @@ final class UnknownSettings {
     static void check(ConfigurableEnvironment environment, SettingNames names) {
         UnknownSettings unknown = new UnknownSettings(names);
         environment.getPropertySources().stream().filter(EnumerablePropertySource.class::isInstance)
-                .filter(each -> !each.getName().equals(APPLICATION_INFO)).map(each -> (EnumerablePropertySource<?>) each)
+                .filter(each -> !each.getName().equals(APPLICATION_INFO))
+                .map(each -> (EnumerablePropertySource<?>) each)
                 .forEach(source -> {
                     if (source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
                         unknown.variables(source);

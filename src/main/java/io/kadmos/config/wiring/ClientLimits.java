@@ -1,6 +1,5 @@
 package io.kadmos.config.wiring;
 
-
 /**
  * Limits on concurrent clients.
  *

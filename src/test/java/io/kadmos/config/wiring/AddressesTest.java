@@ -55,6 +55,7 @@ final class AddressesTest {
     @Test
     void refusesNamesWithoutAnAddress() {
         assertThatThrownBy(() -> Addresses.of(new KadmosSettings.Peer(7400, "0.0.0.0", "no.such.invalid", List.of(),
-                1200, false), List.of())).hasMessageStartingWith("invalid value \"no.such.invalid\" for kadmos.peer.advertised-host");
+                1200, false), List.of()))
+                .hasMessageStartingWith("invalid value \"no.such.invalid\" for kadmos.peer.advertised-host");
     }
 }
