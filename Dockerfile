@@ -1,11 +1,11 @@
-# The image of a node, built from a fresh clone with nothing but Docker:
+# Builds the node image from a fresh clone; requires only Docker:
 #
 #   docker build -t kadmos .
 #   docker run --rm -p 8080:8080 -v kadmos:/data kadmos
 #
-# Kept in the syntax that BuildKit and the classic builder both take.
+# Uses only syntax that both BuildKit and the classic builder accept.
 
-# The jar, and beside it the libraries, which change less often than the sources do. So does the list of them, the SBOM.
+# Builds the jar. The libraries and the SBOM are kept separate, because they change less often than the sources.
 FROM eclipse-temurin:25-jdk AS build
 WORKDIR /build
 COPY .mvn .mvn
@@ -13,12 +13,12 @@ COPY mvnw pom.xml ./
 COPY src/main/docker/libraries.sh ./
 RUN sh libraries.sh /kadmos/lib && sh mvnw -B -ntp -q -Pfast cyclonedx:makeAggregateBom@default
 COPY src/main src/main
-# What the checks and tests of ./mvnw verify have to say, they say there.
+# Checks and tests are skipped here; ./mvnw verify runs them.
 RUN sh mvnw -B -ntp -q -Pfast prepare-package jar:jar -Dmaven.test.skip -Dcyclonedx.skip \
     && cp target/fast/target/kadmos-*.jar /kadmos/kadmos.jar
 
-# What Java learns from a run it keeps in a cache. The cache is only good for the same Java, the same options and the
-# same files in the same places, so it is made from the image that it is for.
+# Trains the AOT cache. The cache is valid only for the same JVM, options and file paths, so it is built from the image
+# that uses it.
 FROM eclipse-temurin:25-jre AS trained
 WORKDIR /kadmos
 COPY --from=build /kadmos/lib lib
@@ -38,8 +38,8 @@ COPY --from=trained --chown=10001:10001 /data /data
 COPY --from=trained /kadmos/lib /kadmos/lib
 COPY src/main/docker/healthcheck.sh /kadmos/
 COPY --from=trained /kadmos/kadmos.jar /kadmos/java.options /kadmos/kadmos.aot /kadmos/
-# Everything that is written is written below /data, but for short-lived files below /tmp. RocksDB would start a process
-# to find out which C library there is.
+# The node writes only to /data, apart from short-lived files in /tmp. Without the variable for the C library, RocksDB
+# would start a process to detect it.
 ENV KADMOS_NODE_DATADIR=/data \
     ROCKSDB_MUSL_LIBC=false
 WORKDIR /kadmos
@@ -47,7 +47,7 @@ USER 10001:10001
 # HTTP for clients, management (probes and metrics), and UDP between nodes.
 EXPOSE 8080 9080 7400/udp
 VOLUME /data
-# Healthy is what answers ready; the output says why it does not. A start has as long as in the chart: the period ends
-# with the first success, so a longer one keeps nobody waiting but those whose node does not get ready.
+# The container is healthy when the node is ready; otherwise the output gives the reason. The start period matches the
+# chart's and ends at the first success, so its length delays only nodes that never become ready.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=120s --retries=3 CMD ["bash", "healthcheck.sh"]
 ENTRYPOINT ["java", "-XX:AOTCache=kadmos.aot", "@java.options", "io.kadmos.Kadmos"]

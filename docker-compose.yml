@@ -2,11 +2,11 @@
 #
 #   docker compose up --build                                # gateways on localhost:8080 to 8084
 #   docker compose --profile observability up --build        # and Prometheus on 9090, Grafana on 3000
-#   docker compose down                                      # ends them; with --volumes they forget everything
+#   docker compose down                                      # stops them; --volumes also deletes their data
 #
 # KADMOS_CLUSTER_SECRET, in the environment or in .env, is the secret that the nodes share (16 characters or more).
-# Without it one is generated the first time and kept in a volume.
-# KADMOS_HOST is the address of this machine at which the ports are published; only programs here reach 127.0.0.1.
+# If it is not set, a secret is generated at the first start and kept in a volume.
+# KADMOS_HOST is the address on which the ports are published. The default, 127.0.0.1, is reachable only locally.
 
 name: kadmos
 
@@ -15,7 +15,7 @@ x-node: &node
   build: .
   restart: unless-stopped
   environment:
-    # A node's name is its host name, unless a setting says otherwise.
+    # The node name defaults to the host name.
     KADMOS_CLUSTER_INITIALMEMBERS: kadmos-1,kadmos-2,kadmos-3
     KADMOS_PEER_SEEDS: kadmos-1:7400,kadmos-2:7400,kadmos-3:7400
     SPRING_CONFIG_IMPORT: configtree:/secret/
@@ -26,12 +26,12 @@ x-node: &node
   tmpfs: /tmp
   cap_drop: [ALL]
   security_opt: [no-new-privileges]
-  # A node ends in about a second; this is for requests that take long.
+  # Shutdown is normally quick; this allows for slow requests.
   stop_grace_period: 15s
 
 services:
 
-  # The first three form the cluster, whichever comes first.
+  # The first three nodes bootstrap the cluster, in any start order.
   kadmos-1:
     <<: *node
     hostname: kadmos-1
@@ -50,7 +50,8 @@ services:
     ports: ["${KADMOS_HOST:-127.0.0.1}:8082:8080"]
     volumes: [data-3:/data, secret:/secret:ro]
 
-  # The others join it. They must not wait for the health of the first three: once they hold slots, that depends on them.
+  # The other nodes join. They must not wait for the first three to be healthy, which depends on them once they hold
+  # slots.
   kadmos-4:
     <<: *node
     hostname: kadmos-4
@@ -63,7 +64,7 @@ services:
     ports: ["${KADMOS_HOST:-127.0.0.1}:8084:8080"]
     volumes: [data-5:/data, secret:/secret:ro]
 
-  # Writes down the secret before the nodes start: what the environment says, else what was written the first time.
+  # Writes the secret before the nodes start: the one from the environment, or else the one from the first start.
   secret:
     image: kadmos
     build: .
@@ -96,7 +97,7 @@ services:
       - prometheus:/prometheus
     depends_on: [kadmos-1]
 
-  # Without a login: it is for this machine.
+  # No login, because it is meant for local use.
   grafana:
     profiles: [observability]
     image: grafana/grafana:12.1.1

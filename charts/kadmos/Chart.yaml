@@ -2,9 +2,9 @@ apiVersion: v2
 name: kadmos
 description: A replicated key-value store, a REST gateway in front of an embedded Kademlia node
 type: application
-# The sleep before the end of a container.
+# Required for the preStop sleep action.
 kubeVersion: ">=1.30.0-0"
 version: 0.3.0
-# The version of the image, unless values say otherwise.
+# The default image tag.
 appVersion: 0.3.0
 keywords: [key-value, database, kademlia, http]

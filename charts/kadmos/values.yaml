@@ -1,28 +1,28 @@
-# Every value, its default and what it is for. Whatever is not named here is refused.
+# All values and their defaults. Unknown values are rejected.
 
 global:
-  # A registry that comes before the one of the image.
+  # Overrides image.registry.
   imageRegistry: ""
   imagePullSecrets: []
 
 nameOverride: ""
 fullnameOverride: ""
-# On every object.
+# Added to every object.
 commonLabels: {}
 commonAnnotations: {}
 
 image:
   registry: ""
   repository: kadmos
-  # Blank: the chart's appVersion.
+  # Defaults to the chart's appVersion.
   tag: ""
-  # Instead of the tag: sha256:…
+  # Takes precedence over the tag: sha256:…
   digest: ""
   pullPolicy: IfNotPresent
-  # Names of secrets.
+  # Names of image pull Secrets.
   pullSecrets: []
 
-# Nodes. Three survive the loss of one; kubectl scale loses nothing either.
+# Number of nodes. Three nodes tolerate the loss of one. Scaling with kubectl scale loses no data.
 replicaCount: 3
 # Keep Parallel: a node is not ready without the others, so with OrderedReady the first pod can wait forever.
 podManagementPolicy: Parallel
@@ -30,57 +30,57 @@ updateStrategy:
   type: RollingUpdate
   rollingUpdate:
     partition: 0
-# How long a restarted pod is ready before the next one goes: time to take up its slots.
+# How long a restarted pod must be ready before the next one is restarted, so that it can resume its slots.
 minReadySeconds: 10
-# The most time for a drain: operations.md has it by the size of the data. A pod that does not drain stops within seconds.
+# Maximum time for a drain; see README.md for how to size it. A pod that does not drain stops within seconds.
 terminationGracePeriodSeconds: 3600
 
 cluster:
   name: kadmos
-  # So many pods, from ordinal 0 on, form the cluster the first time; the others join it. It does not follow
-  # replicaCount above that, so that to scale changes no pod.
+  # Number of initial members: these pods, from ordinal 0, bootstrap the cluster, and the others join it. It is
+  # independent of a larger replicaCount, so that scaling does not restart any pod.
   founders: 3
 
 replication:
-  # Copies of every key. Agreed on when the cluster forms; ignored later.
+  # Replicas of each key. Fixed when the cluster bootstraps; ignored later.
   factor: 3
-  # How long a silent node keeps its place: longer than any restart.
+  # How long a node may be unresponsive before it is replaced. Must be longer than any restart.
   replaceAfter: 10m
 
 peer:
   encryption:
-    # false: datagrams are sealed with a key that any host can compute.
+    # If false, datagrams are encrypted with a key that anyone can compute.
     enabled: true
-    # A secret with <name>.key files and a file primary, which names one. Blank: one is generated, and kept.
+    # A Secret with <name>.key files and a file "primary" that names one of them. If empty, one is generated and kept.
     existingSecret: ""
 
 auth:
-  # Ask clients for a token. false: any client that reaches the service may do everything.
+  # Require a token from clients. If false, anyone who can reach the Service has full access.
   enabled: true
-  # A secret with a file tokens.yaml. Blank: one is made of a generated token that may do everything, and these:
+  # A Secret with a file tokens.yaml. If empty, the chart creates one with a generated admin token and these tokens:
   existingSecret: ""
   # - { name: web, sha256: "<of the token>", rules: [{ prefix: web/, allow: [read, write, delete] }] }
   tokens: []
 
 browsers:
-  # Origins like https://app.example.com, whose pages may send requests through the browsers of their visitors (CORS).
+  # Origins, such as https://app.example.com, whose web pages may send requests (CORS).
   allowedOrigins: []
-  # Names in the header Host that are answered to, like kadmos.example.com. None: all. Addresses, and with them probes,
-  # always count; add the names of the services that clients in the cluster use.
+  # Accepted names in the Host header, such as kadmos.example.com. If empty, all are accepted. IP addresses, which
+  # probes use, are always accepted; add the Service names that in-cluster clients use.
   allowedHosts: []
 
 tls:
-  # HTTPS for clients. Management stays HTTP.
+  # HTTPS on the client port. The management port stays HTTP.
   enabled: false
-  # A secret of type kubernetes.io/tls; with ca.crt if clients need certificates. A replaced one is picked up.
+  # A Secret of type kubernetes.io/tls, with ca.crt for client certificates. Changes are reloaded.
   existingSecret: ""
-  # none, want or need: certificates of clients.
+  # Client certificates: none, want or need.
   clientAuth: none
 
 scaleDownDetection:
-  # A pod that ends asks the API server whether it goes for good; if so, it hands its data over first.
+  # A terminating pod asks the API server whether it is being removed permanently, and if so drains first.
   enabled: true
-  # For how long a drain may make no progress. At least a minute less than terminationGracePeriodSeconds.
+  # How long a drain may make no progress. Keep it at least a minute below terminationGracePeriodSeconds.
   drainTimeout: 4m
 
 containerPorts:
@@ -103,7 +103,7 @@ ingress:
   path: /
   pathType: Prefix
   annotations: {}
-  # A secret with a certificate for the host name.
+  # A Secret with a certificate for the host name.
   tlsSecret: ""
 
 httpRoute:
@@ -114,9 +114,9 @@ httpRoute:
   annotations: {}
 
 persistence:
-  # false: a pod that ends forgets everything. For tests.
+  # If false, a pod loses its data when it is deleted. For tests only.
   enabled: true
-  # Blank: the cluster's default.
+  # If empty, the cluster's default storage class.
   storageClass: ""
   accessModes: [ReadWriteOnce]
   size: 8Gi
@@ -130,41 +130,41 @@ resources:
     cpu: 250m
     memory: 512Mi
   limits:
-    # Half of it is for the heap. No limit for the CPU: a throttled node looks like one that is gone.
+    # Half of this is the heap. There is no CPU limit, because a throttled node looks like a failed node.
     memory: 512Mi
-# Options of Java, such as -XX:MaxRAMPercentage=40.
+# JVM options, such as -XX:MaxRAMPercentage=40.
 javaOptions: ""
 
-# A node that serves HTTP, before it has found its cluster.
+# Succeeds once the node serves HTTP, even before it has joined its cluster.
 startupProbe:
   enabled: true
   periodSeconds: 2
   timeoutSeconds: 2
   failureThreshold: 60
   terminationGracePeriodSeconds: 60
-# A process that works; never depends on other nodes.
+# Fails only if the process is stuck; never depends on other nodes.
 livenessProbe:
   enabled: true
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
-  # A process that hangs is not given the time of a drain.
+  # A stuck process does not get the long grace period of a drain.
   terminationGracePeriodSeconds: 60
-# A node that can answer, or says why not.
+# Succeeds if the node can serve requests; otherwise the response gives the reason.
 readinessProbe:
   enabled: true
   periodSeconds: 3
   timeoutSeconds: 3
   failureThreshold: 2
-# Whole probes in place of these.
+# Complete probe definitions that replace those above.
 customStartupProbe: {}
 customLivenessProbe: {}
 customReadinessProbe: {}
-# Instead of a sleep of preStopSleepSeconds, in which proxies learn that the pod goes.
+# Replaces the default preStop sleep of preStopSleepSeconds, which lets proxies notice that the pod is terminating.
 lifecycleHooks: {}
 preStopSleepSeconds: 5
 
-# These and the next satisfy the restricted Pod Security Standard.
+# This and containerSecurityContext satisfy the restricted Pod Security Standard.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -184,37 +184,37 @@ podLabels: {}
 nodeSelector: {}
 tolerations: []
 affinity: {}
-# Empty: spread over zones and machines as well as it goes.
+# If empty, pods are spread across zones and machines on a best-effort basis.
 topologySpreadConstraints: []
 priorityClassName: ""
 
 serviceAccount:
   create: true
-  # Blank: the name of the release's objects, or default if none is created.
+  # If empty, the release's full name, or "default" if create is false.
   name: ""
   annotations: {}
 rbac:
-  # The right to get its own stateful set, for scaleDownDetection.
+  # Lets pods get their own StatefulSet, for scaleDownDetection.
   create: true
 
 pdb:
   create: true
-  # One of the two.
+  # Set only one of these two.
   maxUnavailable: 1
   minAvailable: ""
 
 networkPolicy:
-  # Datagrams from own pods only.
+  # Accept peer traffic only from this release's pods.
   enabled: true
-  # Clients from everywhere. false: only pods with the label <full name>-client: "true".
+  # Accept clients from anywhere. If false, only from pods with the label <full name>-client: "true".
   allowExternal: true
-  # Who may read metrics and health.
+  # Sources that may read metrics and health.
   managementFrom:
     - namespaceSelector: {}
   extraIngress: []
 
 metrics:
-  # These need the operator of Prometheus.
+  # serviceMonitor and prometheusRule require the Prometheus Operator.
   serviceMonitor:
     enabled: false
     interval: 15s
@@ -223,20 +223,22 @@ metrics:
   prometheusRule:
     enabled: false
     labels: {}
+    # URL at which you publish the docs directory, for the runbook_url of each alert. If empty, the links are relative.
+    runbookBaseUrl: ""
   # A ConfigMap that Grafana's sidecar finds by its label.
   dashboards:
     enabled: false
     labels:
       grafana_dashboard: "1"
 
-# Further settings, as environment variables: KADMOS_HTTP_REQUESTDEADLINE and so on.
+# Additional settings as environment variables, such as KADMOS_HTTP_REQUESTDEADLINE.
 extraEnvVars: []
-# Names of a config map and a secret full of them.
+# Names of a ConfigMap and a Secret with additional environment variables.
 extraEnvVarsCM: ""
 extraEnvVarsSecret: ""
 extraVolumes: []
 extraVolumeMounts: []
 initContainers: []
 sidecars: []
-# Whole objects, or texts of them with templates in.
+# Additional manifests, as objects or as template strings.
 extraDeploy: []

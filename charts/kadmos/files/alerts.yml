@@ -1,46 +1,52 @@
-# Prometheus alerting rules for Kadmos. Warning: look within the day. Critical: look now.
+# Prometheus alerting rules for Kadmos. Investigate a warning within a day, and a critical alert immediately.
+# Each runbook_url is relative to the repository; the chart value metrics.prometheusRule.runbookBaseUrl replaces "docs".
 groups:
   - name: kadmos-data
     rules:
       - alert: KadmosSlotsWithoutQuorum
-        # The least of what all nodes see: a node that is cut off alone sees more, and has an alert of its own.
+        # The minimum over all nodes: a single isolated node reports more, and has its own alert.
         expr: min by (job, namespace) (kadmos_slots_without_quorum) > 0
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: '{{ $value }} slots have no majority: their keys can be neither read nor written.'
-          description: Bring back the nodes that are suspect in /cluster/nodes. If their disks are lost for good, see POST /cluster/recover.
+          summary: '{{ $value }} slots have no quorum, so their keys cannot be read or written.'
+          description: Restart the nodes that /cluster/nodes lists as suspect. If their disks are permanently lost, see POST /cluster/recover.
+          runbook_url: docs/troubleshooting.md#kadmosslotswithoutquorum
       - alert: KadmosSlotsUnderReplicated
         expr: max by (job, namespace) (kadmos_slots_under_replicated) > 0
-        # Longer than a restart of a node takes.
+        # Longer than a node restart.
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} slots have fewer living members than they should have.'
-          description: A node is down, or there are too few nodes. A member that stays silent is replaced after kadmos.replication.replace-after if another node is there.
+          summary: '{{ $value }} slots are under-replicated.'
+          description: A node is down, or there are too few nodes. An unresponsive replica is replaced after kadmos.replication.replace-after if another node is available.
+          runbook_url: docs/troubleshooting.md#kadmosslotsunderreplicated
       - alert: KadmosDamagedRecords
         expr: increase(kadmos_storage_damaged_records_total[15m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: 'Records on the disk of {{ $labels.instance }} failed their checksum.'
-          description: They were replaced from the other replicas. The disk may be failing.
+          summary: 'Corrupt records were found on the disk of {{ $labels.instance }}.'
+          description: The node replaces them from other replicas. The disk may be failing.
+          runbook_url: docs/troubleshooting.md#kadmosdamagedrecords
       - alert: KadmosDiskRolledBack
         expr: kadmos_readiness{reason="rolled-back"} == 1
         labels:
           severity: critical
         annotations:
-          summary: 'The disk of {{ $labels.instance }} was put back to an earlier state.'
-          description: The node answers for none of its slots. While the other nodes are ready, stop it, empty its data directory and start it again.
+          summary: 'The disk of {{ $labels.instance }} was rolled back to an earlier state.'
+          description: The node serves none of its slots. While the other nodes are ready, stop it, empty its data directory and start it again.
+          runbook_url: docs/troubleshooting.md#kadmosdiskrolledback
       - alert: KadmosDiskCopied
         expr: kadmos_readiness{reason="duplicate-disk"} == 1
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} runs on a copy of the data directory of another living node.'
-          description: It answers for none of its slots. Its readiness says where the other one is. Stop one of them.
+          summary: '{{ $labels.instance }} runs on a copy of the data directory of another running node.'
+          description: The node serves none of its slots. Its readiness message names the other node. Stop one of the two.
+          runbook_url: docs/troubleshooting.md#kadmosdiskcopied
 
   - name: kadmos-nodes
     rules:
@@ -50,32 +56,36 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} reaches too few other nodes to serve.'
-          description: Check that UDP passes between the nodes.
+          summary: '{{ $labels.instance }} reaches too few other nodes to serve requests.'
+          description: Check that UDP traffic passes between the nodes.
+          runbook_url: docs/troubleshooting.md#kadmosnodeisolated
       - alert: KadmosLongDatagramsLost
         expr: kadmos_narrow_paths > 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: 'Long datagrams between {{ $labels.instance }} and {{ $value }} other nodes get lost, short ones do not.'
-          description: Large values and moving slots stall. Make kadmos.peer.max-datagram-bytes smaller on every node, or have the network carry longer packets (its MTU). The readiness of the node names the others.
+          summary: 'The path MTU between {{ $labels.instance }} and {{ $value }} other nodes is too small.'
+          description: Large datagrams are lost, so large values and state transfers stall. Lower kadmos.peer.max-datagram-bytes on every node, or raise the MTU. The readiness message names the other nodes.
+          runbook_url: docs/troubleshooting.md#kadmoslongdatagramslost
       - alert: KadmosWrongSecret
         expr: sum by (job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[5m])) > 10
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} receives datagrams that were sealed with another secret.'
+          summary: '{{ $labels.instance }} receives datagrams that were encrypted with another secret.'
           description: Check that kadmos.cluster.secret and kadmos.cluster.name are the same on all nodes, and that no other program sends to this port.
+          runbook_url: docs/troubleshooting.md#kadmoswrongsecret
       - alert: KadmosClockSkew
         expr: abs(kadmos_clock_skew_seconds) > 0.5
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: 'The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off the median of the cluster.'
-          description: Synchronise it. Beyond 10 s the node takes no writes that expire.
+          summary: 'The clock of {{ $labels.instance }} differs from the cluster median by {{ $value | humanizeDuration }}.'
+          description: Synchronize the clock. Beyond 10 s, the node rejects writes that have a TTL.
+          runbook_url: docs/troubleshooting.md#kadmosclockskew
       - alert: KadmosNodeNotReady
         expr: kadmos_readiness{reason!~"ready|storage-full"} == 1
         for: 5m
@@ -83,22 +93,25 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} is not ready: {{ $labels.reason }}.'
-          description: Its readiness at /actuator/health/readiness says what to do.
+          description: The message at /actuator/health/readiness explains what to do.
+          runbook_url: docs/troubleshooting.md#kadmosnodenotready
       - alert: KadmosNodeSilent
         expr: max by (job, namespace) (kadmos_nodes{state="suspect"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} nodes are silent.'
-          description: /cluster/nodes names them.
+          summary: '{{ $value }} nodes are not responding.'
+          description: /cluster/nodes lists them as suspect.
+          runbook_url: docs/troubleshooting.md#kadmosnodesilent
       - alert: KadmosBug
         expr: increase(kadmos_bugs_total[15m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: 'Something unexpected happened in {{ $labels.instance }}.'
-          description: Its log has an error with a stack trace. Please report it.
+          summary: 'An unexpected exception occurred on {{ $labels.instance }}.'
+          description: The log has an error with a stack trace. Please report it.
+          runbook_url: docs/troubleshooting.md#kadmosbug
 
   - name: kadmos-resources
     rules:
@@ -110,48 +123,54 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The volume of {{ $labels.instance }} is filling.'
-          description: Above kadmos.storage.high-watermark nothing may grow. Make the volume larger, add nodes, or delete.
+          summary: 'The volume of {{ $labels.instance }} is filling up.'
+          description: Above kadmos.storage.high-watermark, writes that need more space are rejected. Enlarge the volume, add nodes or delete keys.
+          runbook_url: docs/troubleshooting.md#kadmosdiskfilling
       - alert: KadmosDiskFull
         expr: kadmos_storage_full == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: 'The volume of {{ $labels.instance }} is above its high-water mark: keys there can only shrink.'
-          description: Make the volume larger, add nodes, or delete; it clears by itself.
+          summary: 'The volume of {{ $labels.instance }} is above its high watermark, so writes that need more space are rejected.'
+          description: Enlarge the volume, add nodes or delete keys. The node recovers automatically.
+          runbook_url: docs/troubleshooting.md#kadmosdiskfull
       - alert: KadmosDiskStalled
         expr: kadmos_storage_stalled == 1
         for: 15s
         labels:
           severity: critical
         annotations:
-          summary: 'The disk of {{ $labels.instance }} hangs: it finishes nothing and fails nothing.'
-          description: Look at the volume and at the log of the machine. Other nodes take over its slots after kadmos.replication.replace-after.
+          summary: 'The disk of {{ $labels.instance }} is stalled: operations neither complete nor fail.'
+          description: Check the volume and the system log. Other nodes take over the slots after kadmos.replication.replace-after.
+          runbook_url: docs/troubleshooting.md#kadmosdiskstalled
       - alert: KadmosDiskWorn
         expr: kadmos_readiness{reason="disk-worn"} == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: 'A part of the disk of {{ $labels.instance }} stays unreadable.'
+          summary: 'The disk of {{ $labels.instance }} has persistent read errors.'
           description: Other nodes take over its slots after kadmos.replication.replace-after. Then replace the volume, and start the node with an empty data directory.
+          runbook_url: docs/troubleshooting.md#kadmosdiskworn
       - alert: KadmosSlowDisk
         expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: 'One in a hundred disk writes of {{ $labels.instance }} takes longer than {{ $value | humanizeDuration }}.'
-          description: Writes wait for the disks of a majority. Look for other users of the disk.
+          summary: 'The p99 disk write latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.'
+          description: Writes wait for the disks of a quorum. Check for other processes that use the disk.
+          runbook_url: docs/troubleshooting.md#kadmosslowdisk
       - alert: KadmosDatagramsDropped
         expr: sum by (job, namespace, instance, reason) (rate(kadmos_datagrams_dropped_total{reason!~"unknown-key|not-authentic"}[5m])) > 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} throws datagrams away: {{ $labels.reason }}.'
-          description: overload means that the node or its peers cannot keep up; any other reason means that another program sends what is no message of this cluster.
+          summary: '{{ $labels.instance }} is dropping datagrams: {{ $labels.reason }}.'
+          description: The reason overload means that the node or its peers cannot keep up. Any other reason means that another program sends datagrams that are not valid in this cluster.
+          runbook_url: docs/troubleshooting.md#kadmosdatagramsdropped
 
   - name: kadmos-clients
     rules:
@@ -161,8 +180,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'One in a hundred operations ({{ $labels.operation }}) takes longer than {{ $value | humanizeDuration }}.'
-          description: Compare the time of disk writes, of requests between nodes, and the rounds that had to be repeated.
+          summary: 'The p99 latency of {{ $labels.operation }} operations is {{ $value | humanizeDuration }}.'
+          description: Compare disk write latency, RPC latency and the rate of failed Paxos rounds.
+          runbook_url: docs/troubleshooting.md#kadmosslowoperations
       - alert: KadmosFailedOperations
         expr: |-
           sum by (job, namespace) (rate(kadmos_kv_operations_seconds_count{outcome=~"not-applied|unknown"}[5m]))
@@ -171,5 +191,6 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $value | humanizePercentage }} of all operations have no good outcome.'
-          description: The answers with status 503 say why.
+          summary: '{{ $value | humanizePercentage }} of all operations fail or have an unknown outcome.'
+          description: The 503 responses state the cause.
+          runbook_url: docs/troubleshooting.md#kadmosfailedoperations

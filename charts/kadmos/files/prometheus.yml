@@ -1,4 +1,4 @@
-# How Prometheus finds the nodes of docker-compose.yml. On Kubernetes the chart's ServiceMonitor says it.
+# Prometheus configuration for docker-compose.yml. On Kubernetes, use the chart's ServiceMonitor.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

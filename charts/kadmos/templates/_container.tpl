@@ -50,12 +50,12 @@ volumeMounts:
   {{- end }}
 {{- end }}
 
-{{/* Its settings. */}}
+{{/* The node's settings. */}}
 {{- define "kadmos.environment" -}}
-# The name of the pod stays when it moves, and its disk with it.
+# A pod keeps its name and its volume when it is rescheduled.
 - name: KADMOS_NODE_NAME
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
-# Nodes talk from pod to pod: a service in between would remember pods that are gone.
+# Nodes use pod addresses directly: a Service in between would keep routing to deleted pods.
 - name: KADMOS_PEER_BINDHOST
   valueFrom: { fieldRef: { fieldPath: status.podIP } }
 - { name: KADMOS_PEER_PORT, value: {{ .Values.containerPorts.peer | quote }} }
@@ -104,7 +104,7 @@ volumeMounts:
 {{- end }}
 {{- end }}
 
-{{/* Its volumes, but for the claimed one. Secrets are mounted as directories: only those follow a change. */}}
+{{/* All volumes except the data volume. Secrets are mounted as directories, because only those are updated. */}}
 {{- define "kadmos.volumes" -}}
 - name: tmp
   emptyDir: { sizeLimit: 64Mi }

@@ -1,4 +1,4 @@
-{{/* What the objects of a release are called. */}}
+{{/* The base name of a release's objects. */}}
 {{- define "kadmos.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- if .Values.fullnameOverride -}}
@@ -10,7 +10,7 @@
 {{- end -}}
 {{- end }}
 
-{{/* What never changes of an object's labels: pods are selected by these. */}}
+{{/* The immutable labels that select pods. */}}
 {{- define "kadmos.selectorLabels" -}}
 app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride | trunc 63 }}
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -68,7 +68,7 @@ imagePullSecrets:
 {{- default (ternary (include "kadmos.fullname" .) "default" .Values.serviceAccount.create) .Values.serviceAccount.name -}}
 {{- end }}
 
-{{/* The secrets that pods read: those that exist, or those that the chart makes. */}}
+{{/* The names of the Secrets that pods read: existing or generated. */}}
 {{- define "kadmos.peerSecretName" -}}
 {{- default (printf "%s-peer" (include "kadmos.fullname" .)) .Values.peer.encryption.existingSecret -}}
 {{- end }}
@@ -77,7 +77,7 @@ imagePullSecrets:
 {{- default (printf "%s-tokens" (include "kadmos.fullname" .)) .Values.auth.existingSecret -}}
 {{- end }}
 
-{{/* The pods that form the cluster: the first ones. */}}
+{{/* The pods that bootstrap the cluster. */}}
 {{- define "kadmos.initialMembers" -}}
 {{- $names := list -}}
 {{- range until (int (max 1 (min .Values.cluster.founders .Values.replicaCount))) -}}
@@ -86,7 +86,7 @@ imagePullSecrets:
 {{- join "," $names -}}
 {{- end }}
 
-{{/* A probe: dict "root" $ "name" "readiness". Its own keys but enabled are Kubernetes'. */}}
+{{/* A probe: dict "root" $ "name" "readiness". All keys except enabled are passed to Kubernetes. */}}
 {{- define "kadmos.probe" -}}
 {{- $name := printf "%sProbe" .name -}}
 {{- $probe := get .root.Values $name -}}
@@ -104,8 +104,8 @@ imagePullSecrets:
 {{- end }}
 
 {{/*
-What a secret of this release holds already, as JSON: dict "root" $ "name" "…". Nothing if there is none, and nothing if
-there is no cluster to ask: some ways to render a chart would fail to ask, but they know of no recent Kubernetes either.
+The current data of a Secret, as JSON: dict "root" $ "name" "…". Empty if the Secret does not exist or there is no
+cluster. Some offline renderers fail on lookup; they are recognized by the old Kubernetes version that they report.
 */}}
 {{- define "kadmos.heldBySecret" -}}
 {{- $held := dict -}}

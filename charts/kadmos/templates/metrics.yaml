@@ -24,7 +24,8 @@ kind: PrometheusRule
 metadata:
   {{- include "kadmos.metadata" (dict "root" $ "suffix" "" "labels" .labels) | nindent 2 }}
 spec:
-  {{- $.Files.Get "files/alerts.yml" | nindent 2 }}
+  {{- $base := default "docs" .runbookBaseUrl | trimSuffix "/" }}
+  {{- $.Files.Get "files/alerts.yml" | replace "runbook_url: docs/" (printf "runbook_url: %s/" $base) | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.dashboards }}

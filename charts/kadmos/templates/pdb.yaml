@@ -1,5 +1,5 @@
 {{- if .Values.pdb.create }}
-# One node may be missing, and no more: two of a key's three replicas are a majority.
+# At most one node may be down: two of a key's three replicas are a quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,6 +1,6 @@
 {{- if and .Values.peer.encryption.enabled (not .Values.peer.encryption.existingSecret) }}
 {{- $held := include "kadmos.heldBySecret" (dict "root" . "name" (include "kadmos.peerSecretName" .)) | fromJson }}
-# What seals the datagrams between nodes. What is there stays, also what was added to rotate it.
+# The keyring that encrypts traffic between nodes. Existing keys are kept, including those added for rotation.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -3,12 +3,12 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" .Values.serviceAccount.annotations) | nindent 2 }}
-# Pods ask for a token themselves if they need one.
+# Pods mount a token explicitly if they need one.
 automountServiceAccountToken: false
 {{- end }}
 {{- if and .Values.rbac.create .Values.scaleDownDetection.enabled }}
 ---
-# All that a pod asks the API server: how many pods there are to be.
+# A pod only reads the replica count of its own StatefulSet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# For clients: the pods that are ready.
+# For clients: selects the ready pods.
 apiVersion: v1
 kind: Service
 metadata:
@@ -10,7 +10,7 @@ spec:
   ports:
     - { name: http, port: {{ .Values.service.ports.http }}, targetPort: http }
 ---
-# For nodes to find each other, and for Prometheus: every pod, ready or not. A name only, with no address of its own.
+# Headless Service for peer discovery and Prometheus: selects every pod, ready or not.
 apiVersion: v1
 kind: Service
 metadata:

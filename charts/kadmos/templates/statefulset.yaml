@@ -53,7 +53,7 @@ spec:
       {{- end }}
       serviceAccountName: {{ include "kadmos.serviceAccountName" . }}
       automountServiceAccountToken: {{ .Values.scaleDownDetection.enabled }}
-      # The variables that Kubernetes makes of services would pass for settings.
+      # Service link variables could be mistaken for settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       securityContext:

@@ -2,7 +2,7 @@
 {{- $name := printf "%s-admin-token" (include "kadmos.fullname" .) }}
 {{- $held := include "kadmos.heldBySecret" (dict "root" . "name" $name) | fromJson }}
 {{- $token := $held.token | default (randAlphaNum 40 | b64enc) | b64dec }}
-# The token that may do everything. It stays what it is; to get another one, delete this secret and upgrade.
+# The admin token, kept across upgrades. To generate a new one, delete this Secret and upgrade.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -11,7 +11,7 @@ metadata:
 data:
   token: {{ $token | b64enc }}
 ---
-# What pods know of it and of all others: their hashes.
+# The tokens file that pods read. It contains only hashes.
 apiVersion: v1
 kind: Secret
 metadata:

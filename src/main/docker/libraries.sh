@@ -1,6 +1,6 @@
 #!/bin/sh
-# Puts the libraries that a node needs at run time into a directory. Of RocksDB's dozen native libraries only the one
-# for this machine stays, as a file beside the jars: so nothing has to be unpacked when a node starts.
+# Copies the runtime libraries into a directory. Of RocksDB's dozen native libraries only the one
+# for this machine is kept, as a file next to the jars, so that nothing is unpacked at startup.
 # Usage: libraries.sh DIRECTORY
 set -eu
 

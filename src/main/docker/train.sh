@@ -1,13 +1,13 @@
 #!/bin/bash
-# Trains Java's AOT cache: starts a node as the image will, has it serve some requests, and ends it. What Java has
-# loaded, linked and found to be hot by then, it keeps in kadmos.aot. Leaves the options behind in java.options.
+# Trains the AOT cache: starts a node as the image will, sends it some requests and stops it. The JVM saves the loaded,
+# linked and profiled classes in kadmos.aot. Writes the JVM options to java.options.
 set -euo pipefail
 
 HTTP=8080
 MANAGEMENT=9080
 PATIENCE_SECONDS=300
 
-# Asks the node for something: ask PORT METHOD PATH [BODY]; prints the answer.
+# Sends a request and prints the response: ask PORT METHOD PATH [BODY]
 ask() {
     local body=${4:-}
     exec 3<> "/dev/tcp/127.0.0.1/$1" || return 1
@@ -21,8 +21,8 @@ is_ready() {
     ask "$MANAGEMENT" GET /actuator/health/readiness 2> /dev/null | grep -q '"reason":"ready"'
 }
 
-# The class path in full: Java only takes the cache if it is the same to the letter, and says nothing of the order that
-# a * stands for.
+# Lists the class path in full: the JVM uses the cache only with an identical class path, and the order in which *
+# expands is unspecified.
 {
     cat jvm.options container.options
     echo "-cp kadmos.jar:$(printf '%s\n' lib/*.jar | paste -sd :)"
@@ -33,7 +33,7 @@ KADMOS_NODE_DATADIR=$data java -XX:AOTCacheOutput=kadmos.aot @java.options io.ka
 node=$!
 until is_ready; do
     if [ "$SECONDS" -gt "$PATIENCE_SECONDS" ] || ! kill -0 "$node"; then
-        echo "The node does not get ready, so there is nothing to train with." >&2
+        echo "Cannot train the AOT cache: the node did not become ready." >&2
         exit 1
     fi
     sleep 0.2
@@ -52,5 +52,5 @@ ask "$MANAGEMENT" GET /actuator/prometheus > /dev/null
 kill -TERM "$node"
 wait "$node" || [ $? -eq 143 ]
 test -s kadmos.aot
-# What a node makes is closed to other users, and the image runs as another one.
+# The node creates private files, but the image runs as another user.
 chmod 444 kadmos.aot

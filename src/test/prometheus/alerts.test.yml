@@ -20,8 +20,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos}
             exp_annotations:
-              summary: '12 slots have no majority: their keys can be neither read nor written.'
-              description: Bring back the nodes that are suspect in /cluster/nodes. If their disks are lost for good, see POST /cluster/recover.
+              summary: '12 slots have no quorum, so their keys cannot be read or written.'
+              description: Restart the nodes that /cluster/nodes lists as suspect. If their disks are permanently lost, see POST /cluster/recover.
+              runbook_url: docs/troubleshooting.md#kadmosslotswithoutquorum
 
   - name: one node that is cut off does not make slots unavailable, and is named
     interval: 30s
@@ -46,15 +47,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos, instance: a, reason: isolated}
             exp_annotations:
-              summary: a reaches too few other nodes to serve.
-              description: Check that UDP passes between the nodes.
+              summary: 'a reaches too few other nodes to serve requests.'
+              description: Check that UDP traffic passes between the nodes.
+              runbook_url: docs/troubleshooting.md#kadmosnodeisolated
       - eval_time: 6m
         alertname: KadmosNodeNotReady
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos, instance: a, reason: isolated}
             exp_annotations:
               summary: 'a is not ready: isolated.'
-              description: Its readiness at /actuator/health/readiness says what to do.
+              description: The message at /actuator/health/readiness explains what to do.
+              runbook_url: docs/troubleshooting.md#kadmosnodenotready
 
   - name: a link that loses long datagrams
     interval: 30s
@@ -71,8 +74,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos, instance: a}
             exp_annotations:
-              summary: Long datagrams between a and 4 other nodes get lost, short ones do not.
-              description: Large values and moving slots stall. Make kadmos.peer.max-datagram-bytes smaller on every node, or have the network carry longer packets (its MTU). The readiness of the node names the others.
+              summary: 'The path MTU between a and 4 other nodes is too small.'
+              description: Large datagrams are lost, so large values and state transfers stall. Lower kadmos.peer.max-datagram-bytes on every node, or raise the MTU. The readiness message names the other nodes.
+              runbook_url: docs/troubleshooting.md#kadmoslongdatagramslost
 
   - name: a restart does not alert, a node that stays away does
     interval: 30s
@@ -89,15 +93,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: 300 slots have fewer living members than they should have.
-              description: A node is down, or there are too few nodes. A member that stays silent is replaced after kadmos.replication.replace-after if another node is there.
+              summary: '300 slots are under-replicated.'
+              description: A node is down, or there are too few nodes. An unresponsive replica is replaced after kadmos.replication.replace-after if another node is available.
+              runbook_url: docs/troubleshooting.md#kadmosslotsunderreplicated
       - eval_time: 13m
         alertname: KadmosNodeSilent
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: 1 nodes are silent.
-              description: /cluster/nodes names them.
+              summary: '1 nodes are not responding.'
+              description: /cluster/nodes lists them as suspect.
+              runbook_url: docs/troubleshooting.md#kadmosnodesilent
 
   - name: a single foreign datagram is nothing, a node with another secret is
     interval: 30s
@@ -112,8 +118,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos, instance: b}
             exp_annotations:
-              summary: b receives datagrams that were sealed with another secret.
+              summary: 'b receives datagrams that were encrypted with another secret.'
               description: Check that kadmos.cluster.secret and kadmos.cluster.name are the same on all nodes, and that no other program sends to this port.
+              runbook_url: docs/troubleshooting.md#kadmoswrongsecret
       - eval_time: 6m
         alertname: KadmosDatagramsDropped
 
@@ -130,8 +137,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos, instance: a}
             exp_annotations:
-              summary: The clock of a is 3s off the median of the cluster.
-              description: Synchronise it. Beyond 10 s the node takes no writes that expire.
+              summary: 'The clock of a differs from the cluster median by 3s.'
+              description: Synchronize the clock. Beyond 10 s, the node rejects writes that have a TTL.
+              runbook_url: docs/troubleshooting.md#kadmosclockskew
 
   - name: a disk alerts when it is low, and when it will be full within hours
     interval: 1m
@@ -168,22 +176,25 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos, instance: full}
             exp_annotations:
-              summary: 'The volume of full is above its high-water mark: keys there can only shrink.'
-              description: Make the volume larger, add nodes, or delete; it clears by itself.
+              summary: 'The volume of full is above its high watermark, so writes that need more space are rejected.'
+              description: Enlarge the volume, add nodes or delete keys. The node recovers automatically.
+              runbook_url: docs/troubleshooting.md#kadmosdiskfull
       - eval_time: 5m
         alertname: KadmosDiskStalled
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos, instance: hung}
             exp_annotations:
-              summary: 'The disk of hung hangs: it finishes nothing and fails nothing.'
-              description: Look at the volume and at the log of the machine. Other nodes take over its slots after kadmos.replication.replace-after.
+              summary: 'The disk of hung is stalled: operations neither complete nor fail.'
+              description: Check the volume and the system log. Other nodes take over the slots after kadmos.replication.replace-after.
+              runbook_url: docs/troubleshooting.md#kadmosdiskstalled
       - eval_time: 5m
         alertname: KadmosDiskWorn
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos, instance: worn, reason: disk-worn}
             exp_annotations:
-              summary: 'A part of the disk of worn stays unreadable.'
+              summary: 'The disk of worn has persistent read errors.'
               description: Other nodes take over its slots after kadmos.replication.replace-after. Then replace the volume, and start the node with an empty data directory.
+              runbook_url: docs/troubleshooting.md#kadmosdiskworn
 
   - name: slow operations and slow disks alert by their 99th percentile
     interval: 30s
@@ -229,8 +240,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: kadmos}
             exp_annotations:
-              summary: 2% of all operations have no good outcome.
-              description: The answers with status 503 say why.
+              summary: '2% of all operations fail or have an unknown outcome.'
+              description: The 503 responses state the cause.
+              runbook_url: docs/troubleshooting.md#kadmosfailedoperations
 
   - name: overload, damage, rollbacks and bugs are told
     interval: 30s

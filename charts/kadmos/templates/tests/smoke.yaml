@@ -1,6 +1,6 @@
 {{- $name := include "kadmos.fullname" . }}
 {{- $readsToken := and .Values.auth.enabled (not .Values.auth.existingSecret) }}
-# helm test: a value goes in through the service and comes out again.
+# helm test: writes a value through the Service and reads it back.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -54,7 +54,7 @@ spec:
           }
           expect '"status":"UP"' "$(ask {{ $name }}-headless {{ .Values.containerPorts.management }} GET /actuator/health/readiness)"
           {{- if or .Values.tls.enabled (and .Values.auth.enabled (not $readsToken)) }}
-          # Over TLS, or with a token that is not the chart's, there is nothing to try for a pod that has neither.
+          # With TLS or an existing tokens Secret, this pod lacks the credentials to test more.
           {{- else }}
           key=/kv/helm-test-$RANDOM
           expect ' 201' "$(ask {{ $name }} {{ .Values.service.ports.http }} PUT "$key" hello)"
