@@ -29,13 +29,13 @@ final class CallTimers {
     /** The timer of requests from other nodes to this one. */
     Timer served(String type) {
         return served.computeIfAbsent(type, _ -> Timer.builder("kadmos.rpc.server")
-                .description("Requests of other nodes, until they were answered").tag("type", type)
+                .description("Time to serve a request from another node").tag("type", type)
                 .register(registry));
     }
 
     private MeterTable<CallEnd, Timer> register(String type) {
         return new MeterTable<>(CallEnd.class, end -> Timer.builder("kadmos.rpc.client")
-                .description("Requests to other nodes, until they had an outcome")
+                .description("Time until a request to another node succeeded or failed")
                 .tags("type", type, "outcome", Words.of(end)).register(registry));
     }
 }

@@ -37,7 +37,7 @@ final class NodeGauges implements MeterBinder {
         bindNodes(registry);
         bindSlots(registry);
         bindStorage(registry);
-        gauge("kadmos.clock.skew", "How far the clock is ahead of the median of the cluster",
+        gauge("kadmos.clock.skew", "Offset of this node's clock from the cluster median; positive if it is ahead",
                 now -> now.clockSkew().toNanos() / 1e9).baseUnit("seconds").register(registry);
     }
 
@@ -47,10 +47,10 @@ final class NodeGauges implements MeterBinder {
                     now -> now.nodes().getOrDefault(state, 0)).tag("state", Words.of(state)).register(registry);
         }
         for (Readiness.Reason reason : Readiness.Reason.values()) {
-            gauge("kadmos.readiness", "1 for the reason that readiness gives, 0 for every other",
+            gauge("kadmos.readiness", "1 for the current readiness reason, 0 for all others",
                     now -> now.reason() == reason ? 1 : 0).tag("reason", reason.code()).register(registry);
         }
-        gauge("kadmos.narrow.paths", "Other nodes to or from which long datagrams get lost, of the latest few tried",
+        gauge("kadmos.narrow.paths", "Recently probed nodes whose path MTU is too small for full-size datagrams",
                 Measurements::narrowPaths).register(registry);
         contacts(registry, "live", Measurements.Contacts::live);
         contacts(registry, "silent", Measurements.Contacts::silent);
@@ -66,10 +66,11 @@ final class NodeGauges implements MeterBinder {
         slots(registry, "active", NodeStatus.Slots::active);
         slots(registry, "moving", NodeStatus.Slots::moving);
         slots(registry, "unknown", slots -> slots.total() - slots.active() - slots.moving());
-        gauge("kadmos.slots.held", "Slots that this node is a member of", Measurements::slotsHeld).register(registry);
-        gauge("kadmos.slots.under.replicated", "Slots with fewer living members than they should have",
+        gauge("kadmos.slots.held", "Slots for which this node is a replica",
+                Measurements::slotsHeld).register(registry);
+        gauge("kadmos.slots.under.replicated", "Slots with fewer live replicas than required",
                 now -> now.slots().underReplicated()).register(registry);
-        gauge("kadmos.slots.without.quorum", "Slots for which no majority of the members answers this node",
+        gauge("kadmos.slots.without.quorum", "Slots for which this node cannot reach a quorum",
                 Measurements::slotsWithoutQuorum).register(registry);
     }
 
@@ -80,13 +81,14 @@ final class NodeGauges implements MeterBinder {
 
     private void bindStorage(MeterRegistry registry) {
         gauge("kadmos.storage.keys", "Keys with a value on this node", now -> now.rows().keys()).register(registry);
-        gauge("kadmos.storage.tombstones", "Deleted keys and receipts on this node that are not forgotten yet",
+        gauge("kadmos.storage.tombstones", "Tombstones and idempotency records on this node",
                 now -> now.rows().tombstones()).register(registry);
-        gauge("kadmos.storage.indexed", "The part of the keys on this node that it can list already: 1, but for a while"
-                + " after an upgrade from a release that lists none", now -> now.rows().indexed()).register(registry);
-        gauge("kadmos.storage.full", "1 while the volume is above its high-water mark, so that nothing may grow",
+        gauge("kadmos.storage.indexed", "Fraction of this node's keys in the listing index; below 1 while the index is"
+                + " built after an upgrade", now -> now.rows().indexed()).register(registry);
+        gauge("kadmos.storage.full", "1 while the volume is above its high watermark and writes that need space are"
+                + " rejected",
                 now -> now.rows().isDiskFull() ? 1 : 0).register(registry);
-        gauge("kadmos.storage.stalled", "1 while the disk has not finished a read or a write for seconds",
+        gauge("kadmos.storage.stalled", "1 while the disk has not completed a read or write for several seconds",
                 now -> now.rows().isDiskStalled() ? 1 : 0).register(registry);
     }
 

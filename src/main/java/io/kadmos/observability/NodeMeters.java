@@ -69,30 +69,30 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     NodeMeters(MeterRegistry registry) {
         this.registry = registry;
         datagrams = new MeterTable<>(Direction.class, direction -> counter("kadmos.datagrams",
-                "Authentic datagrams to and from other nodes", "direction", Words.of(direction)));
+                "Authenticated datagrams sent to and received from other nodes", "direction", Words.of(direction)));
         dropped = new MeterTable<>(DropReason.class, reason -> counter("kadmos.datagrams.dropped",
-                "Datagrams that were thrown away", "reason", Words.of(reason)));
+                "Dropped datagrams", "reason", Words.of(reason)));
         rounds = new MeterGrid<>(Phase.class, RoundEnd.class, (phase, end) -> counter("kadmos.paxos.rounds",
-                "Rounds of operations on keys", "phase", Words.of(phase), "outcome", Words.of(end)));
+                "Paxos rounds of key operations", "phase", Words.of(phase), "outcome", Words.of(end)));
         changed = new MeterGrid<>(ChangeReason.class, ChangeEnd.class, (reason, end) -> counter(
-                "kadmos.reconfigurations", "Slots that were to have other members", "reason", Words.of(reason),
+                "kadmos.reconfigurations", "Attempted reconfigurations of slots", "reason", Words.of(reason),
                 "outcome", Words.of(end)));
         transferredBytes = new MeterTable<>(Direction.class, direction -> Counter.builder("kadmos.transfer")
-                .description("Rows that moved because the members of their slot change").baseUnit("bytes")
+                .description("Bytes of rows transferred for reconfigurations").baseUnit("bytes")
                 .tag("direction", Words.of(direction)).register(registry));
         calls = new CallTimers(registry);
         operations = new OperationTimers(registry);
         batches = new MeterTable<>(BatchEnd.class, end -> DistributionSummary.builder("kadmos.kv.batch.operations")
-                .description("Operations that came in one request").tag("outcome", Words.of(end)).register(registry));
+                .description("Operations per batch request").tag("outcome", Words.of(end)).register(registry));
         changesTold = new MeterTable<>(KeyChange.Kind.class, kind -> counter("kadmos.follower.events",
-                "Changes of keys that followers were sent", "kind", Words.of(kind)));
+                "Change events sent to subscribers", "kind", Words.of(kind)));
         changesFolded = counter("kadmos.follower.events.folded",
-                "Changes that slow followers were not sent, because a newer one of the same key came");
-        retransmissions = counter("kadmos.rpc.retransmissions", "Requests sent again because no answer came");
+                "Change events that slow subscribers skipped because the key changed again");
+        retransmissions = counter("kadmos.rpc.retransmissions", "Requests retransmitted because no response arrived");
         readingsRefused = counter("kadmos.clock.readings.refused",
-                "Clock readings of other nodes that were too far ahead to be taken");
-        lookups = Timer.builder("kadmos.lookup").description("Lookups of the closest nodes").register(registry);
-        lookupHops = DistributionSummary.builder("kadmos.lookup.hops").description("Hops of a lookup")
+                "HLC timestamps from other nodes that were rejected as too far ahead");
+        lookups = Timer.builder("kadmos.lookup").description("Duration of Kademlia lookups").register(registry);
+        lookupHops = DistributionSummary.builder("kadmos.lookup.hops").description("Hops per Kademlia lookup")
                 .register(registry);
         damagedRecords = counter("kadmos.storage.damaged.records", "Records that failed their checksum");
         discardedValues = new MeterTable<>(Discard.class, by -> counter("kadmos.discarded.values",
@@ -100,13 +100,14 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 Words.of(by)));
         missingRows = counter("kadmos.repair.missing.rows",
                 "Times that repair found a value on all other replicas and not on this node");
-        rollbacks = counter("kadmos.storage.rollbacks", "Discoveries that the disk was put back to an earlier state");
+        rollbacks = counter("kadmos.storage.rollbacks", "Times that the disk was found rolled back to an earlier"
+                + " state");
         reconfigurations = Timer.builder("kadmos.reconfiguration")
-                .description("Changes of the members of some slots").register(registry);
+                .description("Duration of the reconfiguration of a batch of slots").register(registry);
         pauses = Timer.builder("kadmos.slot.pause")
-                .description("How long this node did not answer for a slot whose members changed")
+                .description("Time for which this node paused a slot during its reconfiguration")
                 .serviceLevelObjectives(Buckets.DISK).register(registry);
-        diskWrites = Timer.builder("kadmos.storage.sync").description("Writes to the disk until they are durable")
+        diskWrites = Timer.builder("kadmos.storage.sync").description("Time until a disk write is durable")
                 .serviceLevelObjectives(Buckets.DISK).register(registry);
         bugs = counter("kadmos.bugs", "Unexpected exceptions: each is in the log");
     }
@@ -178,19 +179,19 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     /** Shows how many bytes the disk takes. */
     public void storageBytes(LongSupplier bytes) {
         Gauge.builder("kadmos.storage", bytes::getAsLong).baseUnit("bytes")
-                .description("What this node stores, as it lies on the disk, roughly")
+                .description("Approximate size of this node's data on disk")
                 .strongReference(true).register(registry);
     }
 
     /** Shows how many requests are worked on. */
     public void inFlightRequests(IntSupplier count) {
-        Gauge.builder("kadmos.in.flight.requests", count::getAsInt).description("Requests that are worked on")
+        Gauge.builder("kadmos.in.flight.requests", count::getAsInt).description("Client requests in progress")
                 .strongReference(true).register(registry);
     }
 
     /** Shows how many clients follow keys in one way. */
     public void followers(String kind, IntSupplier count) {
-        Gauge.builder("kadmos.followers", count::getAsInt).description("Clients that follow keys").tag("kind", kind)
+        Gauge.builder("kadmos.followers", count::getAsInt).description("Clients that watch keys").tag("kind", kind)
                 .strongReference(true).register(registry);
     }
 

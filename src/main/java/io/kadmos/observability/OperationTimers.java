@@ -31,7 +31,7 @@ final class OperationTimers {
     }
 
     private static Timer register(MeterRegistry registry, String operation, String outcome) {
-        return Timer.builder("kadmos.kv.operations").description("Operations of clients on keys")
+        return Timer.builder("kadmos.kv.operations").description("Duration of client operations on keys")
                 .tags("operation", operation, "outcome", outcome)
                 .serviceLevelObjectives(Buckets.OPERATIONS).register(registry);
     }

@@ -48,7 +48,7 @@ final class InvisibleCharacters {
         SettingWarnings.warn(position + characters.limit(MAX_NAMED).mapToObj(InvisibleCharacters::describe)
                 .collect(Collectors.joining(", ")) + ", which is part of the key: every node must have the same bytes."
                 + " A keyring file drops white space at both ends, but kadmos.cluster.secret keeps it. Removing the"
-                + " bytes changes the key; see docs/reference/configuration.md#invisible-characters-in-a-secret");
+                + " bytes changes the key; see docs/reference/runtime.md#invisible-characters-in-a-secret");
     }
 
     private static String describe(int character) {

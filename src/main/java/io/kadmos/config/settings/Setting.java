@@ -26,6 +26,7 @@ public final class Setting {
         return value == null || value.isBlank() ? null : value;
     }
 
+    /** Requires a valid node or cluster name. */
     public static void name(String key, String value) {
         if (!NAME.matcher(value).matches()) {
             throw refusal(key, value, "1 to 253 letters, digits, dots, hyphens and underscores,"
@@ -33,6 +34,7 @@ public final class Setting {
         }
     }
 
+    /** Requires a number between two inclusive limits. */
     public static void range(String key, long value, long min, long max) {
         if (value < min || value > max) {
             throw new OutOfRangeException(key, String.valueOf(value), String.valueOf(min), String.valueOf(max));

@@ -67,15 +67,18 @@ final class ConfigurationPageTest {
                 path.add(text.substring(0, text.indexOf(':')));
                 String name = String.join(".", path);
                 if (defaults.containsKey(name)) {
-                    if (!name.startsWith("kadmos.") && !name.matches("logging\\.level\\.(org|io\\.open).*")) {
-                        table.append("| `" + name + "` | " + defaultOf(name) + " | " + String.join(" ", comment))
-                                .append(" |\n");
-                    }
+                    table.append(row(name, String.join(" ", comment)));
                     comment.clear();
                 }
             }
         }
         return table.toString();
+    }
+
+    private String row(String name, String notes) {
+        return name.matches("(kadmos|logging\\.level\\.(org|io\\.opentelemetry))\\..*")
+                ? ""
+                : "| `" + name + "` | " + defaultOf(name) + " | " + notes + " |\n";
     }
 
     private String defaultOf(String name) {
