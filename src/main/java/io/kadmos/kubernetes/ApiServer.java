@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the API server of Kubernetes what becomes of a pod. It makes at most {@value #ATTEMPTS} attempts of bounded
- * time; every failure is a {@link PodTerminationKind.Unknown}. Blocks; callable from any thread but the event loop.
+ * Queries the Kubernetes API server to find out why a pod is terminating. Makes at most {@value #ATTEMPTS} attempts,
+ * each with a timeout; any failure yields {@link PodTerminationKind.Unknown}. Thread-safe; blocks, so it must not run
+ * on the event loop.
  */
 public final class ApiServer {
 
@@ -25,7 +26,7 @@ public final class ApiServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     /** More than etcd stores for one object. */
-    private static final long MAX_ANSWER_BYTES = 2 << 20;
+    private static final long MAX_RESPONSE_BYTES = 2 << 20;
 
     private final URI address;
     private final ServiceAccount account;
@@ -42,23 +43,23 @@ public final class ApiServer {
         this.timeout = timeout;
     }
 
-    /** What becomes of a pod that Kubernetes stops now. */
+    /** Determines whether a terminating pod will return. */
     public PodTerminationKind fateOf(Pod pod) {
-        PodTerminationKind fate = attempt(pod);
-        for (int i = 1; i < ATTEMPTS && fate instanceof PodTerminationKind.Unknown; i++) {
-            LOG.debug("asking the API server once more: {}", fate.reason());
-            fate = attempt(pod);
+        PodTerminationKind termination = attempt(pod);
+        for (int i = 1; i < ATTEMPTS && termination instanceof PodTerminationKind.Unknown; i++) {
+            LOG.debug("asking the API server once more: {}", termination.reason());
+            termination = attempt(pod);
         }
-        return fate;
+        return termination;
     }
 
-    /** The client's own timeout ends with the head of an answer; this one with its body. */
+    /** The HTTP client's own timeout covers only the response headers; this timeout covers the body too. */
     private PodTerminationKind attempt(Pod pod) {
         HttpClient client = null;
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
-            return fate(pod, client.sendAsync(request(pod), BodyHandlers.limiting(BodyHandlers.ofString(),
-                    MAX_ANSWER_BYTES)).get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+            return termination(pod, client.sendAsync(request(pod), BodyHandlers.limiting(BodyHandlers.ofString(),
+                    MAX_RESPONSE_BYTES)).get(timeout.toMillis(), TimeUnit.MILLISECONDS));
         } catch (IOException | GeneralSecurityException e) {
             return unknown(e);
         } catch (ExecutionException e) {
@@ -86,9 +87,9 @@ public final class ApiServer {
                 .header("Accept", "application/json").build();
     }
 
-    private static PodTerminationKind fate(Pod pod, HttpResponse<String> answer) {
-        return switch (answer.statusCode()) {
-            case 200 -> parsed(pod, answer.body());
+    private static PodTerminationKind termination(Pod pod, HttpResponse<String> response) {
+        return switch (response.statusCode()) {
+            case 200 -> parsed(pod, response.body());
             case 404 -> new PodTerminationKind.Kept("the StatefulSet is deleted");
             case 401 ->
                 new PodTerminationKind.Unknown(
@@ -97,7 +98,7 @@ public final class ApiServer {
             case 403 -> new PodTerminationKind.Unknown(
                     "the API server answers 403: the service account needs the verb get on the"
                             + " StatefulSet " + pod.statefulSet());
-            default -> new PodTerminationKind.Unknown("the API server answers " + answer.statusCode());
+            default -> new PodTerminationKind.Unknown("the API server answers " + response.statusCode());
         };
     }
 

@@ -1,17 +1,17 @@
 package io.kadmos.kubernetes;
 
-/** What becomes of a pod that Kubernetes stops. */
+/** Whether a terminating pod will return. */
 public sealed interface PodTerminationKind {
 
     /** Why, as a part of a sentence. */
     String reason();
 
-    /** The pod goes for good: its node must hand over now what only this node has. */
+    /** The pod is removed permanently, so its node must drain now. */
     record Gone(String reason) implements PodTerminationKind {}
 
-    /** The pod comes back, or no node is left to take over its slots; its volume keeps what it has. */
+    /** The pod will return, or no node is left to take over its slots. Its volume keeps its data. */
     record Kept(String reason) implements PodTerminationKind {}
 
-    /** The API server gave no usable answer. */
+    /** The API server returned no usable response. */
     record Unknown(String reason) implements PodTerminationKind {}
 }

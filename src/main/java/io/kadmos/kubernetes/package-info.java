@@ -1,6 +1,6 @@
 /**
- * Asks Kubernetes whether the pod of this node stops for good: one GET of its own StatefulSet, with the service
- * account of the pod, and nothing else. Blocks; for any thread but the event loop.
+ * Scale-down detection. {@link ApiServer} finds out whether this node's pod is being removed permanently, by reading
+ * its own StatefulSet with the pod's service account. Blocks; must not run on the event loop.
  */
 @NullMarked
 package io.kadmos.kubernetes;

@@ -8,7 +8,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Hands clean events to another appender. Callable from any thread, if the other one is. */
+/** Passes sanitized events to another appender. Thread-safe if that appender is. */
 final class CleanAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     private final Appender<ILoggingEvent> target;
@@ -17,7 +17,7 @@ final class CleanAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         this.target = target;
     }
 
-    /** Puts one in front of every appender of every logger that has none yet. */
+    /** Wraps every appender of every logger, unless it is already wrapped. */
     static void install(LoggerContext context) {
         context.getLoggerList().forEach(CleanAppender::install);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 
-/** An event of the log of which every text is clean, whatever layout or encoder reads it. */
+/** A log event whose texts are all sanitized, whichever layout or encoder reads them. */
 record CleanEvent(ILoggingEvent original) implements ILoggingEvent {
 
     @Override

@@ -8,9 +8,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
- * Sees to it that a line of the log is one line, whatever the names, messages and requests of others contain. It works
- * on the events, before any layout: so it holds for every logger, for text and JSON, on the console and in files, and
- * no call can forget it. It comes right after Spring Boot has set up the log.
+ * Prevents log injection: each log entry stays on one line, whatever untrusted text it contains. Events are sanitized
+ * before any layout, which covers every logger, format and destination without help from callers. Runs right after
+ * Spring Boot has set up logging.
  */
 final class CleanLog implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 

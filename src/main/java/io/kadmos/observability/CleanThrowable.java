@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An exception in the log, with clean messages. Its stack trace has lines of its own. */
+/** A logged exception with sanitized messages. Its stack trace still spans several lines. */
 record CleanThrowable(IThrowableProxy original) implements IThrowableProxy {
 
     static @Nullable CleanThrowable of(@Nullable IThrowableProxy original) {

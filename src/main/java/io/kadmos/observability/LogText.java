@@ -1,9 +1,8 @@
 package io.kadmos.observability;
 
 /**
- * Text as it may stand in a line of the log: without characters that end a line, move a terminal's cursor, color its
- * text or turn the direction of writing. They stand there as escapes instead, so that a reader sees what came. Callable
- * from any thread.
+ * Escapes characters that would end a log line, control a terminal or change the text direction. The escapes let a
+ * reader see what was received. Thread-safe.
  */
 final class LogText {
 
@@ -36,7 +35,7 @@ final class LogText {
         return clean.toString();
     }
 
-    /** Controls of both ranges, with the escape that terminals obey; line separators; marks of direction. */
+    /** C0 and C1 controls (including ESC), line separators and bidirectional marks. */
     private static boolean isUnsafe(int c) {
         return switch (Character.getType(c)) {
             case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> true;

@@ -9,21 +9,19 @@ import org.springframework.stereotype.Component;
 import io.kadmos.dht.node.Node;
 
 /**
- * Whether the event loop runs: the only content of liveness, because a stuck loop is the only failure that a restart of
- * the process cures. A probe asks the loop a question if none is open; the loop is stuck when a question stays open for
- * 20 seconds. Callable from any thread.
+ * Reports whether the event loop is running. This is the only liveness check, because a stuck loop is the only failure
+ * that a restart fixes. A probe submits a task unless one is pending; the loop counts as stuck when a task has been
+ * pending for 20 seconds. Thread-safe.
  */
 @Component
 final class LoopHealthIndicator implements HealthIndicator {
 
-    /**
-     * Longer than a pause for garbage collection or of a throttled container; short enough for an operator who waits.
-     */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /** Longer than a GC pause or CPU throttling, but short enough for a waiting operator. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Node node;
-    private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
-    private long askedNanos;
+    private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
+    private long submittedNanos;
 
     LoopHealthIndicator(Node node) {
         this.node = node;
@@ -32,12 +30,12 @@ final class LoopHealthIndicator implements HealthIndicator {
     @Override
     public synchronized Health health() {
         long now = System.nanoTime();
-        if (question.isDone()) {
-            question = node.readiness();
-            askedNanos = now;
+        if (pending.isDone()) {
+            pending = node.readiness();
+            submittedNanos = now;
         }
-        Duration open = Duration.ofNanos(now - askedNanos);
-        return open.compareTo(PATIENCE) < 0
+        Duration open = Duration.ofNanos(now - submittedNanos);
+        return open.compareTo(TIMEOUT) < 0
                 ? Health.up().build()
                 : Health.down().withDetail("message", "the event loop is stuck since " + open.toSeconds() + " s")
                         .build();

@@ -35,9 +35,9 @@ final class NodeHealthIndicator implements HealthIndicator {
                     .withDetail("message", readiness.message()).build();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return unknown("the question was interrupted");
+            return unknown("the readiness check was interrupted");
         } catch (ExecutionException | TimeoutException e) {
-            return unknown("the node does not answer: it is starting, stopping or overloaded");
+            return unknown("the node is not responding: it is starting, stopping or overloaded");
         }
     }
 

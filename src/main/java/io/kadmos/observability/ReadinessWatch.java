@@ -14,15 +14,15 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness;
 
 /**
- * Logs every change of readiness once, with its reason, so that an operator who reads the log later sees when the node
- * was ready, and why not. It asks every second, on its own thread, so it misses a change that ends sooner.
+ * Logs every change of readiness once, with its reason. Polls every second on its own thread, so it can miss a shorter
+ * change.
  */
 @Component
 final class ReadinessWatch implements SmartLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessWatch.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Node node;
     private @Nullable Thread thread;
@@ -50,12 +50,12 @@ final class ReadinessWatch implements SmartLifecycle {
     }
 
     private void watch() {
-        Readiness.@Nullable Reason told = null;
+        Readiness.@Nullable Reason logged = null;
         try {
             while (isRunning()) {
-                Readiness now = ask();
-                if (now != null && now.reason() != told) {
-                    told = now.reason();
+                Readiness now = poll();
+                if (now != null && now.reason() != logged) {
+                    logged = now.reason();
                     LOG.info("readiness={} {}", now.reason().code(), now.message());
                 }
                 Thread.sleep(INTERVAL);
@@ -65,10 +65,10 @@ final class ReadinessWatch implements SmartLifecycle {
         }
     }
 
-    /** The readiness of the node; null while the node does not run, or is too busy to answer. */
-    private @Nullable Readiness ask() throws InterruptedException {
+    /** Returns the node's readiness; null if the node is not running or is too busy to respond. */
+    private @Nullable Readiness poll() throws InterruptedException {
         try {
-            return node.readiness().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return node.readiness().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return null;
         }

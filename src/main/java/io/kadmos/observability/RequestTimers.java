@@ -22,8 +22,8 @@ import org.springframework.http.server.observation.ServerRequestObservationConte
 import org.springframework.stereotype.Component;
 
 /**
- * Times requests in the meter {@code http.server.requests}, in the words that Spring has for it. Spring's own filter
- * does not see what is refused in front of it, and makes some fifty objects for each request. Callable from any thread.
+ * Records {@code http.server.requests} with Spring's names and tags. Spring's own filter misses requests that are
+ * rejected before it, and allocates about fifty objects per request. Thread-safe.
  */
 @Component
 public final class RequestTimers {
@@ -31,7 +31,7 @@ public final class RequestTimers {
     /** The tag that Micrometer adds to those of the convention for a request that threw nothing. */
     private static final Tag NO_ERROR = Tag.of("error", "none");
 
-    private final Words words = new Words();
+    private final Convention convention = new Convention();
     private final MeterRegistry registry;
     private final Map<Kind, Timer> timers = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ public final class RequestTimers {
      */
     public void answered(HttpServletRequest request, HttpServletResponse response, @Nullable String route,
             Duration elapsed) {
-        Kind kind = new Kind(Words.methodOf(request), route, response.getStatus());
+        Kind kind = new Kind(Convention.methodOf(request), route, response.getStatus());
         Timer timer = timers.get(kind);
         if (timer == null) {
             timer = timers.computeIfAbsent(kind, _ -> timer(request, response, route));
@@ -60,13 +60,13 @@ public final class RequestTimers {
     private Timer timer(HttpServletRequest request, HttpServletResponse response, @Nullable String route) {
         var context = new ServerRequestObservationContext(request, response);
         context.setPathPattern(route);
-        var tags = StreamSupport.stream(words.getLowCardinalityKeyValues(context).spliterator(), false)
+        var tags = StreamSupport.stream(convention.getLowCardinalityKeyValues(context).spliterator(), false)
                 .map(each -> Tag.of(each.getKey(), each.getValue())).toList();
-        return registry.timer(words.getName(), Tags.of(tags).and(NO_ERROR));
+        return registry.timer(convention.getName(), Tags.of(tags).and(NO_ERROR));
     }
 
-    /** Spring's words, also for a malformed request that has no method. */
-    private static final class Words extends DefaultServerRequestObservationConvention {
+    /** Spring's convention, extended to malformed requests that have no method. */
+    private static final class Convention extends DefaultServerRequestObservationConvention {
 
         private static final Set<String> METHODS = Stream.of(HttpMethod.values()).map(HttpMethod::name)
                 .collect(Collectors.toUnmodifiableSet());

@@ -13,29 +13,28 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.node.Measurements;
 
 /**
- * The numbers of the node, for many gauges that are read one after the other. It asks the event loop once for all of
- * them, and at most once a second, however many scrapes there are. Callable from any thread; blocks for one second at
- * most.
+ * Caches the node's measurements for gauges that are read one after another. Queries the event loop at most once a
+ * second, however many scrapes there are. Thread-safe; blocks for at most one second.
  */
 final class Snapshot {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
-    /** Bounds the wait of a scrape for a busy loop; after it there are no numbers. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    /** How long a scrape waits for a busy loop before it reports no values. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Supplier<CompletableFuture<Measurements>> source;
     private final LongSupplier nanoTime;
     private @Nullable Measurements latest;
     private long takenNanos;
 
-    /** Takes numbers from a source, at moments that a clock like {@link System#nanoTime} tells apart. */
+    /** Creates a cache that measures its age with a clock such as {@link System#nanoTime}. */
     Snapshot(Supplier<CompletableFuture<Measurements>> source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
         this.takenNanos = nanoTime.getAsLong() - MAX_AGE.toNanos();
     }
 
-    /** The latest numbers; nothing while the node does not run or does not answer. */
+    /** The latest measurements; empty if the node is not running or not responding. */
     synchronized Optional<Measurements> latest() {
         if (nanoTime.getAsLong() - takenNanos >= MAX_AGE.toNanos()) {
             latest = take();
@@ -46,7 +45,7 @@ final class Snapshot {
 
     private @Nullable Measurements take() {
         try {
-            return source.get().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return source.get().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return null;

@@ -18,15 +18,15 @@ import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.record.TraceContext;
 
 /**
- * Sends traces of some requests of clients to a collector, by the protocol of OpenTelemetry. A trace has a span for the
- * request at its gateway, one for each request to a member, and one for each answer at the node that gave it. A client
- * that sends a {@code traceparent} decides whether its request is traced; chance decides about the others. A separate
- * thread sends the spans; spans that it cannot send in time are dropped. Callable from any thread.
+ * Exports traces of sampled client requests over OTLP. A trace has a span for the request at the gateway, a client span
+ * for each RPC, and a server span at each replica that responded. A client's {@code traceparent} decides whether its
+ * request is traced; other requests are sampled at random. A separate thread exports the spans and drops those that it
+ * cannot send in time. Thread-safe.
  */
 public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
 
-    /** How long a node that stops waits for its last spans to leave, even if the collector does not answer. */
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    /** How long shutdown waits for the last spans to be exported. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
     /**
      * The methods that may stand in the names of spans. Any other method becomes {@code _OTHER}, so that a client
      * cannot create names.
@@ -66,21 +66,21 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
     /** Makes the span of a request of another node that this node has served. Event loop only. */
     @Override
     public void accept(NodeEvent event) {
-        if (event instanceof NodeEvent.TracedRequestServed(var trace, var caller, var type, var answer, var elapsed)
+        if (event instanceof NodeEvent.TracedRequestServed(var trace, var caller, var type, var response, var elapsed)
                 && trace.isSampled()) {
             Instant end = Instant.now();
             tracer.spanBuilder(type).setSpanKind(SpanKind.SERVER).setParent(SpanContexts.remote(trace))
                     .setAttribute(SpanAttributes.SYSTEM, "kadmos").setAttribute(SpanAttributes.QUESTION, type)
-                    .setAttribute(SpanAttributes.OUTCOME, answer)
+                    .setAttribute(SpanAttributes.OUTCOME, response)
                     .setAttribute(SpanAttributes.CLIENT_ADDRESS, caller.endpoint().host())
                     .setAttribute(SpanAttributes.CLIENT_PORT, (long) caller.endpoint().port())
                     .setStartTimestamp(end.minus(elapsed)).startSpan().end(end);
         }
     }
 
-    /** Sends the remaining spans, for {@link #FAREWELL} at most. */
+    /** Exports the remaining spans, waiting at most {@link #FLUSH_TIMEOUT}. */
     @Override
     public void close() {
-        provider.shutdown().join(FAREWELL.toMillis(), TimeUnit.MILLISECONDS);
+        provider.shutdown().join(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

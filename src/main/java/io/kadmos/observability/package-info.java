@@ -1,6 +1,7 @@
 /**
- * What operators see: metrics, traces and health, made from the events and the status of the node. Events arrive on
- * the event loop; scrapes and probes run on threads of the management server. Only this package knows OpenTelemetry.
+ * Metrics, traces, health checks and log sanitizing. The main classes are {@link NodeMeters}, {@link NodeGauges},
+ * {@link NodeHealthIndicator} and {@link Tracing}. Events arrive on the event loop; scrapes and probes run on threads
+ * of the management server. Only this package uses OpenTelemetry.
  */
 @NullMarked
 package io.kadmos.observability;

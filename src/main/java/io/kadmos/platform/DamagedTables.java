@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mark of a database in which RocksDB has met a damaged block while it merged tables. RocksDB takes no write after
- * that, and would meet the block again soon after every start. So a database with this mark merges no tables: it serves
- * all that the block did not hold, but gives no place back, and its reads get slower. Any thread; blocks.
+ * The marker file of a database in which compaction has hit a corrupt block. RocksDB rejects all writes after that, and
+ * would hit the block again soon after every restart. A marked database therefore runs with compaction disabled: it
+ * serves all other data, but frees no disk space, and reads get slower. Thread-safe; blocks.
  */
 final class DamagedTables {
 
@@ -22,25 +22,25 @@ final class DamagedTables {
         file = database.resolve("DAMAGED");
     }
 
-    /** Whether the mark is there; if so, the log says what an operator can do. */
+    /** Whether the marker exists. If it does, logs what the operator should do. */
     boolean check() {
         boolean isMarked = Files.exists(file);
         if (isMarked) {
-            LOG.error("the database has a damaged block, so it gives no place back, and reads get slower: replace its"
-                    + " data directory soon, see \"When a value is damaged\" in operations.md. If the volume was mended"
-                    + " instead, delete {} and start the node again", file);
+            LOG.error("the database has a damaged block, so compaction is disabled: deletes free no disk space, and"
+                    + " reads get slower; replace the data directory soon (see docs/recovery.md#corrupt-blocks), or,"
+                    + " if the volume was repaired, delete {} and restart the node", file);
         }
         return isMarked;
     }
 
-    /** Sets the mark, which counts from the next start on. */
+    /** Creates the marker, which takes effect at the next start. */
     void mark() {
         try {
             Files.write(file, new byte[0]);
-            LOG.error("the database has a damaged block: start the node again, and it serves all that is left");
+            LOG.error("the database has a damaged block; restart the node to serve the remaining data");
         } catch (IOException e) {
-            LOG.error("the database has a damaged block: make an empty file {} and start the node again, and it serves"
-                    + " all that is left; the node could not make it: {}", file, e.toString());
+            LOG.error("the database has a damaged block; create the empty file {} and restart the node to serve the"
+                    + " remaining data (the node could not create it: {})", file, e.toString());
         }
     }
 }

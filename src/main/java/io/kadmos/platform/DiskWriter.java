@@ -15,10 +15,10 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * The thread that writes to a disk. It takes all batches that wait, writes them as one group with one synchronisation,
- * and reports the whole group to the loop with one task. So under load neither a synchronisation nor a wake-up is paid
- * per batch. While the volume has no space, the thread waits. After a write that failed otherwise it calls
- * {@link DiskListener#failed} and ends, so that it reports no later batch durable.
+ * The thread that writes to the disk, using group commit. It writes all waiting batches with one fsync and reports them
+ * to the loop in one task, so under load neither cost is paid per batch. While the volume is full, the thread waits.
+ * After any other write failure it calls {@link DiskListener#failed} and exits, so that no later batch is reported
+ * durable.
  */
 final class DiskWriter {
 
@@ -119,19 +119,19 @@ final class DiskWriter {
                     .toList();
             if (!batches.isEmpty()) {
                 long beganNanos = System.nanoTime();
-                commitWhenThereIsRoom(batches);
+                commitWhenSpaceIsFree(batches);
                 listener.written(Duration.ofNanos(System.nanoTime() - beganNanos));
             }
-            loop.execute(() -> tell(group.writes));
+            loop.execute(() -> runCallbacks(group.writes));
         }
         return new Group();
     }
 
     /**
-     * Commits, and tries again while the volume has no space: that passes, and nothing is lost meanwhile. What the
-     * failed attempt left in the log is dropped or is the same edits once more.
+     * Commits, retrying while the volume is full, which is temporary and loses nothing. Whatever a failed attempt left
+     * in the log is either dropped or identical to the retry.
      */
-    private void commitWhenThereIsRoom(List<List<Edit>> batches) throws RocksDBException {
+    private void commitWhenSpaceIsFree(List<List<Edit>> batches) throws RocksDBException {
         while (true) {
             try {
                 store.commit(batches);
@@ -160,7 +160,7 @@ final class DiskWriter {
     }
 
     /** Runs every callback even if one throws: a bug in one operation must not leave the others waiting for ever. */
-    private static void tell(List<Job.Write> group) {
+    private static void runCallbacks(List<Job.Write> group) {
         RuntimeException bug = null;
         for (Job.Write write : group) {
             try {

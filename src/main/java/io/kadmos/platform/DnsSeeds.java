@@ -15,9 +15,9 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.Seeds;
 
 /**
- * Seeds by host name. A call resolves every name afresh, on a thread that may block, and answers on the loop; calls
- * that come meanwhile share the answer. A name that does not resolve is left out: it may resolve later. Called on the
- * event loop alone.
+ * Resolves seed host names. Each call resolves every name again on a separate thread and returns the result on the
+ * loop; concurrent calls share that result. A name that does not resolve is skipped, because it may resolve later.
+ * Event loop only.
  */
 public final class DnsSeeds implements Seeds {
 
@@ -39,15 +39,15 @@ public final class DnsSeeds implements Seeds {
         if (waiting.size() == 1) {
             Thread.ofVirtual().name("seeds").start(() -> {
                 List<Endpoint> endpoints = resolveAll();
-                loop.execute(() -> answer(endpoints));
+                loop.execute(() -> complete(endpoints));
             });
         }
     }
 
-    private void answer(List<Endpoint> endpoints) {
-        List<Consumer<List<Endpoint>>> answered = List.copyOf(waiting);
+    private void complete(List<Endpoint> endpoints) {
+        List<Consumer<List<Endpoint>>> callbacks = List.copyOf(waiting);
         waiting.clear();
-        answered.forEach(each -> each.accept(endpoints));
+        callbacks.forEach(each -> each.accept(endpoints));
     }
 
     private List<Endpoint> resolveAll() {

@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process after a {@link VirtualMachineError}, whichever thread it meets: Java has no memory or no stack left
- * then, any part of the node may have stopped half-way, and a process that goes on looks alive and serves no client. It
- * works however Java was started, writes one line to the standard error, and exits with {@value #EXIT_STATUS}.
+ * Halts the process after a {@link VirtualMachineError} on any thread. Any part of the node may then have stopped
+ * halfway, and a process that continued would look alive without serving clients. The handler needs no JVM options,
+ * writes one line to standard error, and exits with {@value #EXIT_STATUS}.
  *
- * <p>Everything that the end needs is made at the start: the thread that ends the process, and its lines. The thread
- * that meets the error only wakes it up, which takes no memory, and does nothing more. Callable from any thread.
+ * <p>The exit thread and its messages are allocated at startup. The failing thread only wakes the exit thread, which
+ * needs no memory. Thread-safe.
  */
 public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler {
 
@@ -30,7 +30,7 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
     private static final byte[] REHEARSAL = {};
 
     private final byte[] noMemory = line("Java has no memory left, this process ends at once: give it a larger heap"
-            + " (-Xmx) or more memory, see \"How much memory\" in operations.md");
+            + " (-Xmx) or more memory, see docs/deploying.md#memory");
     private final byte[] noStack = line("Java has no stack left in a thread, this process ends at once");
     private final byte[] broken = line("Java itself failed, this process ends at once");
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.err);
@@ -39,24 +39,23 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
 
     private FatalErrorHandler() {}
 
-    /** Makes a last resort that every thread without a handler of its own uses. Called once, as early as possible. */
+    /** Installs the default uncaught exception handler. Call it once, as early as possible. */
     public static void install() {
-        FatalErrorHandler lastResort = new FatalErrorHandler();
-        lastResort.end.start();
-        lastResort.rehearse();
-        Thread.setDefaultUncaughtExceptionHandler(lastResort);
+        FatalErrorHandler handler = new FatalErrorHandler();
+        handler.end.start();
+        handler.rehearse();
+        Thread.setDefaultUncaughtExceptionHandler(handler);
     }
 
     /**
-     * Ends the process if a {@link VirtualMachineError} was thrown, or is behind what was thrown; then it does not
-     * return. For the edges that catch everything: a thread that catches no error needs no call. Does nothing before
-     * {@link #install}.
+     * Halts the process, without returning, if the throwable or one of its causes is a {@link VirtualMachineError}. For
+     * top-level handlers that catch everything. Does nothing before {@link #install}.
      */
     public static void check(@Nullable Throwable thrown) {
-        if (Thread.getDefaultUncaughtExceptionHandler() instanceof FatalErrorHandler lastResort) {
-            byte[] line = lastResort.lineOf(thrown);
+        if (Thread.getDefaultUncaughtExceptionHandler() instanceof FatalErrorHandler handler) {
+            byte[] line = handler.lineOf(thrown);
             if (line != null) {
-                lastResort.endWith(line);
+                handler.endWith(line);
             }
         }
     }
@@ -68,10 +67,7 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
         LOG.error("the thread {} ended by an exception", thread.getName(), thrown);
     }
 
-    /**
-     * Goes all the way but the last step: Java loads and links a class when it is used first, and in an exhausted heap
-     * it cannot.
-     */
+    /** Runs the exit path except for the halt, because Java cannot load or link classes once the heap is exhausted. */
     private void rehearse() {
         for (Error each : List.of(new OutOfMemoryError(), new StackOverflowError(), new InternalError())) {
             lineOf(each);

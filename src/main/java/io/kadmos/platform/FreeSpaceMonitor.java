@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the volume of a database has room for it to grow. It has none above the high-water mark, nor where less is
- * free than the database needs to work: for its log, for its tables on their way from memory, and for merging tables,
- * which takes their place twice for a while. Without that reserve the database could not even delete. What was written
- * since the last look counts as well, so a burst does not slip through between two looks.
+ * Checks whether the volume has space for the database to grow. It has none above the high watermark, or if less is
+ * free than the database needs for its log, memtable flushes and compaction, which temporarily doubles the tables
+ * involved. Without that reserve the database could not even delete. Bytes written since the last check count too, so a
+ * burst cannot slip through between checks.
  *
- * <p>{@link #isShort} and {@link #written} are cheap and run on the loop; a look may block, and runs on an executor.
+ * <p>{@link #isShort} and {@link #written} are cheap and run on the loop; a check may block and runs on an executor.
  */
 final class FreeSpaceMonitor {
 
@@ -31,27 +31,27 @@ final class FreeSpaceMonitor {
     private final double share;
     private final RocksStore store;
     private final Executor executor;
-    private long lookedNanos;
+    private long checkedNanos;
     private long writtenBytes;
     /** When deleted values may be looked for again; of the executor's thread. */
     private long reclaimAtNanos = System.nanoTime();
-    private volatile Look latest = new Look(0, Long.MAX_VALUE);
+    private volatile Check latest = new Check(0, Long.MAX_VALUE);
 
     /**
-     * What a look found.
+     * The result of a check.
      *
-     * @param writtenBytes how much had been written when it began
-     * @param freeBytes how much more may be written
+     * @param writtenBytes the bytes written before the check began
+     * @param freeBytes the bytes that may still be written
      */
-    private record Look(long writtenBytes, long freeBytes) {}
+    private record Check(long writtenBytes, long freeBytes) {}
 
-    /** The room for a database on the volume of its directory, up to a share of the volume. */
+    /** Monitors the volume of a directory, of which at most the given share may be used. */
     FreeSpaceMonitor(Path path, double share, RocksStore store, Executor executor) {
         this.path = path;
         this.share = share;
         this.store = store;
         this.executor = executor;
-        this.lookedNanos = System.nanoTime() - INTERVAL.toNanos();
+        this.checkedNanos = System.nanoTime() - INTERVAL.toNanos();
     }
 
     /** Takes note of what is on its way to the disk. */
@@ -59,26 +59,26 @@ final class FreeSpaceMonitor {
         writtenBytes += bytes;
     }
 
-    /** Whether the database should not grow; starts another look when one is due. */
+    /** Whether the database must not grow. Starts another check when one is due. */
     boolean isShort() {
         long now = System.nanoTime();
         long since = (writtenBytes - latest.writtenBytes()) * COPIES;
-        boolean isDue = now - lookedNanos >= INTERVAL.toNanos()
-                || (since > latest.freeBytes() / 4 && now - lookedNanos >= INTERVAL.toNanos() / 50);
+        boolean isDue = now - checkedNanos >= INTERVAL.toNanos()
+                || (since > latest.freeBytes() / 4 && now - checkedNanos >= INTERVAL.toNanos() / 50);
         if (isDue) {
-            lookedNanos = now;
+            checkedNanos = now;
             long before = writtenBytes;
-            executor.execute(() -> look(before));
+            executor.execute(() -> check(before));
         }
         return since >= latest.freeBytes();
     }
 
-    private void look(long before) {
+    private void check(long before) {
         try {
             FileStore volume = Files.getFileStore(path);
             long usable = volume.getUsableSpace();
             long aboveMark = (long) (volume.getTotalSpace() * (1 - share));
-            latest = new Look(before, Math.max(0, usable - Math.max(aboveMark, store.workingBytes())));
+            latest = new Check(before, Math.max(0, usable - Math.max(aboveMark, store.workingBytes())));
             if (latest.freeBytes() == 0 && System.nanoTime() - reclaimAtNanos >= 0) {
                 long began = System.nanoTime();
                 store.reclaim();
@@ -86,7 +86,7 @@ final class FreeSpaceMonitor {
                 reclaimAtNanos = ended + RECLAIM_REST * (ended - began);
             }
         } catch (IOException e) {
-            LOG.warn("cannot tell how full the volume of {} is: {}", path, e.getMessage());
+            LOG.warn("cannot determine the free space on the volume of {}: {}", path, e.getMessage());
         }
     }
 }

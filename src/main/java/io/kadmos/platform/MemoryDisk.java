@@ -11,9 +11,9 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * A disk in memory, empty at every start, for trials. It is full when its entries take the bytes that they may: no
- * write of a client makes it grow then. What peers hand over may exceed that a little, up to a quarter, above which the
- * disk is behind. On the event loop alone, but for {@link #bytes}.
+ * An in-memory disk for trials, empty at every start. At its size limit it is full, and client writes cannot grow it.
+ * Data from peers may exceed the limit by a quarter, above which the disk applies backpressure. Event loop only, except
+ * for {@link #bytes}.
  */
 public final class MemoryDisk implements Disk {
 

@@ -19,10 +19,9 @@ import java.util.regex.Pattern;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * The secret that a node without a configured one draws for itself, so that no stranger can speak to it: 256 random
- * bits in a file that only the user of the process may read (mode 0600). The file has this mode from the moment at
- * which it exists, and is whole or not there after a crash. Every failure is a {@link StorageException} of one line,
- * without the secret. Blocks; not for the event loop.
+ * The secret that a node generates if none is configured, so that it accepts no unauthenticated peer: 256 random bits
+ * in a file with mode 0600. The file is created atomically with that mode. Every failure is a one-line
+ * {@link StorageException} that omits the secret. Blocks; not for the event loop.
  */
 public final class OwnSecret {
 
@@ -34,7 +33,7 @@ public final class OwnSecret {
 
     private OwnSecret() {}
 
-    /** The secret in a directory; drawn and made durable, with the directory, if there is none yet. */
+    /** Returns the secret in a directory, first generating and durably storing it if there is none. */
     public static String of(Path directory, RandomGenerator random) {
         Path file = directory.resolve(FILE);
         try {
@@ -54,7 +53,7 @@ public final class OwnSecret {
         return Files.exists(directory.resolve(FILE));
     }
 
-    /** A secret that is kept nowhere. */
+    /** Generates a secret without storing it. */
     public static String draw(RandomGenerator random) {
         byte[] secret = new byte[BYTES];
         random.nextBytes(secret);
@@ -68,7 +67,7 @@ public final class OwnSecret {
         String text = Files.size(file) > 4 * BYTES ? "" : Files.readString(file, StandardCharsets.ISO_8859_1).strip();
         if (!TEXT.matcher(text).matches()) {
             throw new StorageException("the secret of this node in " + file.toAbsolutePath().normalize()
-                    + " is damaged: remove the file, and the node draws another one");
+                    + " is damaged: remove the file, and the node generates a new secret");
         }
         return text;
     }

@@ -20,16 +20,26 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * A disk over RocksDB with group commit.
+ * A {@link Disk} on RocksDB, with group commit.
  *
- * <p>A batch goes to the one {@link DiskWriter}, which writes all batches that wait with one synchronisation. Until a
- * batch is durable its edits also stand in an overlay on the loop, where a get finds them. A get that neither the
- * overlay nor RocksDB's memory can answer goes to a reading thread: it need not wait for a synchronisation, because
- * what is on its way to the disk was in the overlay. A scan queues behind the batches instead of being merged with
- * them: scans are rare, and no read or write of a key waits for one.
+ * <p>The problem: a node runs on one event loop, which must never block, but RocksDB blocks on every fsync and cache
+ * miss. A replica may respond only after its write is durable, so one fsync per write would also cap throughput at the
+ * disk's fsync rate.
  *
- * <p>All methods are called on the loop but {@link #open}, {@link #bytes} and {@link #close}. The queue has a
- * bound in bytes, above which the disk is behind: a disk may take batches more slowly than peers and clients send them.
+ * <p>The approach: {@link #write} queues the batch for the single {@link DiskWriter} thread, which commits all waiting
+ * batches in order with one fsync and reports them to the loop in one task. Groups grow with the load, without a timer.
+ *
+ * <p>The complication is that a read must see every earlier write, including those that are still queued. Until a batch
+ * is durable, its entries are therefore also kept in an overlay that only the loop touches. A get tries the overlay,
+ * then RocksDB's memory, and only then a reader thread. That thread need not wait for an fsync, because any earlier
+ * write of the key that was still queued would have been in the overlay. When a batch becomes durable, an overlay entry
+ * is removed only if no newer write has replaced it. A scan is not merged with the overlay. It queues behind the
+ * batches on the writer thread, which is acceptable because scans are rare and limited in size.
+ *
+ * <p>Peers and clients can send data faster than the disk accepts it. The queue never rejects a batch. Instead,
+ * {@link #isBehind} reports that the queue exceeds its limit in bytes, and callers apply backpressure.
+ *
+ * <p>All methods except {@link #open}, {@link #bytes} and {@link #close} must be called on the loop.
  */
 public final class RocksDisk implements Disk, AutoCloseable {
 
@@ -44,8 +54,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final RocksStore store;
     private final DiskWriter writer;
     private final ExecutorService readers;
-    private final ExecutorService upkeep;
-    private final FreeSpaceMonitor room;
+    private final ExecutorService maintenance;
+    private final FreeSpaceMonitor freeSpace;
     private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
     /** Values that were read and that the loop has not taken yet. */
     private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
@@ -58,8 +68,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
         this.writer = writer;
         this.queueBytes = settings.queueBytes();
         this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
-        this.upkeep = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("disk-upkeep").factory());
-        this.room = new FreeSpaceMonitor(database, settings.highWatermark(), store, upkeep);
+        this.maintenance = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("disk-upkeep").factory());
+        this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, maintenance);
     }
 
     /**
@@ -88,7 +98,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     public void write(List<Edit> batch, Runnable durable) {
         int bytes = bytes(batch);
         pendingBytes += bytes;
-        room.written(bytes);
+        freeSpace.written(bytes);
         batch.forEach(edit -> pending.put(edit.key(), edit));
         writer.write(batch, () -> {
             pendingBytes -= bytes;
@@ -98,24 +108,24 @@ public final class RocksDisk implements Disk, AutoCloseable {
     }
 
     @Override
-    public void get(byte[] key, Consumer<Reading> answer) {
+    public void get(byte[] key, Consumer<Reading> callback) {
         Edit edit = pending.get(key);
         if (edit != null) {
-            answer.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
+            callback.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
             return;
         }
-        store.readFromMemory(key).ifPresentOrElse(answer, () -> readers.execute(() -> {
+        store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
             handedOver.acquireUninterruptibly();
             Reading reading = store.read(key);
             loop.execute(() -> {
                 handedOver.release();
-                answer.accept(reading);
+                callback.accept(reading);
             });
         }));
     }
 
     @Override
-    public void getAll(List<byte[]> keys, Consumer<List<Reading>> answer) {
+    public void getAll(List<byte[]> keys, Consumer<List<Reading>> callback) {
         Map<Integer, Reading> known = new HashMap<>();
         for (int i = 0; i < keys.size() && !pending.isEmpty(); i++) {
             Edit edit = pending.get(keys.get(i));
@@ -126,29 +136,29 @@ public final class RocksDisk implements Disk, AutoCloseable {
         readers.execute(() -> {
             List<Reading> readings = store.readAll(keys);
             known.forEach(readings::set);
-            loop.execute(() -> answer.accept(readings));
+            loop.execute(() -> callback.accept(readings));
         });
     }
 
     @Override
-    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
         writer.inOrder(() -> {
             Scanned scanned = store.scan(from, to, bounds);
-            loop.execute(() -> answer.accept(scanned));
+            loop.execute(() -> callback.accept(scanned));
         });
     }
 
     @Override
-    public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+    public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
         writer.inOrder(() -> {
             Scanned salvaged = store.salvage(from, to, bounds);
-            loop.execute(() -> answer.accept(salvaged));
+            loop.execute(() -> callback.accept(salvaged));
         });
     }
 
     @Override
     public boolean isFull() {
-        return room.isShort() || writer.isOutOfSpace();
+        return freeSpace.isShort() || writer.isOutOfSpace();
     }
 
     @Override
@@ -172,7 +182,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     @Override
     public void close() {
         readers.close();
-        upkeep.close();
+        maintenance.close();
         if (writer.close(CLOSE_TIMEOUT)) {
             store.close();
         } else {

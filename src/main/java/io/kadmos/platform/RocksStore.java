@@ -176,16 +176,16 @@ final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * How many bytes must be free for the database to work: for its log and its tables on their way from memory, and
-     * for merging tables, which needs the place of the new ones beside that of the old ones.
+     * The free space that the database needs for its log, memtable flushes and compaction, which writes new tables
+     * before it deletes the old ones.
      */
     long workingBytes() {
         return LOG_BYTES + Math.min(bytes, MERGED_TABLES * tableBytes + LOG_BYTES);
     }
 
     /**
-     * Merges all tables, so that deleted and replaced values give their place back at once. A large database does
-     * nothing here: it merges tables all the time. Nor does one with {@link DamagedTables}.
+     * Compacts all tables to reclaim the space of deleted and overwritten values now. Does nothing for a large
+     * database, which compacts continuously, or for one with {@link DamagedTables}.
      */
     void reclaim() {
         if (bytes > MAX_RECLAIMED_BYTES || options.disableAutoCompactions()) {
@@ -194,7 +194,7 @@ final class RocksStore implements AutoCloseable {
         try {
             database.compactRange();
         } catch (RocksDBException e) {
-            LOG.warn("cannot give back the place of deleted values yet: {}", describe(e));
+            LOG.warn("cannot reclaim disk space from deleted values yet: {}", describe(e));
         }
     }
 
@@ -205,9 +205,9 @@ final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * What memory alone holds about a key; empty if the disk must be read. To say so, RocksDB's get throws, which takes
-     * longer than to look. Its keyMayExist does not, but it takes a damaged block for absence, of which get decides,
-     * and an index that is not in memory for an empty value, of which the disk does.
+     * Reads a key from memory only; empty if the disk must be read. RocksDB's get signals that case with an exception,
+     * which costs more than the lookup. keyMayExist does not throw, but it reports a corrupt block as absent (so get
+     * confirms absence) and an uncached index as an empty value (so the disk confirms that).
      */
     Optional<Reading> readFromMemory(byte[] key) {
         Holder<byte[]> value = new Holder<>();

@@ -14,9 +14,9 @@ import org.rocksdb.RocksIterator;
 import io.kadmos.dht.runtime.Disk.Entry;
 
 /**
- * What can still be read of a range with damaged blocks. An iterator reads keys without their checksum, and each value
- * is read again with it: a damaged one is told as empty. Where the iterator finds no more keys, the range goes on with
- * the next sound block. Keys of damaged blocks may be missing, or be other ones. One thread at a time.
+ * Reads what is still readable in a range with corrupt blocks. An iterator reads the keys without verifying checksums,
+ * and each value is read again with verification; a corrupt value is returned as empty. When the iterator finds no more
+ * keys, the scan resumes at the next intact block. Keys in corrupt blocks may be missing or altered. Not thread-safe.
  */
 final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
 
@@ -77,12 +77,12 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
 
     private boolean isWithin() {
         if (!isNameWithin()) {
-            byte[] behind = Arrays.copyOf(last, last.length + 1);
-            byte[] sound = isReadableAt(behind) ? behind : nextSound();
+            byte[] after = Arrays.copyOf(last, last.length + 1);
+            byte[] intact = isReadableAt(after) ? after : nextIntact();
             // An iterator that has met damage may not find what is sound any more.
             names.close();
             names = database.newIterator(unverified);
-            names.seek(sound);
+            names.seek(intact);
         }
         return isNameWithin();
     }
@@ -92,24 +92,24 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
         return names.isValid() && Arrays.compareUnsigned(names.key(), to) < 0;
     }
 
-    /** The least key behind the last one at which the database can be read: found in ever longer steps, then back. */
-    private byte[] nextSound() {
+    /** Finds the first readable key after the last key, by exponential and then binary search. */
+    private byte[] nextIntact() {
         BigInteger damaged = new BigInteger(1, Arrays.copyOf(last, WIDTH));
         BigInteger step = BigInteger.ONE;
         while (!isReadableAt(key(damaged.add(step)))) {
             damaged = damaged.add(step);
             step = step.shiftLeft(1);
         }
-        BigInteger sound = damaged.add(step);
-        while (sound.subtract(damaged).bitLength() > 1) {
-            BigInteger middle = damaged.add(sound).shiftRight(1);
+        BigInteger intact = damaged.add(step);
+        while (intact.subtract(damaged).bitLength() > 1) {
+            BigInteger middle = damaged.add(intact).shiftRight(1);
             if (isReadableAt(key(middle))) {
-                sound = middle;
+                intact = middle;
             } else {
                 damaged = middle;
             }
         }
-        return key(sound);
+        return key(intact);
     }
 
     /** The key of a number; the end of the range for all behind it. */
@@ -126,9 +126,9 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
         if (Arrays.compareUnsigned(key, to) >= 0) {
             return true;
         }
-        try (RocksIterator sound = database.newIterator()) {
-            sound.seek(key);
-            sound.status();
+        try (RocksIterator intact = database.newIterator()) {
+            intact.seek(key);
+            intact.status();
             return true;
         } catch (RocksDBException _) { // a damaged block, which the caller skips
             return false;
