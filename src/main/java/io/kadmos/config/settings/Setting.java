@@ -57,7 +57,7 @@ public final class Setting {
     /** Formats a duration in the largest unit that represents it exactly. */
     private static String format(Duration duration) {
         ChronoUnit unit = Stream.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)
-                .filter(each -> duration.getNano() == 0 && duration.toSeconds() % each.getDuration().toSeconds() == 0)
+                .filter(each -> duration.truncatedTo(each).equals(duration))
                 .findFirst().orElse(ChronoUnit.MILLIS);
         return DurationStyle.SIMPLE.print(duration, duration.isZero() ? ChronoUnit.SECONDS : unit);
     }
