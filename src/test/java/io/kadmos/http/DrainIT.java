@@ -11,7 +11,7 @@ final class DrainIT {
 
     private static final String NOT_ASKED = "{\"state\":\"idle\",\"slots\":{\"total\":0,\"moved\":0,\"endangered\":0},"
             + "\"underReplicated\":0,\"readBack\":{\"confirmed\":0,\"missing\":0},"
-            + "\"detail\":\"this node was not asked to leave\"}";
+            + "\"detail\":\"this node is not draining\"}";
     private static final String BEGUN = "{\"state\":\"draining\","
             + "\"slots\":{\"total\":4096,\"moved\":0,\"endangered\":4096},"
             + "\"underReplicated\":0,\"readBack\":{\"confirmed\":0,\"missing\":0},"

@@ -54,6 +54,6 @@ final class DrainBesideDeadNodeIT {
                 .post("/cluster/nodes/" + listed.get("id").asString() + "/give-up?confirm=" + clusterId, "");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         assertThat(answer.body()).contains(listed.get("disk").asString(), "\"preview\":false");
-        assertThat(gateway.output()).contains("An operator gave up a disk for good");
+        assertThat(gateway.output()).contains("an operator force-removed a disk");
     }
 }

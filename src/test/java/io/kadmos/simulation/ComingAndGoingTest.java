@@ -194,7 +194,7 @@ class ComingAndGoingTest {
         writeUntil(() -> leaver.hasDeparted() && isAllAtHome());
         assertThat(last).singleElement().satisfies(status -> {
             assertThat(status.readBack().missing()).isOne();
-            assertThat(status.detail()).contains("1 that were never acknowledged stay on its disk");
+            assertThat(status.detail()).contains("1 were not found on the new replicas");
         });
         assertThat(scenario.cluster().durable(leaver, Key.of(straggler))).isPresent();
 

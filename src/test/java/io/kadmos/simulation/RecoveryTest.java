@@ -185,7 +185,7 @@ class RecoveryTest {
     void nothingIsDoneWhileANodeIsSilentThatTheOrderDoesNotName() {
         Scenario scenario = writtenBy(5, 3);
         lose(scenario, 1, 2);
-        assertThat(refusal(scenario, 0, orderToActWithout(scenario, 1))).contains("node-2", "is silent");
+        assertThat(refusal(scenario, 0, orderToActWithout(scenario, 1))).contains("node-2", "does not respond");
         Report preview = report(scenario, 0, new RecoveryOrder(Set.of(), Intent.PREVIEW));
         assertThat(preview.losses()).isNotEmpty();
     }

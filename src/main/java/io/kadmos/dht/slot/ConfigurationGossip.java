@@ -19,10 +19,10 @@ import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.rpc.HandlerRegistry;
 
 /**
- * Spreads configurations: at every tick a node asks one random other node for newer ones (protocol.md C8, C10). The
- * question carries a digest of every group of neighbouring slots. The answer has only slots of groups whose digests
- * differ, at most {@link Request#MAX_BATCH}; if there are more, the node asks again. A question without an answer ends
- * after two seconds; the next tick asks another node. Event loop only.
+ * Spreads configurations: at every tick this node asks one random peer for newer ones (protocol.md C8, C10). The
+ * request carries a digest of each group of adjacent slots. The response contains only the slots of groups whose
+ * digests differ, at most {@link Request#MAX_BATCH}, and this node asks again if there are more. A request times out
+ * after two seconds, and the next tick asks another peer. Event loop only.
  */
 public final class ConfigurationGossip {
 
@@ -39,12 +39,12 @@ public final class ConfigurationGossip {
         this.rpc = rpc;
     }
 
-    /** Begins to answer the questions of other nodes. */
+    /** Registers the request handler. */
     public void register(HandlerRegistry server) {
         server.on(CompareConfigurations.class, (request, caller, answer) -> answer.accept(compare(request)));
     }
 
-    /** Begins to ask other nodes; ends with the loop. */
+    /** Starts gossiping, until the loop ends. */
     public void start() {
         context.loop().schedule(context.settings().tick(), () -> {
             List<Contact> contacts = others.get();
@@ -56,15 +56,15 @@ public final class ConfigurationGossip {
     }
 
     /**
-     * Asks one node for newer configurations. Runs {@code compared} once, when this node has taken everything that the
-     * other one knows better, or a whole batch had no news; never if the other node does not answer.
+     * Asks one node for newer configurations. Runs {@code compared} once, when this node has learned all newer ones or
+     * a whole batch had nothing new. It never runs if the peer does not respond.
      */
     public void ask(Contact contact, Runnable compared) {
         CompareConfigurations question = new CompareConfigurations(digests());
         rpc.call(contact, question, Call.within(CALL_TIMEOUT), result -> {
             if (result instanceof CallResult.Answered(Response.Successions(var transitions, var more), _)) {
                 context.table().learn(transitions, () -> {});
-                if (more && !digests().equals(question.digests())) { // news, also if another answer brought it first
+                if (more && !digests().equals(question.digests())) { // progress, even if another response delivered it first
                     ask(contact, compared);
                 } else {
                     compared.run();
@@ -94,7 +94,7 @@ public final class ConfigurationGossip {
         return Math.max(1, context.table().space().count() / CompareConfigurations.MAX_GROUPS);
     }
 
-    /** Without the slots in their first epoch: every node knows that epoch from the formation. */
+    /** Leaves out slots in their first epoch, which every node derives from the bootstrap record. */
     private List<SlotTransition> transitions(int group) {
         List<SlotTransition> known = new ArrayList<>();
         for (int i = 0; i < slotsPerGroup(); i++) {

@@ -10,47 +10,52 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 
 /**
- * Whether the members of a slot may rely on what is on this node's disk (protocol.md B1, B3, B5, B6). A disk may have
- * been put back to an earlier state, because an operator restored a snapshot or because its log lost the end. Then this
- * node has forgotten promises and acceptances, and cannot notice it itself. The other members can.
+ * Decides whether the members of a slot may rely on this node's disk (protocol.md B1, B3, B5, B6).
  *
- * <p>So after a start the disk is believed for a slot only when a quorum of its members has confirmed it. A member
- * confirms if it has never seen more edits of this disk than the disk had at the start. This node counts as one of the
- * quorum. One member that has seen more edits contradicts the disk until the process ends, however many others confirm.
+ * <p>
+ * A disk can be rolled back to an earlier state, for example when an operator restores a snapshot. This node has then
+ * forgotten promises and acceptances, and would vote against its own earlier votes. It cannot detect that by itself,
+ * but the other members can, because they remember its write count.
  *
- * <p>It is not believed either when another living process has it, or a copy of it (protocol.md B8).
+ * <p>
+ * After a start, the disk is therefore trusted for a slot only once a quorum of the slot's members has verified it. A
+ * member verifies the disk if it has never seen a write count above the one at this start. This node counts towards the
+ * quorum. A single member that has seen a higher count marks the disk as rolled back until the process exits, however
+ * many others have verified it.
  *
- * <p>No other member can contradict a configuration of which this node is the only member. There the disk is believed
- * only after {@link #believeAlone}. Pure.
+ * <p>
+ * There are two complications. The disk is not trusted while another live process uses it or a copy of it
+ * (protocol.md B8). And if this node is the only member of a slot, nobody can verify the disk, so it is trusted there
+ * only after {@link #trustAsSoleReplica}. This class does no I/O.
  */
 public final class DiskTrust {
 
     private final Member self;
     private final long startedWith;
-    /** Only nodes that became members of a slot of this node. Asked for membership only, never iterated. */
+    /** Contains only nodes that have shared a slot with this node. Never iterated. */
     private final Set<Member> confirmedBy = new HashSet<>();
-    /** Newcomers that need not confirm, but may contradict. Asked for membership only, never iterated. */
+    /** Joining replicas that need not verify the disk, but may still report a rollback. Never iterated. */
     private final Set<Member> excused = new HashSet<>();
     private boolean isRolledBack;
     private @Nullable String rival;
-    private boolean isBelievedAlone;
+    private boolean isTrustedAsSoleReplica;
     private long revision;
 
     /**
-     * Trust in the disk of this member, which no other member has confirmed yet.
+     * A disk that no other member has verified yet.
      *
-     * @param startedWith the number of durable edits that the disk had before this node wrote anything unconfirmed
+     * @param startedWith the disk's write count before this node wrote anything unverified
      */
     public DiskTrust(Member self, long startedWith) {
         this.self = self;
         this.startedWith = startedWith;
     }
 
-    /** Whether a quorum of a configuration has confirmed the disk and no member has contradicted it. */
+    /** Whether a quorum of a configuration has verified the disk, and no member has reported a rollback. */
     public boolean covers(Configuration configuration) {
         boolean isAlone = configuration.members().size() == 1;
         boolean isPair = configuration.members().size() == 2;
-        return !isContradicted() && (isBelievedAlone || !isAlone)
+        return !isContradicted() && (isTrustedAsSoleReplica || !isAlone)
                 && Votes.cast(configuration, member -> isConfirmedBy(member) || (isPair && excused.contains(member)))
                         .isWon();
     }
@@ -60,40 +65,40 @@ public final class DiskTrust {
         return revision;
     }
 
-    /** Whether a member has seen more edits than the disk started with. */
+    /** Whether a member has seen a higher write count than the disk had at the start. */
     public boolean isRolledBack() {
         return isRolledBack;
     }
 
-    /** Where another process is that has the same disk, or a copy of it, if one took this one's place. */
+    /** The address of the process that has replaced this one with the same disk or a copy, if there is one. */
     public Optional<String> rival() {
         return Optional.ofNullable(rival);
     }
 
-    /** Whether the disk is believed for no slot at all, until the process ends. */
+    /** Whether the disk is untrusted for all slots until the process exits. */
     public boolean isContradicted() {
         return isRolledBack || rival != null;
     }
 
-    /** Another living process has the same disk, or a copy of it. */
+    /** Records that another live process uses the same disk or a copy of it. */
     public void contested(String by) {
         revision++;
         rival = by;
     }
 
-    /** The number of durable edits that the disk started with. */
+    /** The disk's write count at the start. */
     public long startedWith() {
         return startedWith;
     }
 
-    /** Whether a member has confirmed the disk. This node itself always confirms it. */
+    /** Whether a member has verified the disk. This node always verifies its own. */
     public boolean isConfirmedBy(Member member) {
         return member.equals(self) || confirmedBy.contains(member);
     }
 
     /**
-     * Does not wait for this newcomer in a configuration of two, where nobody else could confirm if it is lost
-     * (protocol.md B1, C11). It is asked all the same.
+     * Stops waiting for a joining replica in a configuration of two members, where nobody else could verify the disk if
+     * that replica were lost (protocol.md B1, C11). The replica is still asked.
      */
     public void excuse(Member newcomer) {
         revision++;
@@ -101,15 +106,15 @@ public final class DiskTrust {
     }
 
     /**
-     * Believes the disk also for slots of which this node is the only member. The caller has asked other nodes, or none
-     * answered in time.
+     * Trusts the disk for slots of which this node is the only member. The caller has asked other nodes for newer
+     * configurations, or none responded in time.
      */
-    public void believeAlone() {
+    public void trustAsSoleReplica() {
         revision++;
-        isBelievedAlone = true;
+        isTrustedAsSoleReplica = true;
     }
 
-    /** A member has seen this many edits of the disk, those of the present start not counted. */
+    /** Records the highest write count that a member has seen of the disk. */
     public void seen(Member by, long edits) {
         revision++;
         if (edits > startedWith) {

@@ -8,8 +8,8 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 
 /**
- * The slots whose gate is open at one moment, each in its epoch (protocol.md C3). A node speaks for them when it lists
- * keys or tells changes (protocol.md R21, R22). Immutable.
+ * The slots that this node serves at one moment, each with its epoch (protocol.md C3). Listings and change feeds of
+ * this node cover exactly these slots (protocol.md R21, R22). Immutable.
  */
 public final class OpenSlots {
 
@@ -28,12 +28,12 @@ public final class OpenSlots {
         return epochs;
     }
 
-    /** One number for all of them: {@link SlotDigest#of}. */
+    /** A digest of all these slots and epochs; see {@link SlotDigest#of}. */
     public long digest() {
         return digest;
     }
 
-    /** Whether a slot is among them. */
+    /** Whether a slot is included. */
     public boolean contains(Slot slot) {
         return slots.get(slot.index());
     }

@@ -15,8 +15,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 
 /**
- * Who serves what: the slots of each member and their epochs, by the newest configurations that a node knows.
- * Immutable.
+ * The slots and epochs that each member serves, according to the newest configurations that a node knows. Immutable.
  */
 public final class Roster {
 
@@ -30,10 +29,10 @@ public final class Roster {
     }
 
     /**
-     * What one member serves.
+     * The slots of one member.
      *
-     * @param epochs of its slots
-     * @param digest one number for all of them: {@link SlotDigest#of}
+     * @param epochs the epoch of each slot
+     * @param digest a digest of all slots and epochs; see {@link SlotDigest#of}
      */
     public record Duty(Member member, Map<Slot, Integer> epochs, long digest) {
 
@@ -62,12 +61,12 @@ public final class Roster {
         return epochs;
     }
 
-    /** What each node serves. Where it had another disk before, that member may still have a duty of its own. */
+    /** The slots of each node. An earlier disk of the same node may still have its own entry in {@link #duties}. */
     public Map<Id, Duty> ofNodes() {
         return ofNodes;
     }
 
-    /** What each member serves. */
+    /** The slots of each member. */
     public Collection<Duty> duties() {
         return duties.values();
     }

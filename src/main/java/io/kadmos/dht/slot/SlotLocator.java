@@ -15,15 +15,15 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.rpc.HandlerRegistry;
 
 /**
- * Finds a newer configuration of a slot when the members that this node knows do not answer. It runs a lookup towards
- * the slot's point; each node on the way tells the newest succession that it knows (protocol.md §11). At most one
- * lookup runs for a slot at a time. Event loop only.
+ * Finds a newer configuration of a slot when its known members do not respond. It runs a lookup towards the slot's
+ * position, and each node on the way returns the newest configuration that it knows (protocol.md §11). At most one
+ * lookup per slot runs at a time. Event loop only.
  */
 public final class SlotLocator {
 
     private final SlotTable table;
     private final Membership membership;
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Slot> underWay = new HashSet<>();
 
     /** A locator that uses the lookups of this node. */
@@ -32,12 +32,12 @@ public final class SlotLocator {
         this.membership = membership;
     }
 
-    /** Begins to answer the questions of other nodes. */
+    /** Registers the request handler. */
     public void register(HandlerRegistry server) {
         server.on(FindSlot.class, (request, caller, answer) -> answer.accept(find(request.slot())));
     }
 
-    /** Starts a lookup of a slot, unless one runs. If it finds a newer succession, the table takes it. */
+    /** Starts a lookup of a slot unless one is running. A newer configuration goes into the slot table. */
     public void locate(Slot slot) {
         if (underWay.add(slot)) {
             ConfigurationQuestion question = new ConfigurationQuestion(slot, table.space().point(slot));

@@ -3,17 +3,15 @@ package io.kadmos.dht.slot;
 import java.time.Duration;
 
 /**
- * The intervals and bounds by which slots change their members. A simulation shortens them. All intervals are positive.
+ * The intervals and limits of reconfigurations. Simulations use shorter ones. All intervals are positive.
  *
  * @param tick how often a node checks whether its slots should have other members
- * @param replaceAfter how long a member may not serve before another node takes its place, all its outages added up:
- *     longer than a restart (protocol.md C9)
- * @param retireAfter how long a replica that is not a member any more keeps its rows for next members that do not
- *     answer (protocol.md T10)
- * @param forgetAfter how long a slot must have been active before it drops the tombstones of older epochs; retries of
- *     deletes are recognised for that long (protocol.md G1)
- * @param tombstoneLimit a slot with more tombstones than this begins a new epoch, which drops them (protocol.md G4)
- * @param renewAfter a slot with any tombstone begins a new epoch after this time (protocol.md G4)
+ * @param replaceAfter the cumulative downtime after which a member is replaced; longer than a restart (protocol.md C9)
+ * @param retireAfter how long a former member keeps its rows for new members that do not respond (protocol.md T10)
+ * @param forgetAfter how long a slot must be active before it drops the tombstones of older epochs; retries of deletes
+ *     are recognised for this long (protocol.md G1)
+ * @param tombstoneLimit a slot with more tombstones starts a new epoch in order to drop them (protocol.md G4)
+ * @param renewAfter a slot with any tombstone starts a new epoch after this time (protocol.md G4)
  */
 public record SlotSettings(Duration tick, Duration replaceAfter, Duration retireAfter, Duration forgetAfter,
         int tombstoneLimit, Duration renewAfter) {
@@ -30,7 +28,7 @@ public record SlotSettings(Duration tick, Duration replaceAfter, Duration retire
         }
     }
 
-    /** The same settings, except how long a member may be silent. */
+    /** The same settings with another {@code replaceAfter}. */
     public SlotSettings replacingAfter(Duration silence) {
         return new SlotSettings(tick, silence, retireAfter, forgetAfter, tombstoneLimit, renewAfter);
     }

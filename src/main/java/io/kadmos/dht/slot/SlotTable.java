@@ -35,11 +35,19 @@ import io.kadmos.dht.storage.SlotStates.Loaded;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * The newest state that this node knows of every slot, and the gate that every message about a row must pass
- * (protocol.md C3, C5, C8). Only a replica that is active in exactly the epoch of the message, and whose disk is
- * believed, lets it pass. A gateway with a stale state does no harm: a member refuses its message and tells it the
- * newer succession. A step that closes the gate takes effect at once; a step that opens it takes effect when it is
- * durable. Event loop only.
+ * The newest known state of every slot, and the epoch check that every request about a row must pass (protocol.md C3,
+ * C5, C8).
+ *
+ * <p>
+ * Two configurations of one slot must never serve at the same time. So a request passes only if this replica is active
+ * in exactly the request's epoch and its disk is trusted. A gateway with a stale configuration is therefore harmless:
+ * the member rejects the request and returns the newer configuration.
+ *
+ * <p>
+ * The state must also survive a crash, which makes the two directions asymmetric. A change that stops a replica from
+ * serving takes effect at once, and becomes durable later. A change that lets it serve takes effect only when it is
+ * durable. The disk writes in order, so the state after a crash never allows more than other nodes were told. Event
+ * loop only.
  */
 public final class SlotTable {
 
@@ -47,24 +55,24 @@ public final class SlotTable {
     private final SlotStates storage;
     private final Rows rows;
     private final DiskTrust trust;
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Slot> activating = new HashSet<>();
     private Consumer<Slot> listener = slot -> {};
     private SlotSpace space = SlotSpace.DEFAULT;
     private SlotState[] states = new SlotState[0];
-    /** Counted anew when a configuration may have changed. */
+    /** Cached; cleared when a configuration may have changed. */
     private OptionalInt others = OptionalInt.empty();
     private @Nullable Roster roster;
     private @Nullable Map<Configuration, Integer> slotCounts;
     private @Nullable List<Slot> foreign;
-    /** Null when a state has changed since. */
+    /** Cached; null after a state has changed. */
     private @Nullable List<Slot> moving;
-    /** Null when a state has changed since. It holds for one revision of the trust only. */
+    /** Cached; null after a state has changed. Valid for one revision of the disk's trust. */
     private @Nullable OpenSlots open;
     private long openAtRevision;
     private Map<Slot, SlotState> durable = Map.of();
 
-    /** A table without any state, of a node that is this member in the slots that name it. */
+    /** An empty table for the node that is this member. */
     public SlotTable(Member self, SlotStates storage, Rows rows, DiskTrust trust) {
         this.self = self;
         this.storage = storage;
@@ -93,7 +101,7 @@ public final class SlotTable {
         });
     }
 
-    /** Takes the configurations of epoch 1 for all slots of which no newer state is durable (protocol.md F8). */
+    /** Uses the configurations of epoch 1 for all slots that have no newer durable state (protocol.md F8). */
     public void adopt(Formation formation) {
         space = formation.slots();
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
@@ -108,7 +116,7 @@ public final class SlotTable {
         return self;
     }
 
-    /** Whether the disk of this node is believed. */
+    /** Whether this node's disk is trusted. */
     public DiskTrust trust() {
         return trust;
     }
@@ -138,7 +146,7 @@ public final class SlotTable {
         return Arrays.stream(states).map(SlotState::current).toList();
     }
 
-    /** How many slots have a newest configuration that matches. Many slots share one, which is looked at once. */
+    /** Counts the slots whose newest configuration matches. Each distinct configuration is tested once. */
     public int count(Predicate<Configuration> holds) {
         if (slotCounts == null) {
             slotCounts = Arrays.stream(states).collect(Collectors.toMap(SlotState::current, _ -> 1, Integer::sum));
@@ -178,7 +186,7 @@ public final class SlotTable {
         return which(SlotState::isActive);
     }
 
-    /** All slots whose gate is open. The table looks at them anew only when something has changed. */
+    /** All slots that pass the epoch check. The result is cached until something changes. */
     public OpenSlots open() {
         if (open == null || openAtRevision != trust.revision()) {
             open = passing(served().stream().map(slot -> new SlotEpoch(slot, states[slot.index()].current().epoch())));
@@ -187,7 +195,7 @@ public final class SlotTable {
         return open;
     }
 
-    /** Those of some slots whose gate is still open, in the same epoch. */
+    /** The slots of an earlier result that still pass the epoch check in the same epoch. */
     public OpenSlots stillOpen(OpenSlots before) {
         return before.equals(open()) ? before : passing(before.epochs().stream());
     }
@@ -202,7 +210,7 @@ public final class SlotTable {
                 .toList();
     }
 
-    /** All slots of which this node is no member, ascending. */
+    /** All slots of which this node is not a member, ascending. */
     public List<Slot> foreign() {
         if (foreign == null) {
             foreign = which(state -> !state.current().contains(self));
@@ -210,7 +218,7 @@ public final class SlotTable {
         return foreign;
     }
 
-    /** All slots that this node hands over, takes over or has sealed without a known decision, ascending. */
+    /** All slots that this node is handing over or receiving, or has sealed without a known decision, ascending. */
     public List<Slot> moving() {
         if (moving == null) {
             moving = which(state -> state.isUndecided() || state.replica() == ReplicaState.SEALED
@@ -219,10 +227,7 @@ public final class SlotTable {
         return moving;
     }
 
-    /**
-     * Why this node refuses a message about the rows of a slot in an epoch; empty if the message may pass
-     * (protocol.md C3).
-     */
+    /** The reason to reject a request about a slot's rows in an epoch; empty if it may pass (protocol.md C3). */
     public Optional<Refusal> refusal(SlotEpoch where) {
         SlotState known = known(where.slot());
         if (known == null) {
@@ -235,13 +240,13 @@ public final class SlotTable {
         return mayPass ? Optional.empty() : Optional.of(new Response.NotActive());
     }
 
-    /** Takes a succession that another node told, if it is newer. The caller does not wait until it is durable. */
+    /** Applies a transition from another node if it is newer. The caller does not wait until it is durable. */
     public void learn(Slot slot, ConfigurationTransition newer) {
         learn(List.of(new SlotTransition(slot, newer)), () -> {});
     }
 
     /**
-     * Takes those successions that are newer than the known ones (protocol.md C8). Runs {@code whenDurable} when all of
+     * Applies the transitions that are newer than the known ones (protocol.md C8). Runs {@code whenDurable} when all of
      * them are durable (protocol.md C5).
      */
     public void learn(List<SlotTransition> told, Runnable whenDurable) {
@@ -256,8 +261,8 @@ public final class SlotTable {
     }
 
     /**
-     * Replaces states by ones that let no more messages pass than before; they take effect at once. Runs
-     * {@code whenDurable} when they, and all states before them, are durable (protocol.md C5).
+     * Replaces states at once. The new states must not let more requests pass than the old ones. Runs
+     * {@code whenDurable} when these and all earlier states are durable (protocol.md C5).
      */
     public void replace(Map<Slot, SlotState> news, Runnable whenDurable) {
         configurationsChanged();
@@ -267,11 +272,12 @@ public final class SlotTable {
     }
 
     /**
-     * Makes the replica of a slot active in its current epoch. The same batch erases the rows that the takeover did not
-     * confirm, so both happen or neither (protocol.md T5). The gate opens, and {@code active} runs, when the batch is
-     * durable.
+     * Activates a slot's replica in its current epoch. The same batch erases the rows that did not survive the state
+     * transfer, so both happen or neither does (protocol.md T5). The replica starts serving, and {@code active} runs,
+     * when the batch is durable.
      *
-     * <p>The activation waits for the disk twice, to load the rows and to write the batch. If the state of the slot
+     * <p>
+     * The activation waits for the disk twice, to load the rows and to write the batch. If the state of the slot
      * changes during either wait, the newer state wins, in memory and on the disk, and the replica stays inactive.
      */
     public void activate(Slot slot, ConfigurationTransition complete, Set<Key> obsolete, Runnable active) {
@@ -299,7 +305,7 @@ public final class SlotTable {
         listener.accept(slot);
     }
 
-    /** Whether the activation of a slot is on its way to the disk. */
+    /** Whether the activation of a slot is waiting for the disk. */
     public boolean isActivating(Slot slot) {
         return activating.contains(slot);
     }

@@ -18,8 +18,8 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
- * Which members of the new epochs of some slots are active (protocol.md T10). One question goes to every member; a
- * member that does not answer within two seconds counts as not active. Event loop only.
+ * Finds out which members of some slots' new epochs are active (protocol.md T10). It sends one request to each member,
+ * and a member that does not respond within two seconds counts as inactive. Event loop only.
  */
 public final class Successors {
 
@@ -33,21 +33,21 @@ public final class Successors {
     }
 
     /**
-     * Asks members about slots, at most {@link io.kadmos.dht.message.Request#MAX_BATCH}. Calls {@code answered} once,
-     * when every member has answered or its time is over. The question tells the members these successions, so a member
-     * that has not heard of one learns it.
+     * Asks members about at most {@link io.kadmos.dht.message.Request#MAX_BATCH} slots. Runs the callback once, when
+     * every member has responded or timed out. The request carries the transitions, so a member that has missed one
+     * learns it.
      */
     public static void ask(SlotContext context, List<Member> members, List<SlotTransition> decided,
             Consumer<Successors> answered) {
         Successors successors = new Successors(decided);
-        TellSuccessions question = new TellSuccessions(decided);
-        new Gather<CallResult>(members, (member, done) -> context.calls().ask(member, question, CALL_TIMEOUT, done),
+        TellSuccessions request = new TellSuccessions(decided);
+        new Gather<CallResult>(members, (member, done) -> context.calls().ask(member, request, CALL_TIMEOUT, done),
                 successors::heard, () -> answered.accept(successors)).start();
     }
 
     /**
-     * The votes of the members of a slot's new epoch: a member that is active has granted. Fails for a slot that was
-     * not asked about.
+     * The votes for a slot's new epoch, in which each active member counts as granted. Throws for a slot that was not
+     * asked about.
      */
     public Votes active(Slot slot) {
         return Objects.requireNonNull(active.get(slot), "not asked about");

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** The last four bytes of a row, a fact, a mark and a slot state on the disk: the CRC-32C of the bytes before them. */
+/** The CRC-32C in the last four bytes of each row, metadata entry, watermark and slot state on the disk. */
 final class Checksum {
 
     /** The length of a checksum in bytes. */

@@ -9,11 +9,14 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Keeps the {@link Cutoff} of this node: once gateways were told that they have heard all up to a clock reading, a
- * later write has a ballot near or above it, so that a follower finds it by its ballot (protocol.md R22). That binds
- * whoever takes a slot over. A node cannot keep a cutoff that its clock does not reach, or it would refuse all writes
- * until that time has come. It notes the cutoff as broken, and followers that rely on it are shown every row. Event
- * loop only.
+ * Maintains this node's closed timestamp ({@link Cutoff}). Once a gateway has received all changes up to an HLC
+ * timestamp, every later write must have a ballot near or above it, so that a subscriber can find the write by its
+ * ballot (protocol.md R22). The next members of a slot inherit this obligation.
+ *
+ * <p>
+ * A node cannot honour a closed timestamp that is ahead of its own clock, because it would have to reject all writes
+ * until then. It records such a timestamp as broken, and subscribers that rely on it receive every row. Event loop
+ * only.
  */
 public final class ClosedTimestamps {
 
@@ -22,16 +25,16 @@ public final class ClosedTimestamps {
     private final HybridClock clock;
     private final EventLoop loop;
     private final Duration forgetAfter;
-    /** All rows count as promised up to this reading, which covers the cutoffs of earlier starts (protocol.md R3). */
+    /** All rows count as promised up to this timestamp, which covers earlier starts (protocol.md R3). */
     private final long beforeStart;
     private long kept;
-    /** The uptime at which this node last learned that a cutoff is broken; a start counts as that. */
+    /** The uptime at which this node last learned of a broken closed timestamp, or started. */
     private Duration brokenAt;
 
     /**
-     * The cutoffs of a node that starts. The facts must be loaded.
+     * The closed timestamps of a starting node. The node metadata must be loaded.
      *
-     * @param forgetAfter the age from which gateways refuse a position
+     * @param forgetAfter the age from which gateways reject a resume position
      */
     public ClosedTimestamps(NodeMetadata metadata, PromiseCeiling ceiling, HybridClock clock, EventLoop loop,
             Duration forgetAfter) {
@@ -44,7 +47,7 @@ public final class ClosedTimestamps {
         this.brokenAt = loop.uptime();
     }
 
-    /** Raises the cutoff to a reading of this node's clock at once. Runs {@code durable} when it outlasts a crash. */
+    /** Raises the closed timestamp to a timestamp of this node's clock. Runs {@code durable} when it is durable. */
     public void keep(long reading, Runnable durable) {
         kept = Math.max(kept, reading);
         ceiling.cover(reading, durable);
@@ -56,8 +59,8 @@ public final class ClosedTimestamps {
     }
 
     /**
-     * Inherits the cutoff of another node, but no reading beyond the own clock. What is written after {@code durable}
-     * has run is durable no sooner than the cutoff, since the disk writes in order.
+     * Inherits another node's closed timestamp, limited to this node's clock. A write that starts after {@code durable}
+     * has run cannot become durable before the timestamp, because the disk writes in order.
      */
     public void takeOver(Cutoff inherited, Runnable durable) {
         if (inherited.kept() > clock.latest()) {
@@ -81,20 +84,20 @@ public final class ClosedTimestamps {
         }
     }
 
-    /** The greatest cutoff since the start. */
+    /** The highest closed timestamp since the start. */
     public long kept() {
         return kept;
     }
 
-    /** Whether a record comes too late to be accepted: gateways would believe that they had heard of it. */
+    /** Whether a record must be rejected because gateways assume that they have already seen all writes of its age. */
     public boolean isTooLate(StoredRecord record) {
         return record.accepted().hlc() < kept - HybridClock.span(ChangePoint.LATENESS);
     }
 
     /**
-     * Whether a row whose ballot lies before a reading may have been written after a gateway was told that reading. Far
-     * below a broken cutoff that is believed only while positions of before are young: the cutoff may lie years ahead,
-     * and all later positions below it.
+     * Whether a row with a ballot before a timestamp may have been written after that timestamp was closed. Far below a
+     * broken timestamp, this holds only while older resume positions are still valid: the broken timestamp may be years
+     * ahead, with all later positions below it.
      */
     public boolean isBrokenAt(long reading) {
         long below = metadata.brokenCutoff() - reading;

@@ -8,10 +8,10 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 
 /**
- * Remembers what only the memory knew about rows that left it (protocol.md R4): a promise, or the clock reading up to
- * which a damaged row counts as promised. Without it, a row that leaves the memory between the two phases of a write
- * could never accept a record; a row larger than the whole cache always leaves then. At the bound of {@value #MAX_ROWS}
- * rows the oldest entry is dropped, and every row then counts as promised up to the reading of that entry.
+ * Keeps the in-memory state of rows that were evicted from the cache (protocol.md R4): a promise, or the timestamp up
+ * to which a corrupt row counts as promised. Without it, a row that is evicted between the two phases of a write could
+ * never accept a record, and a row larger than the cache is always evicted then. Above {@value #MAX_ROWS} rows the
+ * oldest entry is dropped, and every row then counts as promised up to that entry's timestamp.
  */
 final class DepartedRows {
 
@@ -21,9 +21,9 @@ final class DepartedRows {
     private long forgottenUpTo;
 
     /**
-     * What the memory knew about one row.
+     * The in-memory state of one evicted row.
      *
-     * @param bound the clock reading up to which the row counts as promised, because it is or was damaged
+     * @param bound the timestamp up to which the row counts as promised, because it is or was corrupt
      */
     record Departed(Ballot promised, boolean damaged, long bound) {
 
@@ -32,7 +32,7 @@ final class DepartedRows {
         }
     }
 
-    /** Remembers a row that leaves the memory. */
+    /** Records an evicted row. */
     void add(Key key, Departed departed) {
         rows.put(key, departed);
         if (rows.size() > MAX_ROWS) {
@@ -42,12 +42,12 @@ final class DepartedRows {
         }
     }
 
-    /** Returns, and drops, what is remembered about a row that comes back. */
+    /** Removes and returns the entry of a row that is loaded again. */
     Optional<Departed> remove(Key key) {
         return Optional.ofNullable(rows.remove(key));
     }
 
-    /** The greatest clock reading of all entries that were dropped; 0 if there are none. */
+    /** The highest timestamp of all dropped entries; 0 if there are none. */
     long forgottenUpTo() {
         return forgottenUpTo;
     }

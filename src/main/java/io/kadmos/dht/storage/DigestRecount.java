@@ -9,9 +9,9 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 
 /**
- * Counts the digest, the rows and the tombstones of one slot anew while its rows go on changing. For a row that changes
- * during the count, the change counts and not what the scan saw. A recount needs memory for every row of the slot; it
- * runs only after a damaged row was replaced.
+ * Recomputes the digest, row count and tombstone count of one slot while its rows keep changing. A concurrent change
+ * overrides what the scan read. A recount needs memory for every row of the slot, and runs only after a corrupt row was
+ * replaced.
  */
 final class DigestRecount {
 
@@ -32,7 +32,7 @@ final class DigestRecount {
         }
     }
 
-    /** Takes the sums. */
+    /** Receives the sums. */
     @FunctionalInterface
     interface Counted {
 
@@ -46,10 +46,10 @@ final class DigestRecount {
     }
 
     void start() {
-        countBehind(null);
+        countAfter(null);
     }
 
-    /** The slot can be listed: a count that a read error has stopped begins again. */
+    /** Restarts a recount that a read error has stopped. Called when the slot can be listed again. */
     void resume() {
         if (isStalled) {
             isStalled = false;
@@ -61,7 +61,7 @@ final class DigestRecount {
         parts.put(key, Part.of(key, record));
     }
 
-    private void countBehind(@Nullable Key after) {
+    private void countAfter(@Nullable Key after) {
         rows.list(slot, after, PAGE, found -> {
             if (found.isEmpty()) {
                 isStalled = true;
@@ -72,7 +72,7 @@ final class DigestRecount {
                 parts.putIfAbsent(item.key(), Part.of(item.key(), item.record()));
             }
             if (listing.more()) {
-                countBehind(listing.last());
+                countAfter(listing.last());
             } else {
                 counted.take(parts.values().stream().mapToLong(Part::hash).sum(),
                         parts.values().stream().mapToInt(Part::rows).sum(),

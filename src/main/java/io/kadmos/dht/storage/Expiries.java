@@ -13,8 +13,8 @@ import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
- * The values of this node in the order in which they expire. It is an index that changes in the batch of the row, and
- * the row has the last word. Times are milliseconds since 1970. Event loop only.
+ * An index of this node's values by expiry time. It is updated in the same batch as the row, and the row is
+ * authoritative. Times are milliseconds since 1970. Event loop only.
  */
 public final class Expiries {
 
@@ -26,7 +26,7 @@ public final class Expiries {
         this.rows = rows;
     }
 
-    /** An entry of the index: when the value of a key ends. */
+    /** An index entry: when the value of a key expires. */
     public record Expiry(Slot slot, Key key, long atMillis) {
 
         private static Expiry of(byte[] entry) {
@@ -39,9 +39,9 @@ public final class Expiries {
     }
 
     /**
-     * Lists up to {@code limit} entries until a moment, the oldest first; none where the disk cannot be read.
+     * Lists up to {@code limit} entries up to a time, oldest first; none if the disk cannot be read.
      *
-     * @param after the entry behind which the list begins; null for the beginning
+     * @param after the entry after which the list starts; null to start at the beginning
      */
     public void list(@Nullable Expiry after, long untilMillis, int limit, Consumer<List<Expiry>> listed) {
         byte[] from = after == null ? Layout.firstExpiry() : Layout.next(after.entry());
@@ -51,7 +51,7 @@ public final class Expiries {
                         : List.of()));
     }
 
-    /** Tells whether the row bears an entry out. Deletes an entry that a sound row contradicts. */
+    /** Reports whether the row matches an entry. Deletes an entry that an intact row contradicts. */
     public void confirm(Expiry expiry, Consumer<Boolean> confirmed) {
         rows.load(expiry.slot(), expiry.key(), row -> {
             StoredRecord record = row.recordOrNull();

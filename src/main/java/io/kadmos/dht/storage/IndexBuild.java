@@ -19,15 +19,15 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Builds the index of keys while rows go on changing (protocol.md R21). A mark on the disk names the last start that
- * kept the index; if it is not the start before this one, a release without an index ran in between, and all entries
- * are made anew: first the old ones go, then every row gets one. Between two pages the build rests for as long as a
- * page took, so that clients come first. Event loop only.
+ * Builds the key index while rows keep changing (protocol.md R21). A marker on the disk names the last start that
+ * maintained the index. If that is not the previous start, a version without an index has run in between, so the build
+ * deletes all old entries and then adds one for every row. After each page it pauses for as long as the page took,
+ * which gives clients priority. Event loop only.
  */
 final class IndexBuild {
 
     private static final Bounds PAGE = new Bounds(1_024, 256 << 10);
-    /** A part of the disk that cannot be read now may be later; else the disk counts as worn in the end. */
+    /** A read error may be temporary. If it persists, the disk is eventually reported as worn. */
     private static final Duration RETRY = Duration.ofMinutes(1);
 
     private final Disk disk;
@@ -65,7 +65,7 @@ final class IndexBuild {
         return Checksum.verify(value).filter(intact -> intact.remaining() == Long.BYTES).map(ByteBuffer::getLong);
     }
 
-    /** An entry of before goes, unless its row has changed since. */
+    /** Deletes an old entry, unless its row has changed since the page was read. */
     private void drop(Entry old, Consumer<Edit> edits) {
         if (!index.hasWritten(Layout.keyOfIndexed(old.key()))) {
             edits.accept(new Edit(old.key(), null));
@@ -81,14 +81,14 @@ final class IndexBuild {
         done = (double) Layout.slotOf(row.key()).index() / SlotSpace.DEFAULT.count();
     }
 
-    /** What a page does with an entry that it reads. */
+    /** Handles one entry of a page. */
     @FunctionalInterface
     private interface Step {
 
         void take(Entry entry, Consumer<Edit> edits);
     }
 
-    /** Goes through a table page by page. */
+    /** Scans a table page by page. */
     private final class Sweep {
 
         private final EventLoop loop;

@@ -21,24 +21,24 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 
 /**
- * The latest changes of the rows of this node, each key once, for gateways whose clients follow keys (protocol.md R22).
- * It is in memory only and bounded in bytes: the oldest changes are forgotten, and a gateway that asks for them learns
- * that. Nothing is logged before the first gateway asks. A change enters the log when it is durable. Event loop only.
+ * The latest changes of this node's rows, one per key, for gateways whose clients watch keys (protocol.md R22). The log
+ * is in memory only and limited in bytes. The oldest changes are dropped, and a gateway that asks for them is notified.
+ * Nothing is logged until the first gateway asks. A change enters the log when it is durable. Event loop only.
  */
 public final class KeyChangeLog {
 
-    /** Of a record that another replica accepted longer ago, gateways have heard long since. */
+    /** Gateways already know a record that another replica accepted longer ago than this. */
     static final Duration YOUNG = Duration.ofSeconds(30);
-    /** At a thousand writes a second, the changes of some ten seconds. */
+    /** About ten seconds of changes at a thousand writes a second. */
     static final int MAX_BYTES = 4 << 20;
-    /** An answer is a message of about this size at most. */
+    /** The approximate maximum size of a response. */
     static final int MAX_ANSWER_BYTES = 64 << 10;
     private static final int BYTES_OF_CHANGE = 350;
 
     private final SequencedMap<Key, Change> latest = new LinkedHashMap<>();
-    /** What the clock read when each write began that is under way to the disk and was noted, the oldest first. */
+    /** The HLC timestamp at the start of each logged write that is not durable yet, oldest first. */
     private final Queue<Long> underWay = new ArrayDeque<>();
-    /** How many writes are under way that began while nothing was logged. */
+    /** The number of pending writes that started while the log was closed. */
     private int unnoted;
     private @Nullable HybridClock clock;
     private Consumer<Key> listener = key -> {};
@@ -50,9 +50,9 @@ public final class KeyChangeLog {
     private record Change(long number, KeyEntry row) {}
 
     /**
-     * Changes behind a point.
+     * The changes after a point.
      *
-     * @param isAll whether these are all changes that there are
+     * @param isAll whether the log has no further changes
      */
     public record Told(List<KeyEntry> rows, ChangePoint upTo, boolean isAll) {}
 
@@ -61,31 +61,32 @@ public final class KeyChangeLog {
         return clock != null;
     }
 
-    /** Logs changes from now on under a random number, which must not be 0, and tells the keys to a listener. */
+    /** Starts logging under a random log ID, which must not be 0, and reports changed keys to a listener. */
     public void open(HybridClock reading, long random, Consumer<Key> changed) {
         clock = reading;
         id = random;
         listener = changed;
     }
 
-    /** Forgets all changes and logs no more. */
+    /** Drops all changes and stops logging. */
     public void close() {
         clock = null;
         listener = key -> {};
         latest.clear();
         bytes = 0;
-        forgotten = ++newest; // what changes from now on is missing, also for a gateway that has heard all
+        forgotten = ++newest; // later changes are missing, even for a gateway that is up to date
     }
 
-    /** Whether a record that comes from another replica may be news to gateways. */
+    /** Whether a record from another replica may still be new to gateways. */
     boolean isYoung(StoredRecord record) {
         return clock == null || record.accepted().hlc() >= clock.latest() - HybridClock.span(YOUNG);
     }
 
     /**
-     * A write of a row begins. Returns what to run when it is durable: {@code durable}, then the log takes note.
+     * Registers the start of a row write. Returns the task to run when the write is durable, which runs {@code durable}
+     * and then logs the change.
      *
-     * @param news null if gateways need not hear of it
+     * @param news the record to log; null if gateways need not be notified
      */
     Runnable storing(Key key, @Nullable StoredRecord news, Runnable durable) {
         boolean isNoted = clock != null;
@@ -130,7 +131,7 @@ public final class KeyChangeLog {
         return new ChangePoint(id, newest);
     }
 
-    /** Changes of some keys behind a point, the oldest first; empty if the log does not reach back to it. */
+    /** The changes of some keys after a point, oldest first; empty if the log does not reach back to the point. */
     public Optional<Told> behind(ChangePoint point, KeyPrefixes followed) {
         if (point.log() != id || point.number() < forgotten || point.number() > newest) {
             return Optional.empty();
@@ -156,7 +157,7 @@ public final class KeyChangeLog {
         return Optional.of(new Told(rows, end(), true));
     }
 
-    /** A clock reading: every write that had begun by then is in the log. 0 while that is not known. */
+    /** An HLC timestamp such that every write that started before it is in the log; 0 while none is known. */
     public long complete() {
         if (clock == null || unnoted > 0) {
             return 0;

@@ -14,20 +14,20 @@ import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.Disk.Edit;
 
 /**
- * The index of keys: an entry for every row but receipts, in the order of the keys' bytes (protocol.md R21). It changes
- * in the batch of the row. The entry of a small value is empty, and a listing reads its row; so a client that replaces
- * such a value pays nothing for the index. The entry of a large value or a tombstone has the summary of the record,
- * because a listing must not read large values, nor a row for each deleted key. Event loop only.
+ * The key index: one entry for every row except idempotency records, in the byte order of the keys (protocol.md R21).
+ * It is updated in the same batch as the row. The entry of a small value is empty and a listing reads the row, so
+ * overwriting such a value does not touch the index. The entry of a large value or a tombstone holds a summary of the
+ * record, so that a listing reads neither large values nor the row of each deleted key. Event loop only.
  */
 final class KeyIndex {
 
-    /** Up to here a value is small: beside the write of a larger one, that of its summary costs next to nothing. */
+    /** The maximum size of a small value. For a larger one, writing the summary adds almost no cost. */
     static final int SMALL_BYTES = 4 << 10;
 
     private static final byte[] SEE_ROW = {};
 
     private boolean isComplete;
-    /** The keys whose entries were written since a build began to read a page; null if none reads. */
+    /** The keys whose entries were written since the build started to read a page; null if no page is being read. */
     private @Nullable Set<Key> written;
 
     /** Whether every row has its entry. */
@@ -41,7 +41,7 @@ final class KeyIndex {
         written = null;
     }
 
-    /** Begins to note whose entries are written. */
+    /** Starts to record which entries are written. */
     void note() {
         written = new HashSet<>();
     }
@@ -51,7 +51,7 @@ final class KeyIndex {
         return written != null && written.contains(key);
     }
 
-    /** What changes in the index when a row changes; empty if nothing does. */
+    /** The index update for a change of a row; empty if there is none. */
     Optional<Edit> edit(Key key, @Nullable StoredRecord before, @Nullable StoredRecord after) {
         if (key.isReceipt() || (isComplete && isSmallValue(before) && isSmallValue(after))) {
             return Optional.empty();
@@ -78,7 +78,7 @@ final class KeyIndex {
         return entry;
     }
 
-    /** The summary in an entry; empty if the row has to tell, also because the entry is damaged. */
+    /** The summary in an entry; empty if the row must be read, for example because the entry is corrupt. */
     static Optional<Summary> summary(byte[] entry) {
         try {
             return Checksum.verify(entry).map(RecordCodec::readSummary);

@@ -7,8 +7,8 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyEntry;
 
 /**
- * A page of the rows of a range in the order of their keys. Behind the first key of a folder that may have a value, it
- * leaves the folder out.
+ * A page of the rows of a range in key order. After the first key of a folder that may have a value, it skips the rest
+ * of the folder.
  *
  * @param until the page says nothing about keys from this point on; null if it reaches the end of the range
  */

@@ -11,9 +11,8 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * The rows of this node in the order of their keys, whichever slots they lie in (protocol.md R21). It needs an index,
- * which a release before this one does not write: the first start behind one builds it while the node works. Event loop
- * only.
+ * This node's rows in key order, across all slots (protocol.md R21). It needs the key index, which version 0.1.0 does
+ * not write. The first start after that version builds the index while the node serves. Event loop only.
  */
 public final class KeyOrder {
 
@@ -30,24 +29,24 @@ public final class KeyOrder {
     }
 
     /**
-     * Takes the index as it is, or builds it page by page.
+     * Uses the existing index, or builds it page by page.
      *
-     * @param start how many times a node started on this disk, this start included
+     * @param start how many times a node has started on this disk, including this start
      */
     public void start(EventLoop loop, long start) {
         build.start(loop, start);
     }
 
-    /** How much of the index is there, from 0 to 1; ranges can be listed as soon as it is 1. */
+    /** The progress of the index build, from 0 to 1. Ranges can be listed once it is 1. */
     public double built() {
         return index.isComplete() ? 1 : build.done();
     }
 
     /**
-     * Lists rows of a range in the order of their keys, with at most so many values. What the list shows is durable.
-     * Empty if the disk cannot be read there, or the index is not complete.
+     * Lists the durable rows of a range in key order, with at most {@code limit} values. The result is empty if the
+     * disk cannot be read or the index is incomplete.
      *
-     * @param slots the slot of a key; empty if the key is not wanted
+     * @param slots returns the slot of a key, or empty if the key is to be skipped
      */
     public void list(KeyRange range, int limit, Function<Key, Optional<Slot>> slots,
             Consumer<Optional<KeyListing>> listed) {

@@ -10,8 +10,8 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 
 /**
- * The keys on the disk. The first byte names the table. The bytes behind it are arranged so that a scan returns the
- * entries in the order that the node needs.
+ * The keys on the disk. The first byte names the table. The remaining bytes are arranged so that a scan returns entries
+ * in the order that the node needs.
  */
 final class Layout {
 
@@ -27,18 +27,18 @@ final class Layout {
 
     private Layout() {}
 
-    /** The key of a fact of this node, by its name. */
+    /** The key of a node metadata entry. */
     static byte[] fact(String name) {
         byte[] text = name.getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(1 + text.length).put(FACTS).put(text).array();
     }
 
-    /** The name of a fact. */
+    /** The name of a node metadata entry. */
     static String nameOfFact(byte[] factKey) {
         return new String(factKey, 1, factKey.length - 1, StandardCharsets.US_ASCII);
     }
 
-    /** The first key of the facts, and the first key behind them. */
+    /** The key range of the node metadata; the end is exclusive. */
     static byte[][] metadata() {
         return new byte[][]{{FACTS}, {FACTS + 1}};
     }
@@ -57,7 +57,7 @@ final class Layout {
         return ByteBuffer.allocate(3).put(ROWS).putShort((short) slot.index()).array();
     }
 
-    /** The first key behind the rows of a slot. */
+    /** The first key after the rows of a slot. */
     static byte[] endOfRows(Slot slot) {
         return slot.index() == 0xffff
                 ? new byte[]{ROWS + 1}
@@ -69,12 +69,16 @@ final class Layout {
         return new Slot(ByteBuffer.wrap(tableKey).getShort(1) & 0xffff);
     }
 
-    /** The key within a row key. @throws IllegalArgumentException if these bytes are no row key */
+    /**
+     * The key within a row key.
+     *
+     * @throws IllegalArgumentException if the bytes are not a row key
+     */
     static Key keyOfRow(byte[] rowKey) {
-        return keyBehind(rowKey, ROW_PREFIX);
+        return keyAfter(rowKey, ROW_PREFIX);
     }
 
-    /** Whether these bytes are the key of a row: the key in it belongs to the id in it. */
+    /** Whether the bytes are a row key, that is, whether the key in them matches the ID in them. */
     static boolean isRow(byte[] rowKey) {
         try {
             return Arrays.equals(rowKey, row(slotOf(rowKey), keyOfRow(rowKey)));
@@ -83,29 +87,33 @@ final class Layout {
         }
     }
 
-    /** The first key of all rows, and the first key behind them. */
+    /** The key range of all rows; the end is exclusive. */
     static byte[][] rows() {
         return new byte[][]{{ROWS}, {ROWS + 1}};
     }
 
-    /** The key of a point in the order of keys (protocol.md R21): an entry of the index, or where one would be. */
+    /** The index key of a point in key order, whether or not an entry exists there (protocol.md R21). */
     static byte[] indexed(byte[] point) {
         return ByteBuffer.allocate(1 + point.length).put(INDEX).put(point).array();
     }
 
-    /** The first key of the index, and the first key behind it. */
+    /** The key range of the index; the end is exclusive. */
     static byte[][] index() {
         return new byte[][]{{INDEX}, {INDEX + 1}};
     }
 
-    /** The key of the mark that names the last start which kept the index. */
+    /** The key of the marker that names the last start that maintained the index. */
     static byte[] indexMark() {
         return fact("index-kept");
     }
 
-    /** The key within an entry of the index. @throws IllegalArgumentException if these bytes are no such entry */
+    /**
+     * The key within an index entry.
+     *
+     * @throws IllegalArgumentException if the bytes are not an index entry
+     */
     static Key keyOfIndexed(byte[] indexKey) {
-        return keyBehind(indexKey, 1);
+        return keyAfter(indexKey, 1);
     }
 
     /** The key of the state of a slot. */
@@ -113,7 +121,7 @@ final class Layout {
         return ByteBuffer.allocate(3).put(SLOT_STATES).putShort((short) slot.index()).array();
     }
 
-    /** The first key of the slot states, and the first key behind them. */
+    /** The key range of the slot states; the end is exclusive. */
     static byte[][] slotStates() {
         return new byte[][]{{SLOT_STATES}, {SLOT_STATES + 1}};
     }
@@ -123,7 +131,7 @@ final class Layout {
         return ByteBuffer.allocate(3).put(DIGESTS).putShort((short) slot.index()).array();
     }
 
-    /** The first key of the digests, and the first key behind them. */
+    /** The key range of the digests; the end is exclusive. */
     static byte[][] digests() {
         return new byte[][]{{DIGESTS}, {DIGESTS + 1}};
     }
@@ -141,14 +149,18 @@ final class Layout {
         return new byte[]{EXPIRIES};
     }
 
-    /** The first key behind the expiry entries up to and including a moment. */
+    /** The first key after all expiry entries up to and including a time. */
     static byte[] expiriesAfter(long millis) {
         return ByteBuffer.allocate(1 + Long.BYTES).put(EXPIRIES).putLong(millis + 1).array();
     }
 
-    /** The key within an expiry entry. @throws IllegalArgumentException if these bytes are no such entry */
+    /**
+     * The key within an expiry entry.
+     *
+     * @throws IllegalArgumentException if the bytes are not an expiry entry
+     */
     static Key keyOfExpiry(byte[] expiryKey) {
-        return keyBehind(expiryKey, EXPIRY_PREFIX);
+        return keyAfter(expiryKey, EXPIRY_PREFIX);
     }
 
     /** The slot of an expiry entry. */
@@ -161,19 +173,19 @@ final class Layout {
         return ByteBuffer.wrap(expiryKey).getLong(1);
     }
 
-    /** The key of the mark of another disk. */
+    /** The key of another disk's write watermark. */
     static byte[] mark(Member member) {
         ByteBuffer buffer = ByteBuffer.allocate(1 + Id.BYTES + 2 * Long.BYTES).put(MARKS);
         member.node().writeTo(buffer);
         return buffer.put(MetadataFormat.disk(member.disk())).array();
     }
 
-    /** The first key of the marks, and the first key behind them. */
+    /** The key range of the watermarks; the end is exclusive. */
     static byte[][] watermarks() {
         return new byte[][]{{MARKS}, {MARKS + 1}};
     }
 
-    /** The member whose disk a mark belongs to. */
+    /** The member to which a watermark belongs. */
     static Member memberOf(byte[] markKey) {
         ByteBuffer buffer = ByteBuffer.wrap(markKey, 1, markKey.length - 1);
         return new Member(Id.from(buffer), MetadataFormat.readDisk(buffer));
@@ -184,7 +196,7 @@ final class Layout {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    private static Key keyBehind(byte[] bytes, int prefix) {
+    private static Key keyAfter(byte[] bytes, int prefix) {
         if (bytes.length <= prefix) {
             throw new IllegalArgumentException("no key behind a prefix of " + prefix + " bytes");
         }

@@ -7,8 +7,8 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.StoredRecord;
 
 /**
- * A page of the records of a slot in row order, the keys of the damaged rows in the same range, and whether there are
- * more rows behind it.
+ * A page of a slot's records in row order, with the keys of corrupt rows in the same range, and whether more rows
+ * follow.
  */
 public record Listing(List<Item> items, List<Key> damaged, boolean more) {
 

@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 
-/** The bytes of the facts, without their checksum. A reader throws what the buffer or a constructor throws. */
+/** Encodes node metadata, without the checksum. A reader passes on the exceptions of the buffer and constructors. */
 final class MetadataFormat {
 
     private static final int DISK_BYTES = 16;

@@ -21,11 +21,14 @@ import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
- * The facts about this node that it must not forget: how often it started, the disk of the initiator (protocol.md F2),
- * the formation (protocol.md F3, F4), the promise ceiling (protocol.md R3), a broken cutoff (protocol.md R22) and the
- * number of edits since the disk was last confirmed (protocol.md B2). The addresses of its peers are kept as a hint
- * only. Each fact has a checksum. A damaged fact stops the start, because a node that guesses one may break a promise;
- * a damaged hint is forgotten. Event loop only.
+ * What this node persists about itself: the number of starts, the disk of the bootstrap coordinator (protocol.md F2),
+ * the bootstrap record (protocol.md F3, F4), the promise ceiling (protocol.md R3), a broken closed timestamp
+ * (protocol.md R22), whether the cluster was restored (protocol.md R24), and the write count at the first unverified
+ * start (protocol.md B2). Peer addresses are stored only as a hint.
+ *
+ * <p>
+ * Each entry has a checksum. A corrupt entry prevents the start, because a node that guesses one may break a promise. A
+ * corrupt hint is ignored. Event loop only.
  */
 public final class NodeMetadata {
 
@@ -33,7 +36,7 @@ public final class NodeMetadata {
     public static final int MAX_PEERS = 64;
 
     private static final byte[] INCARNATION = Layout.fact("incarnation");
-    /** The name on the disk is the one that the first release wrote. */
+    /** The name on the disk must stay the one that version 0.1.0 wrote. */
     private static final byte[] INITIATOR = Layout.fact("former");
     private static final byte[] FORMATION = Layout.fact("formation");
     private static final byte[] CONFIRMED = Layout.fact("formation-confirmed");
@@ -43,7 +46,7 @@ public final class NodeMetadata {
     private static final byte[] PEERS = Layout.fact("peers");
     private static final byte[] KEPT = Layout.fact("kept-slots");
     private static final byte[] RESTORED = Layout.fact("restored");
-    /** More than there are facts, so that one scan reads all. */
+    /** More than the number of entries, so that one scan reads them all. */
     private static final int SCAN_LIMIT = 64;
 
     private final Disk disk;
@@ -58,15 +61,12 @@ public final class NodeMetadata {
     private List<Contact> peers = List.of();
     private Set<Slot> kept = Set.of();
 
-    /** The facts on a disk; none are known before {@link #load}. */
+    /** The metadata on a disk, which is unknown until {@link #load}. */
     public NodeMetadata(Disk disk) {
         this.disk = disk;
     }
 
-    /**
-     * Reads all facts and counts this start durably. Then answers, with a problem if the disk is damaged or cannot be
-     * read.
-     */
+    /** Reads all entries and durably counts this start. Reports a problem if the disk is corrupt or unreadable. */
     public void load(Consumer<Optional<StorageException>> loaded) {
         byte[][] range = Layout.metadata();
         disk.scan(range[0], range[1], Bounds.of(SCAN_LIMIT), scanned -> {
@@ -89,36 +89,34 @@ public final class NodeMetadata {
         return incarnation;
     }
 
-    /** The disk of the initiator, as this node was last told. */
+    /** The disk of the bootstrap coordinator, as last reported to this node. */
     public Optional<DiskId> initiator() {
         return Optional.ofNullable(initiator);
     }
 
-    /**
-     * Remembers the disk of the initiator; it must be durable before this node answers the initiator (protocol.md F2).
-     */
+    /** Stores the coordinator's disk, which must be durable before this node responds to it (protocol.md F2). */
     public void rememberInitiator(DiskId initiatorsDisk, Runnable durable) {
         initiator = initiatorsDisk;
         remember(INITIATOR, MetadataFormat.disk(initiatorsDisk), durable);
     }
 
-    /** How the cluster began, if this node knows. */
+    /** The bootstrap record, if this node has it. */
     public Optional<Formation> formation() {
         return Optional.ofNullable(formation);
     }
 
-    /** Remembers how the cluster began, once and for ever. */
+    /** Stores the bootstrap record permanently. */
     public void rememberFormation(Formation formed, Runnable durable) {
         formation = formed;
         remember(FORMATION, MetadataFormat.formation(formed), durable);
     }
 
-    /** Whether another node is known to have the same formation, so that it is final (protocol.md F4). */
+    /** Whether another node is known to have the same bootstrap record, which makes it final (protocol.md F4). */
     public boolean isFormationConfirmed() {
         return formationConfirmed;
     }
 
-    /** Remembers that another node has the same formation. The caller does not wait for the write. */
+    /** Records that another node has the same bootstrap record. The caller does not wait for the write. */
     public void rememberFormationConfirmed() {
         formationConfirmed = true;
         remember(CONFIRMED, MetadataFormat.number(1), () -> {});
@@ -135,30 +133,29 @@ public final class NodeMetadata {
         remember(RESTORED, MetadataFormat.number(1), durable);
     }
 
-    /** The durable promise ceiling: no promise and no accepted record of this disk has a greater clock reading. */
+    /** The durable promise ceiling: no promise or accepted record on this disk has a higher timestamp. */
     public long promiseCeiling() {
         return promiseCeiling;
     }
 
     /**
-     * How many edits this disk had made durable at the first start since it was last confirmed. Edits that a node makes
-     * before it is confirmed must not hide that the disk was put back, so further unconfirmed starts keep the number
-     * (protocol.md B2).
+     * The disk's write count at the first start since it was last verified. Writes of an unverified node must not hide
+     * a rollback, so further unverified starts keep this number (protocol.md B2).
      *
-     * @throws NullPointerException before the facts are loaded
+     * @throws NullPointerException if the metadata is not loaded
      */
     public long unconfirmedEdits() {
         return Objects.requireNonNull(unconfirmed, "not loaded");
     }
 
-    /** Remembers that this start was confirmed: the next start counts from its own number of edits. */
+    /** Records that this start was verified, so that the next start uses its own write count. */
     public void rememberConfirmed(Runnable durable) {
         disk.write(List.of(new Edit(UNCONFIRMED, null)), durable);
     }
 
     /**
-     * Takes a confirmation back: the next start asks with this number of edits again (protocol.md B2). The caller does
-     * not wait for the write.
+     * Revokes a verification, so that the next start is checked with this write count again (protocol.md B2). The
+     * caller does not wait for the write.
      */
     public void rememberUnconfirmed(long edits) {
         remember(UNCONFIRMED, MetadataFormat.number(edits), () -> {});
@@ -175,12 +172,12 @@ public final class NodeMetadata {
         remember(PEERS, MetadataFormat.contacts(peers), () -> {});
     }
 
-    /** The slots that this node handed over, and whose rows it does not erase all the same (protocol.md T11). */
+    /** The slots that this node has handed over but whose rows it keeps (protocol.md T11). */
     public Set<Slot> kept() {
         return kept;
     }
 
-    /** Remembers whose rows to keep. */
+    /** Records the slots whose rows must be kept. */
     public void rememberKept(Set<Slot> slots, Runnable durable) {
         kept = Set.copyOf(slots);
         remember(KEPT, MetadataFormat.slots(kept), durable);
@@ -192,12 +189,12 @@ public final class NodeMetadata {
         remember(CEILING, MetadataFormat.number(hlc), durable);
     }
 
-    /** The cutoff that this node inherited and could not keep; 0 if there is none. */
+    /** The inherited closed timestamp that this node could not honour; 0 if there is none. */
     long brokenCutoff() {
         return brokenCutoff;
     }
 
-    /** Remembers a broken cutoff. The caller does not wait for the write. */
+    /** Records a broken closed timestamp. The caller does not wait for the write. */
     void rememberBrokenCutoff(long hlc) {
         brokenCutoff = hlc;
         remember(BROKEN_CUTOFF, MetadataFormat.number(hlc), () -> {});
@@ -223,7 +220,7 @@ public final class NodeMetadata {
         return problem(entry).filter(_ -> !isHint(entry.key()));
     }
 
-    /** Whether a fact only spares work: without it a node asks its seeds, or makes its index of keys anew. */
+    /** Whether an entry is only an optimization: without it, the node asks its seeds or rebuilds its key index. */
     private static boolean isHint(byte[] fact) {
         return Arrays.equals(fact, PEERS) || Arrays.equals(fact, Layout.indexMark());
     }

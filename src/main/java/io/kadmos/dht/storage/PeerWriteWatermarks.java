@@ -21,14 +21,13 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Remembers, for every other disk, the greatest number of durable edits with which this node saw it. With these marks a
- * node recognises a disk that was put back to an earlier state (protocol.md B1). A mark becomes durable about two
- * seconds after it was seen, together with others. At the bound of 1 024 marks, the one of the disk that this node has
- * not heard of for the longest time is dropped. Event loop only.
+ * Stores the highest write count that this node has seen of every other disk. These watermarks reveal a disk that was
+ * rolled back (protocol.md B1). A watermark becomes durable about two seconds after it was seen, in a batch with
+ * others. Above 1,024 watermarks, the least recently seen one is dropped. Event loop only.
  */
 public final class PeerWriteWatermarks {
 
-    /** The mark of a disk that was given up: more edits than a disk can ever have (protocol.md B7). */
+    /** The watermark of a force-removed disk, which is higher than any write count (protocol.md B7). */
     public static final long GIVEN_UP = Long.MAX_VALUE;
 
     static final int MAX_MARKS = 1_024;
@@ -36,43 +35,43 @@ public final class PeerWriteWatermarks {
 
     private final Disk disk;
     private final EventLoop loop;
-    /** The disk that this node heard of last comes last. */
+    /** Ordered from the least to the most recently seen disk. */
     private final Map<Member, Long> watermarks = new LinkedHashMap<>();
     private final Set<Member> unwritten = new LinkedHashSet<>();
     private long writtenEdits;
 
-    /** The marks on a disk; none are known before {@link #load}. */
+    /** The watermarks on a disk, which are unknown until {@link #load}. */
     public PeerWriteWatermarks(Disk disk, EventLoop loop) {
         this.disk = disk;
         this.loop = loop;
     }
 
     /**
-     * Reads all marks. Fails if one cannot be read or is damaged: without it this node would confirm a disk that was
-     * put back, or given up (protocol.md B3).
+     * Reads all watermarks. Fails if one is unreadable or corrupt, because this node might otherwise verify a disk that
+     * was rolled back or force-removed (protocol.md B3).
      */
     public void load(Consumer<Optional<StorageException>> loaded) {
         byte[][] range = Layout.watermarks();
         disk.scan(range[0], range[1], Bounds.of(MAX_MARKS), scanned -> loaded.accept(switch (scanned) {
             case Scanned.Unreadable(var reason) ->
-                Optional.of(StorageException.damaged("marks of other disks: " + reason));
+                Optional.of(StorageException.damaged("write watermarks: " + reason));
             case Scanned.Entries(var entries, _) -> entries.stream().allMatch(this::take)
                     ? Optional.empty()
-                    : Optional.of(StorageException.damaged("marks of other disks: a checksum is wrong"));
+                    : Optional.of(StorageException.damaged("write watermarks: a checksum is wrong"));
         }));
     }
 
-    /** The greatest number of durable edits with which this node saw a disk; 0 if it never did. */
+    /** The highest write count that this node has seen of a disk; 0 if it has seen none. */
     public long of(Member member) {
         return watermarks.getOrDefault(member, 0L);
     }
 
-    /** Whether a disk was given up for good (protocol.md B7). */
+    /** Whether a disk was force-removed (protocol.md B7). */
     public boolean isGivenUp(Member member) {
         return of(member) == GIVEN_UP;
     }
 
-    /** Records that a disk was seen with this number of durable edits. The caller does not wait for the write. */
+    /** Records a disk's write count. The caller does not wait for the write. */
     public void seen(Member member, long edits) {
         long known = of(member);
         watermarks.remove(member);
@@ -88,7 +87,8 @@ public final class PeerWriteWatermarks {
     }
 
     /**
-     * Gives up disks: this node never believes them again (protocol.md B7). Runs {@code durable} when that is durable.
+     * Force-removes disks, so that this node never trusts them again (protocol.md B7). Runs {@code durable} when that
+     * is durable.
      */
     public void giveUp(List<Member> lost, Runnable durable) {
         List<Edit> batch = new ArrayList<>(lost.size());
@@ -101,9 +101,7 @@ public final class PeerWriteWatermarks {
         disk.write(batch, durable);
     }
 
-    /**
-     * How many edits of this node's own disk only wrote marks. They are no reason to tell the other nodes a new number.
-     */
+    /** How many writes to this node's own disk only stored watermarks. They must not cause a new report to peers. */
     public long writtenEdits() {
         return writtenEdits;
     }
@@ -127,7 +125,7 @@ public final class PeerWriteWatermarks {
         disk.write(batch, () -> {});
     }
 
-    /** Returns whether the mark is intact. */
+    /** Returns whether the watermark is intact. */
     private boolean take(Entry entry) {
         Optional<ByteBuffer> intact = Checksum.verify(entry.value());
         intact.ifPresent(edits -> watermarks.put(Layout.memberOf(entry.key()), edits.getLong()));

@@ -9,17 +9,17 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Lets a node keep promises in memory only (protocol.md R3). The node promises and accepts nothing above a clock
- * reading T, and T is durable. Because ballots are ordered by time, one small write every few seconds suffices; this
- * saves a sync in the first phase of every write. After a start, every register of every epoch counts as promised up to
- * the T of before.
+ * Lets a node keep promises in memory only (protocol.md R3). The node promises and accepts nothing above a durable
+ * timestamp T. Ballots are ordered by time, so one small write every few seconds is enough, which saves an fsync in the
+ * first phase of every write. After a restart, every register of every epoch counts as promised up to the stored T.
  *
- * <p>A request that needs a reading above T waits for the next T. The number of waiting requests is bounded by the
- * number of requests that the node serves at a time. Event loop only.
+ * <p>
+ * A request with a timestamp above T waits until a higher T is durable. The limit on concurrent requests also limits
+ * the number of waiting ones. Event loop only.
  */
 public final class PromiseCeiling {
 
-    /** How far ahead of the present T is set, so that it is seldom written. */
+    /** How far ahead of the current time T is set, so that it is rarely written. */
     static final Duration LEAD = Duration.ofSeconds(4);
 
     private final NodeMetadata metadata;
@@ -30,14 +30,14 @@ public final class PromiseCeiling {
 
     private record Waiting(long hlc, Runnable action) {}
 
-    /** A ceiling that begins where the last start left it. The facts must be loaded. */
+    /** A ceiling that starts at the stored value. The node metadata must be loaded. */
     public PromiseCeiling(NodeMetadata metadata, EventLoop loop) {
         this.metadata = metadata;
         this.loop = loop;
         this.durable = metadata.promiseCeiling();
     }
 
-    /** Runs an action as soon as the durable ceiling covers a clock reading, which is nearly always at once. */
+    /** Runs an action once the durable ceiling covers a timestamp, which is nearly always immediately. */
     public void cover(long hlc, Runnable action) {
         if (hlc <= durable) {
             action.run();
@@ -49,7 +49,7 @@ public final class PromiseCeiling {
         }
     }
 
-    /** The durable ceiling, a clock reading. */
+    /** The durable ceiling, as an HLC timestamp. */
     public long durable() {
         return durable;
     }

@@ -20,17 +20,17 @@ import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
- * One listing of a range by the index of keys (protocol.md R21). Where a key with a value lies in a folder, the scan
- * goes on behind the folder, so that a folder costs the same however many keys it has. It ends when it has enough
- * values, and in any case after so many rows, bytes and reads that the node has time for others. Event loop only.
+ * One listing of a range through the key index (protocol.md R21). When a key with a value is in a folder, the scan
+ * skips the rest of that folder, so the cost of a folder does not depend on its size. The scan ends when it has enough
+ * values, or at limits on rows, bytes and reads that keep the node responsive. Event loop only.
  */
 final class RangeScan {
 
     static final int MAX_ROWS = 4_096;
-    /** A listing is a message of about this size at most, and leaves room for others. */
+    /** The approximate maximum size of a listing, which leaves bandwidth for other messages. */
     static final int MAX_BYTES = 256 << 10;
     private static final int MAX_READS = 64;
-    /** How many entries one read returns, if not more values are wanted: most folders are smaller. */
+    /** The minimum number of entries per read. Most folders are smaller. */
     private static final int LEAST_READ = 128;
 
     private final Disk disk;
@@ -43,14 +43,14 @@ final class RangeScan {
     private int bytes;
     private int reads;
 
-    /** At most so many values, and only keys that are wanted: those that have a slot. */
+    /** Selects at most {@code limit} values, among the keys for which {@code slots} returns a slot. */
     record Choice(int limit, Function<Key, Optional<Slot>> slots) {}
 
     /**
-     * An entry of the index.
+     * An index entry.
      *
-     * @param summary null if the row has to tell
-     * @param endsFolder whether the scan left out what follows in the same folder
+     * @param summary null if the row must be read
+     * @param endsFolder whether the scan skipped the rest of the key's folder
      */
     record Found(Slot slot, Key key, @Nullable Summary summary, boolean endsFolder) {}
 
@@ -97,7 +97,7 @@ final class RangeScan {
         readFrom(more ? next : range.end());
     }
 
-    /** Takes an entry, and returns the point from which to go on. */
+    /** Adds an entry, and returns the point from which the scan continues. */
     private Bytes take(Key key, byte[] entry) {
         Optional<Slot> slot = choice.slots().apply(key);
         if (slot.isEmpty()) {

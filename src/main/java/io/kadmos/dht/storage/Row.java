@@ -13,19 +13,19 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.storage.DepartedRows.Departed;
 
 /**
- * One register of this replica as it stands in memory: the record accepted last, the promise (protocol.md R2), and
- * whether the copy on disk is damaged (protocol.md R14). It may be ahead of the disk. A caller that reveals anything of
- * it waits for {@link #whenDurable} (protocol.md R5). Event loop only.
+ * The in-memory state of one register on this replica: the last accepted record, the promise (protocol.md R2), and
+ * whether the copy on the disk is corrupt (protocol.md R14). It may be ahead of the disk, so a caller must wait for
+ * {@link #whenDurable} before it reveals the state (protocol.md R5). Event loop only.
  */
 public final class Row {
 
     private final Slot slot;
     private final Key key;
-    /** Up to this clock reading, this node may have given promises that it does not remember; above it, none. */
+    /** This node may have made promises up to this timestamp that it no longer remembers, but none above it. */
     private final long forgottenUpTo;
     private @Nullable StoredRecord record;
     private Ballot promised;
-    /** The uptime of the latest promise, while its round is given time to end. */
+    /** The uptime of the latest promise, while competing proposers wait for its round to finish. */
     private @Nullable Duration awaitedSince;
     private boolean damaged;
     private @Nullable PendingWrite newestWrite;
@@ -38,7 +38,7 @@ public final class Row {
         this.forgottenUpTo = forgottenUpTo;
     }
 
-    /** A row whose copy on disk is damaged. All that the node knows is that no ballot of it exceeded the ceiling. */
+    /** A row whose copy on the disk is corrupt. The node knows only that none of its ballots exceeded the ceiling. */
     static Row damaged(Slot slot, Key key, long ceiling) {
         Row row = new Row(slot, key, null, Ballot.absentIn(0), ceiling);
         row.damaged = true;
@@ -56,32 +56,32 @@ public final class Row {
     }
 
     /**
-     * The record accepted last; empty if there is none.
+     * The last accepted record; empty if there is none.
      *
-     * @throws IllegalStateException if the row is damaged, because it is then neither present nor absent
+     * @throws IllegalStateException if the row is corrupt, because it is then neither present nor absent
      */
     public Optional<StoredRecord> record() {
         if (damaged) {
-            throw new IllegalStateException("a damaged row is neither present nor absent: " + key);
+            throw new IllegalStateException("a corrupt row is neither present nor absent: " + key);
         }
         return Optional.ofNullable(record);
     }
 
-    /** Whether the copy on disk is damaged and was not replaced yet. */
+    /** Whether the copy on the disk is corrupt and has not been replaced yet. */
     public boolean isDamaged() {
         return damaged;
     }
 
-    /** The smallest ballot that this register still takes in an epoch (protocol.md R2, R15). */
+    /** The lowest ballot that this register still accepts in an epoch (protocol.md R2, R15). */
     public Ballot promised(int epoch) {
         Ballot forgotten = forgottenUpTo == 0 ? Ballot.absentIn(epoch) : Ballot.ceiling(epoch, forgottenUpTo);
         return Ballot.max(promised, forgotten);
     }
 
     /**
-     * Promises a ballot, in memory. The caller has made sure that the promise ceiling covers it.
+     * Promises a ballot, in memory. The caller must ensure that the promise ceiling covers it.
      *
-     * @throws IllegalStateException if the ballot is below the present promise
+     * @throws IllegalStateException if the ballot is below the current promise
      */
     public void promise(Ballot ballot) {
         if (ballot.isBelow(promised)) {
@@ -90,22 +90,22 @@ public final class Row {
         promised = ballot;
     }
 
-    /** The uptime since which the round with the latest promise is given time to end; empty if it has ended. */
+    /** The uptime since which competing proposers wait for the latest promised round; empty if it has finished. */
     public Optional<Duration> awaitedSince() {
         return Optional.ofNullable(awaitedSince);
     }
 
-    /** Gives the round with the latest promise time to end, from this uptime on; null gives it none. */
+    /** Makes competing proposers wait for the latest promised round from this uptime on; null ends the wait. */
     public void awaitSince(@Nullable Duration uptime) {
         awaitedSince = uptime;
     }
 
-    /** Takes no ballot below this one any more. */
+    /** Rejects all ballots below this one from now on. */
     public void promiseAtLeast(Ballot ballot) {
         promised = Ballot.max(promised, ballot);
     }
 
-    /** Runs an action as soon as all that this row shows now is durable. */
+    /** Runs an action as soon as the current state of this row is durable. */
     public void whenDurable(Runnable action) {
         if (newestWrite == null) {
             action.run();
@@ -114,7 +114,7 @@ public final class Row {
         }
     }
 
-    /** Replaces the record, or removes it, in memory. The caller reports to the returned write when it is durable. */
+    /** Replaces or removes the record in memory. The caller must complete the returned write when it is durable. */
     PendingWrite replace(@Nullable StoredRecord accepted) {
         record = accepted;
         promised = accepted == null ? promised : Ballot.max(promised, accepted.accepted());
@@ -124,20 +124,20 @@ public final class Row {
         return newestWrite;
     }
 
-    /** The record as the digests and the expiry index count it: none if the row is damaged. */
+    /** The record as the digests and the expiry index count it; null if the row is corrupt. */
     @Nullable StoredRecord recordOrNull() {
         return record;
     }
 
-    /** Whether the row may leave the memory: no write of it is under way to the disk. */
+    /** Whether the row may be evicted, because none of its writes is pending. */
     boolean isWritten() {
         return newestWrite == null;
     }
 
     /**
-     * What the memory knows about this row and the disk does not, if there is anything.
+     * The state of this row that exists only in memory, if there is any.
      *
-     * @param bound the clock reading up to which every row counts as promised
+     * @param bound the timestamp up to which every row counts as promised
      */
     Optional<Departed> unwritten(long bound) {
         Ballot known = record == null ? Ballot.absentIn(0) : record.accepted();
@@ -155,7 +155,7 @@ public final class Row {
                 : fixed + 80 * record.header().history().newest().size() + record.body().value().length();
     }
 
-    /** A write of a row that is under way to the disk. */
+    /** A write of a row that is not durable yet. */
     static final class PendingWrite {
 
         private final Row row;

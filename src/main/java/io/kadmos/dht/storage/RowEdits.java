@@ -8,7 +8,7 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk.Edit;
 
-/** What changes on the disk with the record of a row: the row, its digest, its expiry and its entry in the index. */
+/** Computes the batch entries for a change of a row: the row, its digest, its expiry entry and its index entry. */
 final class RowEdits {
 
     private final SlotDigests digests;

@@ -8,8 +8,8 @@ import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.StoredRecord;
 
 /**
- * The bytes of a row: format, record, checksum. The accepted ballot of the record is also the promise that a row read
- * from the disk begins with.
+ * Encodes a row as format, record and checksum. A row that is read from the disk starts with the record's accepted
+ * ballot as its promise.
  */
 final class RowFormat {
 
@@ -25,7 +25,7 @@ final class RowFormat {
         return array;
     }
 
-    /** The record; empty if the bytes are damaged in any way (protocol.md R14). */
+    /** The record; empty if the bytes are corrupt in any way (protocol.md R14). */
     static Optional<StoredRecord> read(byte[] array) {
         return Checksum.verify(array).flatMap(RowFormat::parse);
     }

@@ -16,18 +16,17 @@ import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.storage.RangeScan.Found;
 
 /**
- * Tells what the rows hold whose keys a scan of the index found, and only when that is durable (protocol.md R5). A row
- * in memory tells itself, since a write of it may be under way; every other one is durable as the disk has it. Event
- * loop only.
+ * Summarizes the rows that an index scan found, once they are durable (protocol.md R5). A cached row is read from
+ * memory, because a write of it may be pending. Every other row is durable and is read from the disk. Event loop only.
  */
 final class RowSummaries {
 
     private final Disk disk;
     private final Rows rows;
     private final List<Found> found;
-    /** What the rows hold, in the order of {@link #found}; null where the row is gone. */
+    /** The summaries in the order of {@link #found}; null where the row no longer exists. */
     private final @Nullable KeyEntry[] entries;
-    /** Places in {@link #found} whose rows have to be read. */
+    /** The indexes into {@link #found} of the rows that must be read from the disk. */
     private final List<Integer> unread = new ArrayList<>();
     private int open = 1;
 
@@ -38,7 +37,7 @@ final class RowSummaries {
         this.entries = new KeyEntry[found.size()];
     }
 
-    /** Hands over what was found, up to the point where the scan ended; null if it reached the end of the range. */
+    /** Delivers the listing up to {@code until}, where the scan ended; null means the end of the range. */
     void read(@Nullable Bytes until, Consumer<KeyListing> listed) {
         Runnable told = () -> {
             if (--open == 0) {
@@ -89,12 +88,12 @@ final class RowSummaries {
                 ? RowFormat.read(bytes)
                 : Optional.empty();
         if (record.isEmpty()) {
-            rows.load(row.slot(), row.key(), damaged -> {}); // which has it mended
+            rows.load(row.slot(), row.key(), damaged -> {}); // triggers the repair of the row
         }
         return new KeyEntry(row.key(), record.map(Summary::of).orElse(null));
     }
 
-    /** The scan left out the rest of a folder for a value. If that is gone, the listing ends there. */
+    /** If the value for which the scan skipped a folder no longer exists, the listing ends at that value. */
     private KeyListing listing(@Nullable Bytes until) {
         List<KeyEntry> listed = new ArrayList<>(entries.length);
         for (int i = 0; i < entries.length; i++) {

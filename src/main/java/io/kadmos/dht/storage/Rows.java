@@ -28,14 +28,28 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.storage.DepartedRows.Departed;
 
 /**
- * The registers of this replica: all rows on the disk, and the rows in use in memory. The memory is bounded in bytes,
- * apart from rows whose writes are still under way to the disk. A promise that leaves the memory with its row still
- * binds the node: a row that is read later counts as promised up to it (protocol.md R4). A row that fails its checksum
- * is damaged, which is neither present nor absent (protocol.md R14). Event loop only.
+ * The registers of this replica: all rows on the disk, and a cache of the rows in use.
+ *
+ * <p>
+ * A Paxos acceptor must never forget a promise or an acceptance, but an fsync for each would be slow, and the rows do
+ * not fit into memory. Three mechanisms close that gap:
+ *
+ * <ul>
+ * <li>A record changes in memory at once and becomes durable later. Callers wait for {@link Row#whenDurable} before
+ * they reveal it (protocol.md R5), and a row with a pending write is never evicted.
+ * <li>A promise is never written. The {@link PromiseCeiling} covers it across a restart, and {@link DepartedRows}
+ * covers it when its row is evicted (protocol.md R3, R4).
+ * <li>A row that fails its checksum is corrupt, which is neither present nor absent (protocol.md R14). It counts as
+ * promised up to the ceiling until a repair replaces it.
+ * </ul>
+ *
+ * <p>
+ * Loading a row may complete at once or later, and other events can run in between. A caller must therefore check its
+ * preconditions in the callback. Event loop only.
  */
 public final class Rows {
 
-    /** A listing reads no further than this, but at least one record: with the largest value, two mebibytes. */
+    /** A listing stops after this many bytes but returns at least one record, so it holds at most 2 MiB. */
     static final int LISTED_BYTES = 1 << 20;
 
     private final Disk disk;
@@ -69,12 +83,12 @@ public final class Rows {
         this.edits = new RowEdits(digests, index);
     }
 
-    /** Sets the listener that is told of every damaged row that is found. */
+    /** Sets the listener that is called for every corrupt row that is found. */
     public void onDamage(Consumer<Key> listener) {
         damageListener = listener;
     }
 
-    /** Reads the digests of all slots. The caller must not use the rows before this has answered. */
+    /** Reads the digests of all slots. The rows must not be used until the callback has run. */
     public void start(Consumer<Optional<StorageException>> started) {
         byte[][] range = Layout.digests();
         disk.scan(range[0], range[1], Bounds.of(SlotSpace.MAX_COUNT), scanned -> {
@@ -86,13 +100,13 @@ public final class Rows {
                     started.accept(isIntact
                             ? Optional.empty()
                             : Optional.of(new StorageException(
-                                    "the data directory is damaged, or another release wrote it: slot digests")));
+                                    "the data directory is corrupt, or an unknown version wrote it: slot digests")));
                 }
             }
         });
     }
 
-    /** Hands over the row of a key: at once from memory, or later from the disk. */
+    /** Loads the row of a key: at once from memory, or later from the disk. */
     public void load(Slot slot, Key key, Consumer<Row> loaded) {
         Row row = cached.get(key);
         if (row != null) {
@@ -114,16 +128,16 @@ public final class Rows {
     }
 
     /**
-     * Puts a record that this replica accepts into its row, at once in memory and soon durable.
+     * Stores a record that this replica accepts: at once in memory, and durably later.
      *
-     * @throws IllegalStateException if the promise ceiling does not cover the record: if its row became unreadable, the
-     *     node would count less as promised than it has accepted
+     * @throws IllegalStateException if the promise ceiling does not cover the record; if the row then became
+     *     unreadable, the node would count less as promised than it has accepted
      */
     public void store(Row row, StoredRecord record, Runnable durable) {
         write(row, record, record, durable);
     }
 
-    /** Stores a record that another replica has accepted. Gateways hear of it only if it may be news to them. */
+    /** Stores a record that another replica has accepted. Gateways are notified only if it may be new to them. */
     public void takeOver(Row row, StoredRecord record) {
         write(row, record, changes.isYoung(record) ? record : null, () -> {});
     }
@@ -158,19 +172,19 @@ public final class Rows {
     public void replaceState(Slot slot, SlotState state, List<Row> erased, Runnable durable) {
         List<Edit> batch = new ArrayList<>();
         batch.add(SlotStates.edit(slot, state));
-        boolean mended = erased.stream().map(this::inMemory).anyMatch(Row::isDamaged);
+        boolean repaired = erased.stream().map(this::inMemory).anyMatch(Row::isDamaged);
         List<Row.PendingWrite> writes = erased.stream().map(row -> replace(inMemory(row), null, batch)).toList();
         disk.write(batch, () -> {
             writes.forEach(Row.PendingWrite::durable);
             durable.run();
         });
-        if (mended) {
+        if (repaired) {
             recount(slot);
         }
         trim();
     }
 
-    /** A row may have left the memory and have come back as another object while other rows were loaded. */
+    /** A row may have been evicted, and loaded again as another object, while other rows were loading. */
     private Row inMemory(Row loaded) {
         Row row = cached.putIfAbsent(loaded.key(), loaded);
         if (row == null) {
@@ -190,28 +204,30 @@ public final class Rows {
         return write;
     }
 
-    /** @param news what gateways hear of it; null for nothing */
+    /**
+     * @param news the record of which gateways are notified; null for none
+     */
     private void write(Row row, @Nullable StoredRecord record, @Nullable StoredRecord news, Runnable durable) {
         if (record != null && record.accepted().hlc() > ceiling.durable()) {
             throw new IllegalStateException(record.accepted() + " is above the promise ceiling");
         }
-        boolean mended = row.isDamaged();
+        boolean repaired = row.isDamaged();
         List<Edit> batch = new ArrayList<>(4);
         Row.PendingWrite write = replace(row, record, batch);
         row.whenDurable(durable);
         disk.write(batch, changes.storing(row.key(), news, write::durable));
-        if (mended) {
+        if (repaired) {
             recount(row.slot());
         }
         trim();
     }
 
-    /** Whether the disk is above its high-water mark, so that the rows should not grow. */
+    /** Whether the disk is above its high watermark, so that rows should not grow. */
     public boolean isFull() {
         return disk.isFull();
     }
 
-    /** Whether the disk is behind, so that a large row should wait, or be refused. */
+    /** Whether the disk's write queue is full, so that a large row should wait or be rejected. */
     public boolean isBehind() {
         return disk.isBehind();
     }
@@ -226,7 +242,7 @@ public final class Rows {
         return digests.tombstones(slot);
     }
 
-    /** The number of rows of all slots that hold a value; it may have expired, as long as it is no tombstone. */
+    /** The number of rows in all slots that hold a value, including expired values without a tombstone yet. */
     public long values() {
         return digests.rows() - digests.tombstones();
     }
@@ -237,8 +253,8 @@ public final class Rows {
     }
 
     /**
-     * Lists up to {@code limit} records of a slot in row order, beginning behind a key; fewer if they are large. Empty
-     * if the disk cannot be read there.
+     * Lists up to {@code limit} records of a slot in row order, starting after a key; fewer if they are large. The
+     * result is empty if the disk cannot be read.
      */
     public void list(Slot slot, @Nullable Key after, int limit, Consumer<Optional<Listing>> listed) {
         byte[] from = after == null ? Layout.firstRow(slot) : Layout.next(Layout.row(slot, after));
@@ -259,12 +275,12 @@ public final class Rows {
         return changes;
     }
 
-    /** The row of a key, if it is in memory; else all its writes are durable. */
+    /** The row of a key if it is cached. If it is not, all its writes are durable. */
     @Nullable Row cached(Key key) {
         return cached.get(key);
     }
 
-    /** Lists what can still be read where {@link #list} cannot: rows may be missing (protocol.md R17). */
+    /** Lists what is still readable where {@link #list} fails. Rows may be missing (protocol.md R17). */
     public void salvage(Slot slot, @Nullable Key after, int limit, Consumer<Listing> listed) {
         byte[] from = after == null ? Layout.firstRow(slot) : Layout.next(Layout.row(slot, after));
         disk.salvage(from, Layout.endOfRows(slot), new Bounds(limit, LISTED_BYTES),
@@ -284,7 +300,7 @@ public final class Rows {
     }
 
     private void arrived(Slot slot, Key key, Reading reading) {
-        if (cached.containsKey(key)) { // it was erased meanwhile, so the reading is outdated
+        if (cached.containsKey(key)) { // the row was erased meanwhile, so this result is stale
             handOver(slot, key);
             return;
         }
@@ -298,7 +314,7 @@ public final class Rows {
         usedBytes += row.footprintBytes();
         handOver(slot, key);
         if (reading instanceof Reading.Unreadable && row.isDamaged() && cached.remove(key, row)) {
-            left(row); // the error may pass, so the next use asks the disk again
+            left(row); // the error may be temporary, so the next use reads the disk again
         }
         trim();
     }
@@ -306,7 +322,7 @@ public final class Rows {
     private void handOver(Slot slot, Key key) {
         List<Consumer<Row>> waiting = loading.remove(key);
         if (waiting != null) {
-            waiting.forEach(consumer -> load(slot, key, consumer)); // one of them may push the row out
+            waiting.forEach(consumer -> load(slot, key, consumer)); // a consumer may evict the row
         }
     }
 
@@ -318,10 +334,10 @@ public final class Rows {
         return new Row(slot, key, record, Ballot.max(accepted, promised), bound);
     }
 
-    /** A row that is found damaged again has promised nothing since, but what it noted (protocol.md R15). */
+    /** A row that is found corrupt again has made no promise since, except the recorded one (protocol.md R15). */
     private Row damaged(Slot slot, Key key, boolean isReadError) {
         Optional<Departed> left = departed.remove(key).filter(Departed::damaged);
-        if (left.isEmpty() || !isReadError) { // else the read of one repair would begin the next
+        if (left.isEmpty() || !isReadError) { // otherwise each repair's read would start another repair
             events.accept(new RecordDamaged(slot.index()));
             damageListener.accept(key);
         }
@@ -340,7 +356,7 @@ public final class Rows {
         List<Key> damaged = new ArrayList<>();
         for (Entry entry : entries) {
             Key key = Layout.keyOfRow(entry.key());
-            RowFormat.read(entry.value()).or(() -> mended(key)).ifPresentOrElse(
+            RowFormat.read(entry.value()).or(() -> repaired(key)).ifPresentOrElse(
                     record -> items.add(new Listing.Item(key, record)), () -> {
                         damaged.add(key);
                         load(slot, key, row -> {});
@@ -350,8 +366,8 @@ public final class Rows {
         return new Listing(items, damaged, more);
     }
 
-    /** Writes a row again that was damaged on the disk while an intact copy was in memory. */
-    private Optional<StoredRecord> mended(Key key) {
+    /** Rewrites a row that is corrupt on the disk but has an intact copy in memory. */
+    private Optional<StoredRecord> repaired(Key key) {
         Row row = cached.get(key);
         StoredRecord record = row == null ? null : row.recordOrNull();
         if (row != null && record != null) {
@@ -368,7 +384,7 @@ public final class Rows {
         }
     }
 
-    /** Counts a slot anew, because the share of a lost record in its digest is unknown. */
+    /** Recomputes a slot's digest, because the contribution of a lost record is unknown. */
     private void recount(Slot slot) {
         if (!recounts.containsKey(slot)) {
             DigestRecount recount = new DigestRecount(slot, this, (digest, stored, tombstones) -> {

@@ -70,21 +70,21 @@ final class SlotDigests {
         return slot.index() < rows.length ? rows[slot.index()] : 0;
     }
 
-    /** Replaces the share of a row. Returns the edit that makes the digest durable. */
+    /** Replaces the contribution of a row. Returns the batch entry that makes the digest durable. */
     Edit replace(Slot slot, Key key, @Nullable StoredRecord before, @Nullable StoredRecord after) {
         return set(slot, of(slot) + hash(key, after) - hash(key, before),
                 rows(slot) + rows(after) - rows(before),
                 tombstones(slot) + tombstones(after) - tombstones(before));
     }
 
-    /** Sets the sums of a slot. Returns the edit that makes them durable. */
+    /** Sets the sums of a slot. Returns the batch entry that makes them durable. */
     Edit set(Slot slot, long digest, int stored, int deleted) {
         put(slot, digest, stored, deleted);
         return new Edit(Layout.digest(slot),
                 ByteBuffer.allocate(ENTRY_BYTES).putLong(digest).putInt(stored).putInt(deleted).array());
     }
 
-    /** Takes an entry that was found on the disk. Returns whether it has the form of a digest. */
+    /** Loads an entry from the disk. Returns whether it is a well-formed digest. */
     boolean take(Entry entry) {
         ByteBuffer value = ByteBuffer.wrap(entry.value());
         if (value.remaining() != ENTRY_BYTES) {

@@ -15,8 +15,8 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.SlotState;
 
 /**
- * The bytes of a slot's state: format u8, succession, replica state u8, replica epoch u32, flag and promised ballot,
- * flag and accepted decree, checksum.
+ * Encodes the state of a slot: format u8, configuration transition, replica state u8, replica epoch u32, flag and
+ * promised ballot, flag and accepted decree, checksum.
  */
 final class SlotStateFormat {
 
@@ -49,7 +49,7 @@ final class SlotStateFormat {
         return array;
     }
 
-    /** The state; empty if the bytes are damaged in any way. */
+    /** The state; empty if the bytes are corrupt in any way. */
     static Optional<SlotState> read(byte[] array) {
         return Checksum.verify(array).flatMap(SlotStateFormat::parse);
     }

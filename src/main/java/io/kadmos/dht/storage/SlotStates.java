@@ -18,9 +18,9 @@ import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
- * The durable states of slots (protocol.md C5). A slot without a stored state is in the state of its first
- * configuration. A damaged state stops the start, because a replica that does not know whether it is sealed must not
- * answer (protocol.md C6). Event loop only.
+ * The durable states of slots (protocol.md C5). A slot without a stored state is in its first configuration. A corrupt
+ * state prevents the start, because a replica that does not know whether it is sealed must not serve (protocol.md C6).
+ * Event loop only.
  */
 public final class SlotStates {
 
@@ -37,7 +37,7 @@ public final class SlotStates {
         /** All states are intact. */
         record Intact(Map<Slot, SlotState> states) implements Loaded {}
 
-        /** A state is damaged, or the disk cannot be read: the node must not start. */
+        /** A state is corrupt or the disk is unreadable, so the node must not start. */
         record Damaged(StorageException problem) implements Loaded {}
     }
 
@@ -58,7 +58,7 @@ public final class SlotStates {
         disk.write(batch, durable);
     }
 
-    /** The edit that replaces the state of a slot. */
+    /** The batch entry that replaces the state of a slot. */
     static Edit edit(Slot slot, SlotState state) {
         return new Edit(Layout.slotState(slot), SlotStateFormat.write(state));
     }

@@ -4,11 +4,11 @@ package io.kadmos.dht.storage;
 public final class StorageException extends RuntimeException {
 
     /**
-     * What an operator can do about a damaged data directory. An earlier copy of it is no help: the other nodes would
-     * find the disk rolled back.
+     * Advice for a corrupt data directory. An earlier copy does not help, because the other nodes would detect it as a
+     * rollback.
      */
-    public static final String WHEN_DAMAGED = "; while the other nodes are ready, empty the directory and start the"
-            + " node again: it joins as a new member and is given its data by them; alone, it needs a backup";
+    public static final String WHEN_DAMAGED = "; if the other nodes are ready, empty the directory and start this"
+            + " node again, so that it copies its data from them; if it is the only node, restore a backup";
 
     private static final long serialVersionUID = 1;
 
@@ -17,8 +17,8 @@ public final class StorageException extends RuntimeException {
         super(message);
     }
 
-    /** What is damaged in the data directory, and what an operator can do. */
+    /** An exception that names the corrupt part of the data directory and the remedy. */
     static StorageException damaged(String what) {
-        return new StorageException("the data directory is damaged: " + what + WHEN_DAMAGED);
+        return new StorageException("the data directory is corrupt: " + what + WHEN_DAMAGED);
     }
 }

@@ -9,19 +9,19 @@ import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Scanned;
 
 /**
- * The ranges of a disk that could not be read. Each is read again now and then, until it can be read: one failure
- * passes, and a damaged row is written anew from other replicas, but a worn part of a disk stays as it is. Event loop
+ * The ranges of a disk that could not be read. Each is retried periodically until it is readable. A temporary error
+ * passes, and a corrupt row is rewritten from other replicas, but a failed part of a disk stays unreadable. Event loop
  * only.
  */
 final class UnreadableRanges {
 
-    /** So many tell enough. */
+    /** Tracking more ranges would add no information. */
     private static final int MOST = 16;
 
     private final Disk disk;
     private final List<Range> ranges = new ArrayList<>();
 
-    /** A range, and the second in which it could not be read for the first time. */
+    /** A range, and the second in which reading it first failed. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Range(byte[] from, byte[] to, Bounds bounds, long since) {}
 
@@ -29,14 +29,14 @@ final class UnreadableRanges {
         this.disk = disk;
     }
 
-    /** Takes note of a range that could not be read. */
+    /** Records a range that could not be read. */
     void add(byte[] from, byte[] to, Bounds bounds, long second) {
         if (ranges.size() < MOST && ranges.stream().noneMatch(known -> Arrays.equals(known.from(), from))) {
             ranges.add(new Range(from, to, bounds, second));
         }
     }
 
-    /** Reads them all again, and forgets those that can be read. */
+    /** Retries all ranges, and removes those that are readable. */
     void readAgain() {
         for (Range range : List.copyOf(ranges)) {
             disk.scan(range.from(), range.to(), range.bounds(), scanned -> {
@@ -47,7 +47,7 @@ final class UnreadableRanges {
         }
     }
 
-    /** Whether there is one that could not be read in this second, or before it, nor ever since. */
+    /** Whether a range has been unreadable since this second or earlier. */
     boolean hasOneSince(long second) {
         return ranges.stream().anyMatch(range -> range.since() <= second);
     }

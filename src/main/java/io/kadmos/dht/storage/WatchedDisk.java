@@ -10,41 +10,40 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * A disk that notices when it is no good any more. It hangs when its oldest read or write has been unfinished for
- * {@link #PATIENCE}: it reports no failure then, and without a watch its node would look sound and answer nothing. It
- * is worn when a range of it stays unreadable for longer than a node may be away. The watch counts seconds in which the
- * loop ran, not time: a process that was stopped for a while does not take its own pause for one of the disk. Event
- * loop only.
+ * Wraps a disk and monitors its health. The disk is stalled when its oldest read or write has been pending for
+ * {@link #PATIENCE}. It reports no error then, so without this check the node would look healthy and respond to
+ * nothing. The disk is worn when a range stays unreadable for longer than a node may be down. The monitor counts the
+ * seconds in which the loop ran, so a pause of the process is not mistaken for a stalled disk. Event loop only.
  */
 public final class WatchedDisk implements Disk {
 
-    /** Longer than a busy disk takes for one synchronisation; a node is not ready within 5 s. */
+    /** Longer than one fsync on a busy disk, and short enough for readiness to report it within 5 s. */
     public static final Duration PATIENCE = Duration.ofSeconds(4);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
-    /** An unreadable range is read again so often before the disk counts as worn. */
+    /** How often an unreadable range is retried before the disk counts as worn. */
     private static final int LOOKS = 10;
 
     private final Disk disk;
     private final EventLoop loop;
-    /** The oldest first. An operation that has ended is removed once it is the oldest. */
+    /** Oldest first. A completed operation is removed once it is the oldest. */
     private final Deque<Unfinished> unfinished = new ArrayDeque<>();
     private final long wornAfterSeconds;
     private final UnreadableRanges unreadable;
     private long seconds;
     private Health health = Health.SOUND;
 
-    /** What a disk is good for. */
+    /** The health of a disk. */
     public enum Health {
-        /** It finishes what it is asked for. */
+        /** It completes its operations. */
         SOUND,
-        /** It finishes nothing, and reports no failure. */
+        /** It completes nothing and reports no error. */
         HANGING,
         /** A part of it stays unreadable. */
         WORN
     }
 
-    /** A read or a write that the disk was asked for. */
+    /** A read or write that was submitted to the disk. */
     private static final class Unfinished {
 
         private final long began;
@@ -56,9 +55,9 @@ public final class WatchedDisk implements Disk {
     }
 
     /**
-     * Watches a disk, once it is told to.
+     * Wraps a disk. Monitoring starts with {@link #watch}.
      *
-     * @param wornAfter how long a range stays unreadable until the disk counts as worn
+     * @param wornAfter how long a range must stay unreadable before the disk counts as worn
      */
     public WatchedDisk(Disk disk, EventLoop loop, Duration wornAfter) {
         this.disk = disk;
@@ -67,7 +66,7 @@ public final class WatchedDisk implements Disk {
         this.unreadable = new UnreadableRanges(disk);
     }
 
-    /** Begins to watch, until the loop ends. Tells whenever the health of the disk changes. */
+    /** Monitors the disk until the loop ends, and reports every change of its health. */
     public void watch(Consumer<Health> changed) {
         loop.schedule(SECOND, () -> {
             seconds++;
@@ -83,7 +82,7 @@ public final class WatchedDisk implements Disk {
         });
     }
 
-    /** What the disk was good for a second ago. */
+    /** The health of the disk at the last check, at most a second ago. */
     public Health health() {
         return health;
     }

@@ -31,7 +31,7 @@ class DiskTrustTest {
     void aNodeIsNotBelievedToBeAloneBeforeOthersWereAsked() {
         Configuration alone = new Configuration(1, List.of(SELF));
         assertThat(trust.covers(alone)).isFalse();
-        trust.believeAlone();
+        trust.trustAsSoleReplica();
         assertThat(trust.covers(alone)).isTrue();
         assertThat(trust.covers(THREE)).isFalse();
         trust.seen(ONE, 8);

@@ -270,7 +270,7 @@ class SlotTableTest {
 
     @Test
     void noChangeOfTrustHidesAnotherFromTheOpenSlots() {
-        List<Consumer<DiskTrust>> changes = List.of(DiskTrust::believeAlone, trust -> trust.excuse(OTHER),
+        List<Consumer<DiskTrust>> changes = List.of(DiskTrust::trustAsSoleReplica, trust -> trust.excuse(OTHER),
                 trust -> trust.seen(OTHER, 0));
         assertThat(changes).allSatisfy(change -> {
             SlotTable fresh = tableOn(disk);
@@ -301,7 +301,7 @@ class SlotTableTest {
     private static DiskTrust trust() {
         DiskTrust trust = new DiskTrust(SELF, 0);
         trust.seen(OTHER, 0);
-        trust.believeAlone();
+        trust.trustAsSoleReplica();
         return trust;
     }
 

@@ -77,7 +77,7 @@ class NodeMetadataTest {
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
         new NodeMetadata(disk).load(problem::set);
         assertThat(problem.get()).get().extracting(StorageException::getMessage).asString()
-                .contains("damaged", "formation", "empty the directory").doesNotContain("restore");
+                .contains("corrupt", "formation", "empty the directory").doesNotContain("snapshot", "copy of");
     }
 
     @Test

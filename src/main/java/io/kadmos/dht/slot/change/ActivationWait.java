@@ -9,9 +9,9 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.Successors;
 
 /**
- * Waits after a decision until a quorum of the next members of each slot is active, so that a node does not begin more
- * batches than their next members can take over. Asks these members every 50 ms. Ends after five seconds in any case,
- * because some of them may be down.
+ * Waits after a decision until a quorum of each slot's new members is active, so that a node does not start batches
+ * faster than their members can receive them. It polls the members every 50 ms, and ends after five seconds in any
+ * case, because some may be down.
  */
 final class ActivationWait {
 

@@ -26,10 +26,10 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotTable;
 
 /**
- * The acceptor of the single-decree Paxos about the next members of a slot (protocol.md C4). It promises ballots,
- * accepts decrees and takes decided successions. It answers when the new state is durable (protocol.md C5). Accepting a
- * decree seals: from then on the replica refuses every message about the rows of its epoch (protocol.md C6). Event loop
- * only.
+ * The acceptor of the single-decree Paxos on a slot's next members (protocol.md C4). It promises ballots, accepts
+ * decrees and applies decided transitions, and responds once the new state is durable (protocol.md C5). Accepting a
+ * decree seals the replica, which from then on rejects every request about the rows of its epoch (protocol.md C6).
+ * Event loop only.
  */
 public final class ChangeAcceptor {
 
@@ -40,7 +40,7 @@ public final class ChangeAcceptor {
         this.table = table;
     }
 
-    /** Begins to answer the questions of other nodes. */
+    /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
         server.on(PrepareChange.class, (request, caller, answer) -> prepare(request, answer));
         server.on(AcceptChange.class, (request, caller, answer) -> accept(request, answer));
@@ -104,8 +104,8 @@ public final class ChangeAcceptor {
     }
 
     /**
-     * Whether this node may promise and accept about a slot. For an ordinary change the replica must have been active
-     * in the epoch, and its disk must be believed (protocol.md C7). For a recovery every node that is left may
+     * Whether this node may vote on a slot. For an ordinary reconfiguration, the replica must have been active in the
+     * epoch and its disk must be trusted (protocol.md C7). In a recovery, every remaining node may vote
      * (protocol.md V1).
      */
     private boolean hasSay(SlotState state, int epoch, Ballot ballot) {

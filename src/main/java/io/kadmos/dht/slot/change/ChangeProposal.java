@@ -14,12 +14,11 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 
 /**
- * The proposer of the single-decree Paxos (Lamport, 1998) about the next members of one slot, at one ballot
- * (protocol.md C4). If a member of the promising quorum has accepted a decree before, the proposal takes the one with
- * the greatest ballot. Otherwise it takes what is wanted, but only if all members that are to stay have promised too:
- * an epoch must not begin with a member that is gone (protocol.md C9). Of an even number of members one half can be
- * enough (protocol.md C11). Answers that come after the end change nothing.
- * Pure.
+ * The proposer of the single-decree Paxos (Lamport, 1998) on one slot's next members, at one ballot (protocol.md C4).
+ * If a member of the promising quorum has already accepted a decree, the proposal adopts the one with the highest
+ * ballot. Otherwise it proposes the desired members, but only if all members that are to stay have promised too,
+ * because an epoch must not start with a dead member (protocol.md C9). With an even number of members, one half can be
+ * enough (protocol.md C11). Responses after the end are ignored. This class does no I/O.
  */
 final class ChangeProposal {
 
@@ -27,7 +26,7 @@ final class ChangeProposal {
     private final ConfigurationTransition present;
     private final List<Member> wanted;
     private final Set<Member> staying;
-    /** The votes of the present phase. */
+    /** The votes of the current phase. */
     private Votes votes;
     private @Nullable Decree greatest;
     private State state = State.PREPARING;
@@ -40,7 +39,7 @@ final class ChangeProposal {
         ACCEPTING,
         /** A quorum has accepted. */
         DECIDED,
-        /** Too many members refused or were silent. */
+        /** Too many members rejected the proposal or did not respond. */
         FAILED
     }
 
@@ -64,18 +63,18 @@ final class ChangeProposal {
         return state;
     }
 
-    /** The proposed members: those that may have been chosen before, otherwise those that are wanted. */
+    /** The proposed members: those that may already have been chosen, or else the desired ones. */
     List<Member> value() {
         return greatest == null ? wanted : greatest.members();
     }
 
-    /** The decided succession; it has a meaning only in the state {@link State#DECIDED}. */
+    /** The decided transition; meaningful only in the state {@link State#DECIDED}. */
     SlotTransition decision() {
         return new SlotTransition(where.slot(),
                 new ConfigurationTransition(present.current(), new Configuration(present.epoch() + 1, value())));
     }
 
-    /** Takes the verdict of a member in the first phase. */
+    /** Handles a member's verdict in the first phase. */
     void promiseAnswered(Member member, ChangeVerdict verdict) {
         if (state != State.PREPARING) {
             return;
@@ -96,7 +95,7 @@ final class ChangeProposal {
         }
     }
 
-    /** Takes the verdict of a member in the second phase. */
+    /** Handles a member's verdict in the second phase. */
     void acceptAnswered(Member member, ChangeVerdict verdict) {
         if (state != State.ACCEPTING) {
             return;

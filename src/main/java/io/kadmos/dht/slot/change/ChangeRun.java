@@ -35,21 +35,21 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.ChangeProposal.State;
 
 /**
- * One run of a {@link SlotChange} (protocol.md §5). First the newcomer warms up while the present members serve
- * operations (protocol.md T9). Then the present members decide, each slot by its own {@link ChangeProposal}
- * (protocol.md C4). Then the run tells the decision to the members of both epochs. A slot that is refused, or for which
- * other members were decided before, delays no other slot.
+ * Executes one {@link SlotChange} (protocol.md §5). First the joining replica pre-copies the rows while the current
+ * members keep serving (protocol.md T9). Then the current members decide, with one {@link ChangeProposal} per slot
+ * (protocol.md C4). Finally the members of both epochs are notified. A slot that is rejected, or for which other
+ * members were already decided, does not delay the other slots.
  */
 final class ChangeRun {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
-    /** How long a newcomer has to make the present members durable: a disk that takes longer counts as stalled. */
+    /** The time in which a joining replica must durably record the current members. A slower disk counts as stalled. */
     private static final Duration INTRODUCTION = Duration.ofSeconds(5);
     private static final int TELLING_ATTEMPTS = 5;
-    /** How long the run waits before it asks the newcomer again: twice as long each time, up to the bound. */
+    /** The pause before the joining replica is polled again. It doubles each time, up to the maximum. */
     private static final Duration WARM_UP_PAUSE = Duration.ofMillis(10);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
-    /** After so long without progress the warm slots go on alone. {@link Rebalancing} tries the others later. */
+    /** After this long without progress, the pre-copied slots proceed alone. {@link Rebalancing} retries the rest. */
     private static final Duration WARM_UP_PATIENCE = Duration.ofSeconds(30);
 
     private final SlotContext context;
@@ -64,10 +64,10 @@ final class ChangeRun {
     private boolean ended;
 
     /**
-     * A run that has not begun.
+     * A run that has not started.
      *
      * @param proposer a random number that no other proposer has
-     * @param done called once with the decided successions; the list is empty if no slot was decided
+     * @param done called once with the decided transitions; the list is empty if no slot was decided
      */
     ChangeRun(SlotContext context, SlotChange change, long proposer, Consumer<List<SlotTransition>> done) {
         this.context = context;
@@ -76,7 +76,10 @@ final class ChangeRun {
         this.done = done;
     }
 
-    /** Begins with the newcomer's warm-up. Without one, the slots hang on those that stay: they list them first. */
+    /**
+     * Starts with the pre-copy. Without a joining replica, the slots depend on the staying members, so the run first
+     * checks that those can list them.
+     */
     void start() {
         lastProgress = context.loop().uptime();
         if (change.newcomers().isEmpty()) {
@@ -91,8 +94,8 @@ final class ChangeRun {
     }
 
     /**
-     * A newcomer that the slots cannot do without has to know whom to ask before it leaves (protocol.md T12). The
-     * members of the first epoch it knows from the formation.
+     * A joining replica that the slots will depend on must know whom to ask before it drains (protocol.md T12). It
+     * knows the members of the first epoch from the bootstrap record.
      */
     private void introduce() {
         List<SlotTransition> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()
@@ -106,7 +109,7 @@ final class ChangeRun {
         });
     }
 
-    /** Begins with the decision: the slots are sealed, so the time of a warm-up would only prolong the pause. */
+    /** Starts with the decision, because the slots are already sealed and a pre-copy would only prolong the pause. */
     void decide() {
         decide(change.slots());
     }
@@ -177,16 +180,13 @@ final class ChangeRun {
         });
     }
 
-    /**
-     * Asks the present members. The run still follows answers that come after its end, because they tell newer
-     * successions.
-     */
-    private void ask(Request question, BiConsumer<Member, CallResult> answered) {
-        new Gather<>(change.present(), (member, ended) -> context.calls().ask(member, question, CALL_TIMEOUT, ended),
+    /** Sends a request to the current members. Late responses are still processed, for their newer transitions. */
+    private void ask(Request request, BiConsumer<Member, CallResult> answered) {
+        new Gather<>(change.present(), (member, ended) -> context.calls().ask(member, request, CALL_TIMEOUT, ended),
                 answered, () -> {}).start();
     }
 
-    /** Gives every proposal the verdict of one member about it. A member that says nothing about a slot refuses it. */
+    /** Passes one member's verdicts to the proposals. A missing verdict counts as a rejection. */
     private void take(CallResult result, List<ChangeProposal> asked,
             BiConsumer<ChangeProposal, ChangeVerdict> told) {
         Map<Slot, ChangeVerdict> verdicts = new HashMap<>();
@@ -206,7 +206,7 @@ final class ChangeRun {
             case ChangeVerdict.Outbid(var _, var promised) -> context.clock().observe(promised.hlc());
             case ChangeVerdict.Moved(var slot, var newer) -> context.table().learn(slot, newer);
             case ChangeVerdict.Granted _, ChangeVerdict.NoSay _ -> {
-                // Only the proposal takes it.
+                // Only the proposal needs this verdict.
             }
         }
     }
@@ -234,19 +234,19 @@ final class ChangeRun {
         List<Member> concerned = Stream.concat(change.concerned().stream(),
                 decided.stream().flatMap(each -> each.transition().current().members().stream())).distinct().toList();
         if (!decided.isEmpty()) {
-            concerned.forEach(member -> tell(member, decided, TELLING_ATTEMPTS));
+            concerned.forEach(member -> announce(member, decided, TELLING_ATTEMPTS));
         }
         done.accept(decided);
     }
 
     /**
-     * Tells a member what was decided, five times at most. A member that this does not reach learns it when a next
-     * member takes over, when a replica retires, or by gossip (protocol.md C10).
+     * Notifies a member of the decision, in up to five attempts. A member that misses it learns it from a state
+     * transfer, a retiring replica or gossip (protocol.md C10).
      */
-    private void tell(Member member, List<SlotTransition> decided, int attemptsLeft) {
+    private void announce(Member member, List<SlotTransition> decided, int attemptsLeft) {
         context.calls().ask(member, new TellSuccessions(decided), CALL_TIMEOUT, result -> {
             if (!(result instanceof CallResult.Answered) && attemptsLeft > 1) {
-                tell(member, decided, attemptsLeft - 1);
+                announce(member, decided, attemptsLeft - 1);
             }
         });
     }

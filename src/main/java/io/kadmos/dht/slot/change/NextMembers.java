@@ -14,9 +14,8 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 
 /**
- * The rule that says which members a slot should have in its next epoch (protocol.md C9). It goes towards the nearest
- * nodes that take part, by one member at a time, so that the quorums of neighbouring epochs share living replicas.
- * Pure.
+ * Computes the members that a slot should have in its next epoch (protocol.md C9). It moves towards the nearest serving
+ * nodes one member at a time, so that the quorums of consecutive epochs share live replicas. This class does no I/O.
  */
 final class NextMembers {
 
@@ -24,20 +23,20 @@ final class NextMembers {
     private final Map<Member, Condition> nodes;
     private final List<Member> ready;
 
-    /** The condition of a node with its disk, as far as this node knows; the most urgent one to replace comes last. */
+    /** The condition of a member as this node sees it, ordered by how urgently it must be replaced. */
     enum Condition {
-        /** It takes part. */
+        /** It serves. */
         READY,
-        /** It drains, and serves meanwhile. */
+        /** It is draining, and still serves. */
         LEAVING,
         /** It does not serve. It keeps its slots, unless another member wants to leave them. */
         SUSPECT,
         /** It has left after a drain. */
         GONE,
-        /** It has not served for longer than {@code replace-after}, was given up, or its node has another disk now. */
+        /** It has been down for longer than {@code replace-after}, was force-removed, or its node has a new disk. */
         LOST;
 
-        /** Whether the node answers, as far as is known. */
+        /** Whether the node is responding, as far as this node knows. */
         boolean isAlive() {
             return this == READY || this == LEAVING;
         }
@@ -65,13 +64,13 @@ final class NextMembers {
                 .filter(next -> isSafe(current, next, isLeft));
     }
 
-    /** The same members for a new epoch; empty unless all of them take part (protocol.md G4). */
+    /** The same members for a new epoch; empty unless all of them serve (protocol.md G4). */
     Optional<List<Member>> again(Configuration current) {
         return Optional.of(current.members())
                 .filter(members -> members.stream().allMatch(member -> condition(member) == Condition.READY));
     }
 
-    /** A silent member keeps its place, but not in a slot that another member wants to leave. */
+    /** An unresponsive member stays, except in a slot that another member wants to leave. */
     private List<Member> wanted(Configuration current, Comparator<Member> order, boolean isLeft) {
         Stream<Member> staying = current.members().stream()
                 .filter(member -> !isLeft && condition(member) == Condition.SUSPECT);
@@ -79,9 +78,9 @@ final class NextMembers {
     }
 
     /**
-     * Adds the nearest newcomer. It takes the place of the most urgent leaver, unless the slot has room for both, or
-     * that leaver is the only one of several copies to be. With no newcomer, a slot that a member wants to leave lets
-     * its lost members go, and then that one.
+     * Adds the nearest joining node. It replaces the most urgent leaving member, unless the slot has space for both, or
+     * that member is the only replica of a slot that should have several. Without a joining node, a slot that a member
+     * wants to leave first drops its lost members, and then that member.
      */
     private Optional<List<Member>> step(Configuration current, List<Member> joining, List<Member> leaving,
             boolean isLeft) {
@@ -101,9 +100,10 @@ final class NextMembers {
     }
 
     /**
-     * Whether a quorum of the next members is alive, and those of them that are members already can decide who comes
-     * after them, whatever becomes of the newcomer (protocol.md C11); there is none of them where a slot has one copy.
-     * None is suspect, unless a member wants to leave. A lost member may stay until its own turn to be replaced.
+     * Whether a quorum of the next members is alive, and whether those that are already members can decide the
+     * following epoch even if the joining replica fails (protocol.md C11). With a replication factor of 1 there are no
+     * such members. No member may be suspect, unless another wants to leave. A lost member may stay until it is
+     * replaced in its turn.
      */
     private boolean isSafe(Configuration current, List<Member> next, boolean isLeft) {
         ConfigurationTransition transition = new ConfigurationTransition(current,

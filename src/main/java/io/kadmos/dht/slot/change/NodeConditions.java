@@ -16,7 +16,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
 
 /**
- * The condition of every node that is, or may become, a member of a slot that this node serves (protocol.md C9). Event
+ * Determines the condition of every node that is, or may become, a member of this node's slots (protocol.md C9). Event
  * loop only.
  */
 final class NodeConditions {
@@ -26,7 +26,7 @@ final class NodeConditions {
     private final Predicate<Member> isGivenUp;
     private final Outages outages;
 
-    /** The conditions of nodes; {@code isGivenUp} tells whether an operator gave up the disk of a member. */
+    /** {@code isGivenUp} reports whether an operator has force-removed a member's disk. */
     NodeConditions(SlotContext context, Membership membership, Predicate<Member> isGivenUp) {
         this.isGivenUp = isGivenUp;
         this.context = context;
@@ -35,7 +35,7 @@ final class NodeConditions {
                 context.loop().uptime());
     }
 
-    /** Looks at all nodes. Called once in every tick, because outages are added up from one look to the next. */
+    /** Checks all nodes. Must be called once per tick, because downtime is accumulated between calls. */
     Map<Member, Condition> look() {
         Set<Member> members = new LinkedHashSet<>();
         membership.peers().forEach(peer -> members.add(peer.asMember()));
@@ -74,7 +74,7 @@ final class NodeConditions {
         };
     }
 
-    /** A node that was not heard lately has stopped already, although it is not suspect yet. */
+    /** A node that has not been heard recently counts as down, even before it is suspect. */
     private Condition serving(Peer peer, Condition condition) {
         Duration silence = membership.now().since(peer.lastHeard());
         if (silence.compareTo(context.settings().tick().multipliedBy(2)) > 0) {

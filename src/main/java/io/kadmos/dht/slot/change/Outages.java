@@ -8,16 +8,18 @@ import java.util.Map;
 import io.kadmos.dht.record.Member;
 
 /**
- * For how long each member has not served, added up over its outages (protocol.md C9). A member that crashes again and
- * again is heard after every start, so the time since it was last heard says nothing. As much service makes up for an
- * outage, but the first fifth of {@code replace-after} behind every start does not count. Of a long absence no more
- * than six fifths of {@code replace-after} are remembered: a node that comes back is given slots after two fifths. This
- * node looks at every tick; what happened between two looks counts as one. Pure.
+ * Tracks each member's cumulative downtime (protocol.md C9). A member in a crash loop is heard after every start, so
+ * the time since it was last heard would miss it.
+ *
+ * <p>
+ * Each minute of service cancels one minute of downtime, except during the first fifth of {@code replace-after} after
+ * each start. The downtime is capped at six fifths of {@code replace-after}, so a node that returns after a long
+ * absence receives slots again after two fifths. The state is sampled once per tick. This class does no I/O.
  */
 final class Outages {
 
     private final Duration replaceAfter;
-    /** A fifth of {@code replace-after}, which is two minutes: few processes that crash in a loop live longer. */
+    /** A fifth of {@code replace-after}, two minutes by default. Few processes in a crash loop live longer. */
     private final Duration steady;
     private final Duration tick;
     /** Never iterated in an order that matters. */
@@ -45,8 +47,8 @@ final class Outages {
     }
 
     /**
-     * Begins another look at these members, and forgets all others. If this node itself stood still since the last one,
-     * that time is no outage of a member.
+     * Starts a new sample of these members and forgets all others. Time during which this node itself was paused does
+     * not count as downtime.
      */
     void look(Collection<Member> members, Duration now) {
         records.keySet().retainAll(members);
@@ -56,7 +58,7 @@ final class Outages {
         lastLook = now;
     }
 
-    /** The member serves at this moment, in the start with this number. */
+    /** Records that a member is serving, in the start with this number. */
     void serves(Member member, long incarnation) {
         Outage known = records.computeIfAbsent(member, _ -> new Outage(incarnation, lastLook));
         if (known.incarnation != incarnation) {
@@ -68,7 +70,7 @@ final class Outages {
         }
     }
 
-    /** The member does not serve at this moment. */
+    /** Records that a member is not serving. */
     void isAway(Member member) {
         Outage known = records.computeIfAbsent(member, _ -> new Outage(0, lastLook));
         known.servingSince = lastLook;
@@ -77,7 +79,7 @@ final class Outages {
         known.total = total.compareTo(most) < 0 ? total : most;
     }
 
-    /** Whether the member has not served for longer than {@code replace-after}. */
+    /** Whether a member's downtime exceeds {@code replace-after}. */
     boolean isTooLong(Member member) {
         Outage known = records.get(member);
         return known != null && known.total.compareTo(replaceAfter) > 0;

@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import io.kadmos.dht.record.Member;
 
 /**
- * The members that a slot should have, as one of its present members sees it, and whose turn it is to propose them
- * (protocol.md C10). All present members wish for the same; the nearest one proposes first, each other one as many
- * ticks later as living members stand before it. After a failure the wish pauses, longer each time. Times are uptime.
+ * The members that a slot should have, as one current member sees it, and whose turn it is to propose them
+ * (protocol.md C10). All current members want the same result. The nearest one proposes first, and each other one waits
+ * one more tick for every live member ahead of it. Failures cause an increasing backoff. Times are uptime.
  */
 final class PendingReconfiguration {
 
@@ -21,12 +21,12 @@ final class PendingReconfiguration {
     private int failures;
     private Duration pausesUntil = Duration.ZERO;
 
-    /** A wish for no members yet. */
+    /** No members are desired yet. */
     PendingReconfiguration(Duration tick) {
         this.tick = tick;
     }
 
-    /** Wishes for these members from now on. Returns whether it wished for others before. */
+    /** Sets the desired members. Returns whether they have changed. */
     boolean change(List<Member> members, Duration now) {
         if (next.equals(members)) {
             return false;
@@ -37,19 +37,19 @@ final class PendingReconfiguration {
     }
 
     /**
-     * Whether it is the turn of a member to propose.
+     * Whether it is a member's turn to propose.
      *
-     * @param present the present members, the nearest first
-     * @param patience how long the nearest one waits
+     * @param present the current members, nearest first
+     * @param delay how long the nearest member waits
      */
-    boolean isTurnOf(Member member, List<Member> present, Predicate<Member> isSuspect, Duration patience,
+    boolean isTurnOf(Member member, List<Member> present, Predicate<Member> isSuspect, Duration delay,
             Duration now) {
         long before = present.stream().limit(Math.max(0, present.indexOf(member))).filter(isSuspect.negate()).count();
-        Duration turn = since.plus(patience).plus(tick.multipliedBy(before));
+        Duration turn = since.plus(delay).plus(tick.multipliedBy(before));
         return now.compareTo(pausesUntil) >= 0 && now.compareTo(turn) >= 0;
     }
 
-    /** The slot did not get the members that were proposed. */
+    /** Records that the slot did not get the proposed members. */
     void failed(Duration now) {
         failures = Math.min(failures + 1, MAX_FAILURES);
         pausesUntil = now.plus(tick.multipliedBy(1L << failures));

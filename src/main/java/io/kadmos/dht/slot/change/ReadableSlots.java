@@ -18,13 +18,13 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
- * Finds the slots that some members can list to the end. A member that cannot would never become active in the next
- * epoch, and a seal cannot be taken back (protocol.md C9). Event loop only.
+ * Finds the slots that some members can list completely. A member that cannot list a slot would never become active in
+ * the next epoch, and sealing cannot be undone (protocol.md C9). Event loop only.
  */
 final class ReadableSlots {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** As many as takeovers list at a time: a page may take a mebibyte from the disk. */
+    /** The same concurrency as for state transfers, because a page may read 1 MiB from the disk. */
     private static final int AT_ONCE = 32;
 
     private final SlotContext context;
@@ -33,7 +33,7 @@ final class ReadableSlots {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int open;
 
-    /** A search that has not begun; {@code done} is called once. */
+    /** A search that has not started. {@code done} is called once. */
     ReadableSlots(SlotContext context, Consumer<List<Slot>> done) {
         this.context = context;
         this.done = done;
@@ -42,7 +42,7 @@ final class ReadableSlots {
     void find(List<SlotEpoch> slots, List<Member> members) {
         slots.forEach(where -> readable.add(where.slot()));
         slots.forEach(where -> members.forEach(member -> waiting.add(() -> list(member, where, null))));
-        goOn();
+        proceed();
     }
 
     private void list(Member member, SlotEpoch where, @Nullable Key after) {
@@ -61,11 +61,11 @@ final class ReadableSlots {
                 }
                 default -> readable.remove(where.slot());
             }
-            goOn();
+            proceed();
         });
     }
 
-    private void goOn() {
+    private void proceed() {
         while (open < AT_ONCE && !waiting.isEmpty()) {
             waiting.remove().run();
         }

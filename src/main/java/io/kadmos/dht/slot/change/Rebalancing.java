@@ -35,12 +35,22 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
 
 /**
- * Moves every slot to the nodes nearest to it (protocol.md C9, C10, G4). At every tick this node asks {@link
- * NextMembers} whether a slot that it serves should have other members, and starts a {@link ChangeRun} if that is still
- * so at the next one. All members check; a nearer one starts earlier, so that usually only one of them proposes. Where
- * a member wants to leave, this node looks sooner. This node also finishes decisions that another proposer left open.
- * At most two batches are under way at once, from the warm-up until their next members are active; a batch of undecided
- * slots waits for other runs only. Event loop only.
+ * Moves every slot to the nodes that are nearest to it (protocol.md C9, C10, G4).
+ *
+ * <p>
+ * There is no leader, so every member does this for its own slots. At each tick it asks {@link NextMembers} whether a
+ * slot should have other members, and starts a {@link ChangeRun} if that still holds at the next tick. Competing
+ * proposals are safe but slow, so nearer members start earlier, and usually only one proposes. A draining member
+ * triggers an earlier check.
+ *
+ * <p>
+ * A proposer can crash after it has sealed a slot, which leaves the slot unavailable. So this class also checks several
+ * times per tick for undecided slots, and finishes their decisions.
+ *
+ * <p>
+ * Each batch pauses its slots, so at most two batches are in progress at once, from the pre-copy until their new
+ * members are active. A batch of undecided slots waits only for other runs, and not for their state transfers. Event
+ * loop only.
  */
 public final class Rebalancing {
 
@@ -48,8 +58,7 @@ public final class Rebalancing {
 
     private static final int MAX_RUNNING = 2;
     /**
-     * An undecided slot serves no operation, so this node looks for such slots this many times per tick. What gives it
-     * reason to look at all slots is followed by a look as soon, too.
+     * Checks for undecided slots per tick, since those serve nothing. An early check of all slots has the same delay.
      */
     private static final int HASTE = 5;
 
@@ -59,11 +68,11 @@ public final class Rebalancing {
     private final NodeConditions conditions;
     private final long proposer;
     private final Map<Slot, PendingReconfiguration> wishes = new HashMap<>();
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Slot> busy = new HashSet<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private final List<SlotChange> running = new ArrayList<>();
-    /** The slots that need no other members under the conditions of the last look, and their configurations. */
+    /** The slots that needed no change under the conditions of the last check, with their configurations. */
     private final Map<Slot, Configuration> satisfied = new HashMap<>();
     private Map<Member, Condition> seen = Map.of();
     private @Nullable Timer nextLook;
@@ -89,7 +98,7 @@ public final class Rebalancing {
             }
         }
 
-        /** A proposer left the next members of these slots open. */
+        /** A proposer left these slots undecided. */
         record Undecided(SlotChange change) implements Batch {
 
             @Override
@@ -108,7 +117,7 @@ public final class Rebalancing {
      * Rebalancing on this node.
      *
      * @param wantsNewEpoch whether a slot needs a new epoch even with the same members
-     * @param isGivenUp whether an operator gave up the disk of a member
+     * @param isGivenUp whether an operator has force-removed a member's disk
      */
     public Rebalancing(SlotContext context, Membership membership, Predicate<Slot> wantsNewEpoch,
             Predicate<Member> isGivenUp) {
@@ -119,13 +128,13 @@ public final class Rebalancing {
         this.proposer = context.random().nextLong();
     }
 
-    /** Begins; ends with the loop. */
+    /** Starts checking, until the loop ends. */
     public void start() {
         nextLook = context.loop().schedule(jittered(context.settings().tick()), this::tick);
         context.loop().schedule(jittered(haste()), this::finish);
     }
 
-    /** A member wants to leave: this node does not wait for the next tick. */
+    /** Checks before the next tick, because a member wants to leave. */
     public void lookSoon() {
         if (nextLook != null && !isSoon) {
             isSoon = true;
@@ -134,7 +143,7 @@ public final class Rebalancing {
         }
     }
 
-    /** The next members in each change that this node has begun, and that has not ended. */
+    /** The next members of each reconfiguration that this node has in progress. */
     public Stream<List<Member>> proposed() {
         return running.stream().map(SlotChange::next);
     }
@@ -183,7 +192,7 @@ public final class Rebalancing {
         next();
     }
 
-    /** The rule is pure: it says the same again of the same configuration under the same conditions. */
+    /** The rule is deterministic, so its result is reused for the same configuration under the same conditions. */
     private Optional<List<Member>> step(NextMembers rule, Slot slot, Configuration current) {
         if (current.equals(satisfied.get(slot))) {
             return Optional.empty();
@@ -196,8 +205,8 @@ public final class Rebalancing {
     }
 
     /**
-     * Whether a slot would be without a majority if all members went that want to. Such slots come first: nodes that
-     * drain at the same time may not have the time to hand over everything (protocol.md T11).
+     * Whether a slot would lose its majority if all draining members left. Such slots have priority, because nodes that
+     * drain concurrently may not have time to hand over everything (protocol.md T11).
      */
     private static boolean isEndangered(SlotChange change, Map<Member, Condition> conditions) {
         long staying = change.present().stream().filter(member -> conditions.get(member) == Condition.READY).count();
@@ -265,9 +274,7 @@ public final class Rebalancing {
         next();
     }
 
-    /**
-     * Starts waiting batches up to the bound. The others wait until a run ends, or until the next tick replaces them.
-     */
+    /** Starts waiting batches up to the limit. The rest wait until a run ends or the next tick replaces them. */
     private void next() {
         while (!waiting.isEmpty() && mayRun(waiting.getFirst())) {
             Batch batch = waiting.remove();
@@ -278,10 +285,7 @@ public final class Rebalancing {
         }
     }
 
-    /**
-     * A batch of undecided slots does not wait for the takeover of another batch: this node only has to have them
-     * decided.
-     */
+    /** A batch of undecided slots needs only a decision, so it does not wait for another batch's state transfer. */
     private boolean mayRun(Batch batch) {
         return switch (batch) {
             case Batch.Due _ -> running.size() + activating < MAX_RUNNING;

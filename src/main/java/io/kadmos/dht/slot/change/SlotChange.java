@@ -8,14 +8,14 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 
 /**
- * Slots with the same present members that are to get the same next members in one batch (protocol.md §5).
+ * A batch of slots that have the same current members and are to get the same next members (protocol.md §5).
  *
- * @param staying present members without whose promise no new members are proposed: those that are to stay and seem to
- *     be alive (protocol.md C9)
+ * @param staying the current members that are to stay and seem alive; new members are proposed only with promises from
+ *     all of them (protocol.md C9)
  */
 record SlotChange(List<Slot> slots, List<Member> present, List<Member> next, Set<Member> staying) {
 
-    /** The most slots in one batch: each of them serves no operation until all of them are decided. */
+    /** The maximum number of slots in a batch. All of them pause until the whole batch is decided. */
     static final int MAX_SLOTS = 64;
 
     SlotChange {

@@ -1,6 +1,7 @@
 /**
- * When and how a slot gets other members: which members it should have, and how its present members decide on the next
- * (protocol.md §5). Event loop only.
+ * Reconfiguration: when a slot gets other members, and how its current members agree on them (protocol.md §5).
+ * {@code Rebalancing} starts it, {@code NextMembers} chooses the members, and {@code ChangeRun} runs Paxos between
+ * {@code ChangeProposal} and {@code ChangeAcceptor}. Event loop only.
  */
 @NullMarked
 package io.kadmos.dht.slot.change;

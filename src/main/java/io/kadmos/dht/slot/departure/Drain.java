@@ -22,22 +22,22 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.WarmUps;
 
 /**
- * The drain of this node: it tells the other nodes that it wants to leave for good, so that the other members of its
- * slots replace it, and watches until it holds no slot and is released (protocol.md T11, T12). A drain is not durable:
- * a node that starts wants to take part. A drain does not end by failing: it reports {@code FAILED} while no slot
- * moves, and goes on. Event loop only.
+ * Drains this node. It announces that the node is leaving permanently, so that the other members of its slots replace
+ * it, and waits until the node holds no slot and has been released (protocol.md T11, T12). A drain is not durable, so a
+ * restart cancels it. It never aborts: it reports {@code FAILED} while no slot moves, and keeps trying. Event loop
+ * only.
  */
 public final class Drain {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
-    /** How many times per tick this node looks how far the drain is. */
+    /** How many times per tick the progress is checked. */
     private static final int LOOKS = 5;
-    /** A drain without progress for more looks than this, which are 12 ticks, reports that it failed. */
+    /** A drain reports failure after this many checks without progress, which is 12 ticks. */
     private static final int PATIENCE = 12 * LOOKS;
-    /** The drain ends when the node has held no slot for so many looks: by then the others know that it drains. */
+    /** The drain ends after this many checks without a slot. By then the other nodes know that it is draining. */
     private static final int EMPTY = 3;
-    /** How many slots the detail names. */
+    /** The maximum number of slots that the status lists. */
     private static final int MAX_NAMED = 20;
 
     private final SlotContext context;
@@ -53,9 +53,9 @@ public final class Drain {
     private int emptyLooks;
 
     /**
-     * The drain of this node, which begins only when it is asked for.
+     * A drain that has not started.
      *
-     * @param begun called when it begins, after the others were told
+     * @param begun called when the drain starts, after the other nodes have been notified
      */
     public Drain(SlotContext context, Membership membership, Steps steps, Runnable begun) {
         this.begun = begun;
@@ -66,10 +66,10 @@ public final class Drain {
         this.releases = steps.releases();
     }
 
-    /** What a drain waits for: that its warm-ups are void, its rows are read back, and the others let it go. */
+    /** What a drain waits for: its pre-copies expire, its rows are read back, and the other members release it. */
     public record Steps(WarmUps warmUps, Retirement retirement, Releases releases) {}
 
-    /** Begins the drain. Another call changes nothing. */
+    /** Starts the drain. Further calls have no effect. */
     public void begin() {
         if (state == State.IDLE) {
             warmUps.drain();
@@ -118,8 +118,7 @@ public final class Drain {
     }
 
     /**
-     * The number of slots that name this node, or may do so soon, or whose rows on this node the next members may still
-     * need.
+     * The number of slots that list this node or may soon do so, or whose new members may still need this node's rows.
      */
     private int held() {
         return warmUps.expected() + context.table().which(known -> known.current().contains(context.self())
@@ -132,7 +131,7 @@ public final class Drain {
 
     private String detail() {
         return switch (state) {
-            case IDLE -> "this node was not asked to leave";
+            case IDLE -> "this node is not draining";
             case DRAINING -> progress();
             case DRAINED -> "all " + total + " slots are handed over, " + retirement.valuesConfirmed()
                     + " values were read back" + missing() + ": stopping this node loses nothing";
@@ -146,7 +145,7 @@ public final class Drain {
         return moved + " of " + total + " slots are handed over" + danger() + release();
     }
 
-    /** What the slots wait for that still name this node, with their numbers. */
+    /** What the slots that still list this node are waiting for, with the number of slots for each cause. */
     private List<String> waiting() {
         Map<String, Integer> silent = new TreeMap<>();
         int others = total - moved;
@@ -161,14 +160,14 @@ public final class Drain {
         }
         List<String> waiting = new ArrayList<>();
         silent.forEach((names, slots) -> waiting.add(slots + " slots wait for " + names
-                + " to come back, to be given up, or for another node in its place"));
+                + " to return, to be force-removed or to be replaced"));
         if (others > 0) {
             waiting.add(others + " slots wait for a node that can take them over");
         }
         return waiting;
     }
 
-    /** The members that are all that the drain still waits for. */
+    /** The members whose release is the only thing that the drain still waits for. */
     private List<Member> unreleasedBy() {
         return emptyLooks >= EMPTY && state != State.DRAINED ? releases.awaited() : List.of();
     }
@@ -177,11 +176,11 @@ public final class Drain {
         String names = unreleasedBy().stream().map(this::name).collect(Collectors.joining(" and "));
         return names.isEmpty()
                 ? ""
-                : "; waiting for " + names + " to say that no slot of one or two members needs this node: start a"
-                        + " node that is down, or recover from one that is lost (POST /cluster/recover)";
+                : "; waiting for " + names + " to confirm that no slot with one or two members needs this node: start"
+                        + " any node that is down, or recover if it is lost (POST /cluster/recover)";
     }
 
-    /** The slots of this node of which no majority takes part besides the nodes that drain. */
+    /** This node's slots that would have no serving majority without the draining nodes. */
     private List<Slot> endangered() {
         return state == State.IDLE
                 ? List.of()
@@ -195,7 +194,7 @@ public final class Drain {
                 .collect(Collectors.joining(", "));
         return slots.isEmpty()
                 ? ""
-                : "; " + slots.size() + " slots would lose their majority if all nodes that drain stopped now: " + first
+                : "; " + slots.size() + " slots would lose their majority if all draining nodes stopped now: " + first
                         + (slots.size() > MAX_NAMED ? ", …" : "");
     }
 
@@ -216,8 +215,8 @@ public final class Drain {
     private String missing() {
         return retirement.valuesMissing() == 0
                 ? ""
-                : ", " + retirement.valuesMissing() + " that were never acknowledged stay on its disk"
-                        + " until it takes part again";
+                : ", " + retirement.valuesMissing() + " were not found on the new replicas and stay on this disk"
+                        + " (they may be writes that were never acknowledged)";
     }
 
     private long ready() {

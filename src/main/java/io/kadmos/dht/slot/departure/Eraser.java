@@ -15,9 +15,9 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.Listing;
 
 /**
- * Erases the rows of slots in which this node has no part (protocol.md T10), and spares them if it has one again. It
- * takes one slot after the other, and one page when the page before is erased: each row is read first, and the reads of
- * clients wait behind those. Event loop only.
+ * Erases the rows of slots in which this node is no longer involved (protocol.md T10), and stops if it becomes involved
+ * again. It erases one slot and one page at a time, because each row is read first and clients' reads queue after those
+ * reads. Event loop only.
  */
 final class Eraser {
 
@@ -25,51 +25,53 @@ final class Eraser {
     private final Predicate<Slot> isKept;
     /** The first one is being erased. */
     private final SequencedSet<Slot> slots = new LinkedHashSet<>();
-    /** How many rows of the present page are not read yet. */
+    /** The number of rows of the current page that are still loading. */
     private int unread;
 
-    /** @param isKept whether the rows of a slot stay although this node has no part in it (protocol.md T9, T11) */
+    /**
+     * @param isKept whether a slot's rows must stay although this node is not involved in it (protocol.md T9, T11)
+     */
     Eraser(SlotContext context, Predicate<Slot> isKept) {
         this.context = context;
         this.isKept = isKept;
     }
 
-    /** Erases the rows of a slot when its turn has come. */
+    /** Queues a slot for erasing. */
     void erase(Slot slot) {
         if (slots.add(slot) && slots.size() == 1) {
-            eraseBehind(slot, null);
+            eraseAfter(slot, null);
         }
     }
 
-    private void eraseBehind(Slot slot, @Nullable Key after) {
+    private void eraseAfter(Slot slot, @Nullable Key after) {
         context.rows().list(slot, after, Response.Rows.MAX_ROWS, found -> {
             Listing page = found.orElse(Listing.NOTHING);
             List<Key> keys = new ArrayList<>(page.damaged());
             page.items().forEach(item -> keys.add(item.key()));
             unread = keys.size();
             if (keys.isEmpty()) {
-                goOn(slot, page);
+                proceed(slot, page);
             }
             keys.forEach(key -> context.rows().load(slot, key, row -> {
                 if (isUseless(slot)) {
                     context.rows().erase(row);
                 }
                 if (--unread == 0) {
-                    goOn(slot, page);
+                    proceed(slot, page);
                 }
             }));
         });
     }
 
-    private void goOn(Slot slot, Listing page) {
+    private void proceed(Slot slot, Listing page) {
         context.loop().execute(() -> {
             if (page.more() && isUseless(slot)) {
-                eraseBehind(slot, page.last());
+                eraseAfter(slot, page.last());
                 return;
             }
             slots.remove(slot);
             if (!slots.isEmpty()) {
-                eraseBehind(slots.getFirst(), null);
+                eraseAfter(slots.getFirst(), null);
             }
         });
     }

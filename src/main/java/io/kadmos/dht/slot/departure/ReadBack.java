@@ -23,10 +23,10 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.Listing;
 
 /**
- * Lists the rows of the new members of a slot and compares them, page by page, with the values that this node handed
- * over (protocol.md T11). Each value must be at a quorum of the members, at its ballot or above. A value that is not
- * may be a write that was never acknowledged; this node cannot tell, so the value is counted as missing and stays on
- * the disk.
+ * Lists the rows of a slot's new members and compares them, page by page, with the values that this node handed over
+ * (protocol.md T11). Each value must be on a quorum of the members, at its ballot or a higher one. A value that is not
+ * may be a write that was never acknowledged. This node cannot determine that, so it counts the value as missing and
+ * keeps it on the disk.
  */
 final class ReadBack {
 
@@ -52,21 +52,21 @@ final class ReadBack {
         /** How many values are at a quorum of the new members, and how many are not. */
         record Counted(long confirmed, long missing) implements Outcome {}
 
-        /** Too few members answered, or this node could not list its own rows. */
+        /** Too few members responded, or this node could not list its own rows. */
         record Unanswered() implements Outcome {}
     }
 
-    /** Begins; reports its result once. */
+    /** Starts the read-back, which reports its result once. */
     void start() {
-        readBehind(null);
+        readAfter(null);
     }
 
-    private void readBehind(@Nullable Key after) {
+    private void readAfter(@Nullable Key after) {
         context.rows().list(slot, after, Response.Rows.MAX_ROWS, found -> found.ifPresentOrElse(
                 own -> compare(new Page(own, after)), () -> done.accept(new Outcome.Unanswered())));
     }
 
-    /** A page without values needs no answer of the members. */
+    /** A page without values needs no response from the members. */
     private void compare(Page page) {
         if (page.wanted.isEmpty()) {
             next(page.own);
@@ -77,7 +77,7 @@ final class ReadBack {
 
     private void next(Listing own) {
         if (own.more()) {
-            readBehind(own.last());
+            readAfter(own.last());
         } else {
             done.accept(new Outcome.Counted(confirmed, missing));
         }
@@ -152,6 +152,6 @@ final class ReadBack {
         }
     }
 
-    /** A value that must be at a quorum, at this accepted ballot or above. */
+    /** A value that must be on a quorum, at this accepted ballot or a higher one. */
     private record Wanted(Ballot least, Votes holders) {}
 }

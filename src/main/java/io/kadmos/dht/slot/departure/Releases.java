@@ -21,9 +21,9 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
- * The last step of a drain: the members of slots with one or two members release the node that wants to leave
- * (protocol.md T12). Such a slot cannot do without any member, and its members may have decided on that node without
- * its knowing. This node asks when it drains, and answers when another one does. Event loop only.
+ * The last step of a drain: the members of slots with one or two members release the draining node (protocol.md T12).
+ * Such a slot needs every member, and its members may have chosen the draining node without its knowledge. This class
+ * sends the requests when this node drains, and responds when another node does. Event loop only.
  */
 public final class Releases {
 
@@ -31,23 +31,23 @@ public final class Releases {
 
     private final SlotContext context;
     private final Supplier<Stream<List<Member>>> proposed;
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Member> releasedBy = new HashSet<>();
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Member> beingAsked = new HashSet<>();
     private boolean isSecondRound;
 
     /**
-     * Nobody has released this node yet.
+     * The state before any member has released this node.
      *
-     * @param proposed the next members in each change that this node is proposing at the moment
+     * @param proposed the next members of each reconfiguration that this node is currently proposing
      */
     public Releases(SlotContext context, Supplier<Stream<List<Member>>> proposed) {
         this.context = context;
         this.proposed = proposed;
     }
 
-    /** Begins to answer nodes that want to leave. */
+    /** Registers the handler for draining nodes. */
     public void register(HandlerRegistry server) {
         server.on(AskRelease.class, this::answer);
     }
@@ -61,9 +61,9 @@ public final class Releases {
     }
 
     /**
-     * Asks those that are awaited. Only while this node drains: then no change that names it can begin (protocol.md
-     * T11). When all have released it, they are asked once more: one may since have accepted the last proposal of
-     * another.
+     * Asks the members that have not released this node. Must be called only while this node drains, when no
+     * reconfiguration that lists it can start (protocol.md T11). After all have released it, they are asked once more,
+     * because one may since have accepted another's last proposal.
      */
     void ask() {
         if (!isSecondRound && !releasedBy.isEmpty() && awaited().isEmpty()) {
@@ -76,15 +76,15 @@ public final class Releases {
 
     private void answered(Member member, CallResult result) {
         beingAsked.remove(member);
-        // A member that does not know the question would keep this node until it is upgraded.
+        // A member that does not support the request would otherwise block the drain until it is upgraded.
         if (result instanceof CallResult.Answered(Response.Released(), _) || result.equals(CallResult.UNSUPPORTED)) {
             releasedBy.add(member);
         }
     }
 
-    private void answer(AskRelease question, Contact caller, Consumer<Response> answer) {
-        answer.accept(needs(new Member(caller.id(), question.disk()))
-                ? new Response.Disagrees("a slot of one or two members names this disk, or is about to")
+    private void answer(AskRelease request, Contact caller, Consumer<Response> answer) {
+        answer.accept(needs(new Member(caller.id(), request.disk()))
+                ? new Response.Disagrees("a slot of one or two members lists this disk, or is about to")
                 : new Response.Released());
     }
 
@@ -93,7 +93,7 @@ public final class Releases {
                 .anyMatch(members -> Configuration.needsAll(members) && members.contains(leaver));
     }
 
-    /** The members of a slot in which this node has a part, and those that it has accepted as the next ones. */
+    /** The members of a slot in which this node is involved, and the next members that it has accepted. */
     private Stream<List<Member>> decided(SlotState state) {
         boolean hasPart = state.replica() != ReplicaState.INACTIVE || state.current().contains(context.self());
         return Stream.concat(Stream.of(state.current().members()).filter(_ -> hasPart),

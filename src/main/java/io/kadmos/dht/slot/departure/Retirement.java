@@ -25,18 +25,21 @@ import io.kadmos.dht.slot.transfer.WarmUps;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /**
- * Retires the replicas of slots of which this node is not a member any more (protocol.md T10). A sealed replica keeps
- * its rows until all members of the present epoch are active, or a quorum of them is and {@code retire-after} has
- * passed; then it becomes inactive, durably, and its rows are erased. A node that drains reads its values back first,
- * and keeps a slot with a value that it does not find (protocol.md T11). The configuration of the slot stays for ever,
- * so this node refuses a late message with the newer succession. The question to the members tells them the succession,
- * so a member that has not heard of it learns it. Event loop only.
+ * Retires the replicas of slots of which this node is no longer a member (protocol.md T10). A sealed replica keeps its
+ * rows until all members of the current epoch are active, or a quorum is active and {@code retireAfter} has passed. It
+ * then durably becomes inactive, and its rows are erased. A draining node first reads its values back, and keeps a slot
+ * if it cannot find one of them (protocol.md T11).
+ *
+ * <p>
+ * The slot's configuration is kept permanently, so that this node can reject a late request and return the newer
+ * configuration. The request to the members carries the transition, so a member that has missed it learns it. Event
+ * loop only.
  */
 public final class Retirement {
 
     private static final Logger LOG = LoggerFactory.getLogger(Retirement.class);
 
-    /** How many times per tick of the slots this node looks which replicas may go. */
+    /** How many times per tick this node checks which replicas can be retired. */
     private static final int TICKS = 5;
 
     private final SlotContext context;
@@ -44,7 +47,7 @@ public final class Retirement {
     private final IntConsumer retired;
     private final Map<Slot, Duration> since = new HashMap<>();
     private final Eraser eraser;
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Slot> readingBack = new HashSet<>();
     private final NodeMetadata metadata;
     private int toGo;
@@ -54,9 +57,9 @@ public final class Retirement {
     /**
      * Retirement on this node.
      *
-     * @param metadata where it notes which rows it does not erase
-     * @param warmUps the warm-ups of this node; rows that they fetch stay
-     * @param retired called for every slot that is retired, with the number of slots that are still to go
+     * @param metadata records which slots' rows must be kept
+     * @param warmUps this node's pre-copies, whose rows are kept
+     * @param retired called for each retired slot, with the number of slots that remain
      */
     public Retirement(SlotContext context, NodeMetadata metadata, WarmUps warmUps, IntConsumer retired) {
         this.context = context;
@@ -66,7 +69,7 @@ public final class Retirement {
         this.eraser = new Eraser(context, this::isKept);
     }
 
-    /** Begins; ends with the loop. */
+    /** Starts checking, until the loop ends. */
     public void start() {
         context.loop().schedule(context.settings().tick().dividedBy(TICKS), this::tick);
     }
@@ -131,23 +134,23 @@ public final class Retirement {
         if (warmUps.isDraining()) {
             readBack(slot, state);
         } else {
-            letGo(slot, state);
+            release(slot, state);
         }
     }
 
-    private void letGo(Slot slot, SlotState state) {
+    private void release(Slot slot, SlotState state) {
         retired.accept(--toGo);
         context.table().replace(Map.of(slot, state.retired()), () -> eraser.erase(slot));
     }
 
-    /** The note is durable before the slot is let go, since the disk writes in order. */
+    /** The entry is durable before the slot is retired, because the disk writes in order. */
     private void keep(Slot slot) {
         Set<Slot> kept = new HashSet<>(metadata.kept());
         kept.add(slot);
         metadata.rememberKept(kept, () -> {});
     }
 
-    /** A takeover has decided about every row of a slot that this node is a member of again. */
+    /** When this node is a member of a slot again, the state transfer has decided about all its rows. */
     private void forgetKept() {
         Set<Slot> kept = new HashSet<>(metadata.kept());
         if (kept.removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isPresent())) {
@@ -155,7 +158,7 @@ public final class Retirement {
         }
     }
 
-    /** Retires a slot of a node that drains after its values were read back. */
+    /** Retires a slot of a draining node after its values have been read back. */
     private void readBack(Slot slot, SlotState state) {
         if (!readingBack.add(slot)) {
             return;
@@ -168,11 +171,13 @@ public final class Retirement {
                 if (missing > 0) {
                     valuesMissing += missing;
                     keep(slot);
-                    LOG.warn("{} values of slot {} are not at a quorum of its new members: they may be writes that were"
-                            + " never acknowledged; they stay on this disk until it is a member of the slot"
-                            + " again", missing, slot.index());
+                    LOG.warn(
+                            "values were not found on a quorum of the new replicas: count={} slot={}; they may be writes that were"
+                                    + " never acknowledged; they stay on this disk until the node is a member of the slot"
+                                    + " again",
+                            missing, slot.index());
                 }
-                letGo(slot, state);
+                release(slot, state);
             }
         }).start();
     }

@@ -34,18 +34,27 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /**
- * Recovers slots that have lost a quorum of their disks for good, at the order of an operator (protocol.md §8). The
- * steps are: first, every node that is left tells what it knows and holds of every slot; second, every one gives up the
- * lost disks (protocol.md V5); third, these nodes decide for each slot which members begin it anew (protocol.md V2).
- * From then on these slots change their members as usual (protocol.md V6).
+ * Recovers slots that have permanently lost a quorum of their disks, on an operator's request (protocol.md §8).
  *
- * <p>Every node that is left must answer at every step, within five seconds, so that two recoveries at a time cannot
- * decide differently (protocol.md V1). If one does not answer, the recovery stops, and the operator orders another one,
- * which begins from the start. One recovery runs at a time on this node.
+ * <p>
+ * Such a slot cannot agree on new members by itself, so all remaining nodes agree in its place, in three steps:
  *
- * <p>An operator may also give up disks of which every slot has a majority among the nodes that answer. That only cuts
- * {@code replace-after} short: the members decide on others as usual (protocol.md C9), so a silent node that these
- * slots can do without does not stop it. Event loop only.
+ * <ol>
+ * <li>Every remaining node reports its state of every slot.
+ * <li>Every remaining node force-removes the lost disks (protocol.md V5).
+ * <li>The remaining nodes decide with which members each slot restarts (protocol.md V2). Ordinary reconfigurations take
+ * over from there (protocol.md V6).
+ * </ol>
+ *
+ * <p>
+ * Every remaining node must respond at every step within five seconds, so that two concurrent recoveries cannot decide
+ * differently (protocol.md V1). Otherwise the recovery stops, and the operator starts a new one. A node runs one
+ * recovery at a time.
+ *
+ * <p>
+ * An operator can also force-remove a disk whose slots all have a majority among the responding nodes. That only skips
+ * the wait for {@code replace-after}: the members reconfigure as usual (protocol.md C9), so an unresponsive node that
+ * these slots do not need does not block it. Event loop only.
  */
 public final class Recovery {
 
@@ -64,11 +73,11 @@ public final class Recovery {
         this.proposer = context.random().nextLong();
     }
 
-    /** Finds out what is lost and, if the order says so, recovers it. Calls {@code done} once. */
+    /** Determines what is lost, and recovers it unless the request is a preview. Calls {@code done} once. */
     public void run(RecoveryOrder order, Consumer<RecoveryOutcome> done) {
         if (membership.formation().isEmpty() || running) {
             done.accept(new Refused(running
-                    ? "another recovery is under way at this node"
+                    ? "another recovery is in progress on this node"
                     : "this node does not belong to a cluster yet"));
             return;
         }
@@ -86,12 +95,14 @@ public final class Recovery {
         private final Formation formation;
         private final Consumer<RecoveryOutcome> done;
         private final List<Member> living = new ArrayList<>();
-        /** An order to act has to name them, even if they are members of no slot. */
+        /** A confirmed request must name these nodes, even if they are members of no slot. */
         private final List<Member> silent = new ArrayList<>();
         private final Set<Member> lost = new HashSet<>();
         private final RecoveryPlan plan = new RecoveryPlan(context.table().space());
         private int recovered;
-        /** The slots for which the decree of an earlier recovery won, and names a disk that is lost since. */
+        /**
+         * The number of slots for which an earlier recovery's decree won, and names a disk that has since been lost.
+         */
         private int outdated;
 
         private Run(RecoveryOrder order, Formation formation, Consumer<RecoveryOutcome> done) {
@@ -116,8 +127,8 @@ public final class Recovery {
                 if (!peer.isSuspect()) {
                     living.add(peer.asMember());
                 } else if (order.intent() == Intent.ACT) {
-                    refuse(peer.name() + " is silent: name it with its disk " + peer.disk().hex()
-                            + " if it is lost, too, or wait until it is back");
+                    refuse(peer.name() + " does not respond: list it with its disk " + peer.disk().hex()
+                            + " if it is also lost, or wait until it returns");
                     return;
                 } else {
                     silent.add(peer.asMember());
@@ -126,7 +137,7 @@ public final class Recovery {
             survey(0, this::tryTakeovers);
         }
 
-        /** Whether a node that was named as lost is silent, or is joining, as a node is whose disk is contradicted. */
+        /** Whether a node that was named as lost is unresponsive, or joining like a node whose disk is untrusted. */
         private boolean mayBeLost(Peer peer) {
             return peer.isSuspect() || peer.introduction().state() == NodeState.JOINING;
         }
@@ -139,7 +150,7 @@ public final class Recovery {
             ask(living, new SurveySlots(new Slot(first)), answers -> {
                 for (Map.Entry<Member, Response> answer : answers.entrySet()) {
                     if (!(answer.getValue() instanceof Response.Surveyed(var slots))) {
-                        refuse(name(answer.getKey()) + " does not tell what it holds: "
+                        refuse(name(answer.getKey()) + " did not report its slots: "
                                 + answer.getValue().summary());
                         return;
                     }
@@ -164,7 +175,7 @@ public final class Recovery {
 
         private void findBlocked(List<TakeoverTrial> trials) {
             if (trials.isEmpty()) {
-                survey(0, this::surveyed); // trials take long, and takeovers go on meanwhile
+                survey(0, this::surveyed); // the trials take long, and state transfers continue meanwhile
                 return;
             }
             trials.getFirst().run(context.calls(), isBlocked -> {
@@ -187,15 +198,15 @@ public final class Recovery {
             }
             List<Member> unnamed = missing.stream().filter(member -> !lost.contains(member)).toList();
             if (!unnamed.isEmpty() && order.intent() == Intent.ACT) {
-                refuse("missing, too, but not named as lost: " + unnamed.stream().map(this::name).toList());
+                refuse("also missing, but not listed as lost: " + unnamed.stream().map(this::name).toList());
                 return;
             }
             if (order.intent() == Intent.GIVE_UP && !losses.isEmpty()) {
-                refuse(losses.size() + " slots have no majority without it: bring back what you can of "
+                refuse(losses.size() + " slots have no majority without this node: restore as many as you can of "
                         + missing.stream().map(this::name).toList() + ", or see POST /cluster/recover");
                 return;
             }
-            LOG.warn("recovery ordered by an operator: slots={} lost={} nodes={}", losses.size(),
+            LOG.warn("an operator started a recovery: slots={} lost={} nodes={}", losses.size(),
                     lost.stream().map(this::name).sorted().toList(), living.size());
             giveUp(List.copyOf(lost), () -> recover(losses, () -> report(missing, losses)));
         }
@@ -227,10 +238,7 @@ public final class Recovery {
             });
         }
 
-        /**
-         * Tells the other nodes what was decided. A node that this does not reach learns it from this node later,
-         * because this node keeps it.
-         */
+        /** Notifies the other nodes of the decision. A node that misses it learns it from this node later. */
         private void decided(List<SlotTransition> transitions) {
             for (SlotTransition each : transitions) {
                 if (each.transition().current().members().stream().anyMatch(lost::contains)) {
@@ -247,7 +255,8 @@ public final class Recovery {
 
         private void report(List<Member> missing, List<Loss> losses) {
             if (outdated > 0) {
-                refuse("an interrupted recovery gave " + outdated + " slots to disks that are lost since; " + recovered
+                refuse("an interrupted recovery gave " + outdated + " slots to disks that have since been lost; "
+                        + recovered
                         + " slots are recovered: try again");
             } else {
                 done.accept(new Report(formation.clusterId(), missing, losses, recovered));
@@ -258,12 +267,13 @@ public final class Recovery {
             done.accept(new Refused(reason));
         }
 
-        private void ask(List<Member> members, Request question, Consumer<Map<Member, Response>> then) {
-            RollCall.ask(context.calls(), members, question, CALL_TIMEOUT, heard -> {
+        private void ask(List<Member> members, Request request, Consumer<Map<Member, Response>> then) {
+            RollCall.ask(context.calls(), members, request, CALL_TIMEOUT, heard -> {
                 switch (heard) {
                     case Heard.All(var answers) -> then.accept(answers);
-                    case Heard.Silent(var member) -> refuse(name(member) + " does not answer: if it has just died, ask"
-                            + " again in ten seconds");
+                    case Heard.Silent(var member) ->
+                        refuse(name(member) + " does not respond: if it has just failed, try"
+                                + " again in ten seconds");
                 }
             });
         }

@@ -24,9 +24,9 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
- * The single-decree Paxos (Lamport, 1998) about the members with which some slots begin anew, among all nodes that are
- * left. Its quorum is all of them, so the quorums of two recoveries meet if one node takes part in both
- * (protocol.md V1). It decides again what another recovery may have decided. Its ballots outbid every ordinary change
+ * Single-decree Paxos (Lamport, 1998) among all remaining nodes, on the members with which some slots restart. The
+ * quorum is all of these nodes, so the quorums of two recoveries intersect if they share one node (protocol.md V1). It
+ * adopts what another recovery may have decided, and its ballots preempt every ordinary reconfiguration
  * (protocol.md V2).
  */
 final class RecoveryDecision {
@@ -48,16 +48,16 @@ final class RecoveryDecision {
     /** How the decision ended. */
     sealed interface Ended {
 
-        /** Every node that is left accepted. */
+        /** Every remaining node accepted. */
         record Decided(List<SlotTransition> transitions) implements Ended {}
 
-        /** A node did not answer, or refused. */
+        /** A node did not respond, or rejected the request. */
         record Stopped(String reason) implements Ended {}
     }
 
     /**
-     * Decides about these slots, at most {@link Request#MAX_BATCH}. Calls {@code done} once, with all successions or
-     * with the reason why it stopped.
+     * Decides on at most {@link Request#MAX_BATCH} slots. Calls {@code done} once, with all transitions or with the
+     * reason why it stopped.
      */
     void start(List<Loss> batch, Consumer<Ended> done) {
         batch.forEach(loss -> losses.put(loss.slot(), loss));
@@ -87,7 +87,7 @@ final class RecoveryDecision {
         return places;
     }
 
-    /** The members that some node accepted in a recovery at the greatest ballot, otherwise those of the plan. */
+    /** The members of the highest recovery decree that any node has accepted; otherwise those of the plan. */
     private List<Member> successors(Loss loss, List<ChangeVerdict.Granted> verdicts) {
         return verdicts.stream().filter(verdict -> verdict.slot().equals(loss.slot()))
                 .flatMap(verdict -> Optional.ofNullable(verdict.accepted()).stream())
@@ -96,11 +96,11 @@ final class RecoveryDecision {
                 .orElseGet(() -> plan.successors(loss));
     }
 
-    private void ask(Request question, Consumer<Ended> done, Consumer<List<ChangeVerdict.Granted>> then) {
-        RollCall.ask(context.calls(), living, question, Recovery.CALL_TIMEOUT, heard -> {
+    private void ask(Request request, Consumer<Ended> done, Consumer<List<ChangeVerdict.Granted>> then) {
+        RollCall.ask(context.calls(), living, request, Recovery.CALL_TIMEOUT, heard -> {
             List<ChangeVerdict.Granted> granted = new ArrayList<>();
             Optional<String> objection = switch (heard) {
-                case Heard.Silent(var member) -> Optional.of("node " + member.node() + " does not answer");
+                case Heard.Silent(var member) -> Optional.of("node " + member.node() + " does not respond");
                 case Heard.All(var answers) -> answers.entrySet().stream()
                         .flatMap(answer -> objection(answer.getKey(), answer.getValue(), granted).stream())
                         .findFirst();
@@ -109,24 +109,24 @@ final class RecoveryDecision {
         });
     }
 
-    /** Collects the slots that a node granted; returns why it refused one, if it did. */
+    /** Collects the slots that a node granted. Returns the reason if it rejected one. */
     private Optional<String> objection(Member member, Response response, List<ChangeVerdict.Granted> granted) {
         if (!(response instanceof Response.ChangeVerdicts(var verdicts))) {
-            return Optional.of("node " + member.node() + " has no say: " + response.summary());
+            return Optional.of("node " + member.node() + " cannot vote: " + response.summary());
         }
         for (ChangeVerdict verdict : verdicts) {
             switch (verdict) {
                 case ChangeVerdict.Granted grant -> granted.add(grant);
                 case ChangeVerdict.Outbid(var slot, var promised) -> {
                     context.clock().observe(promised.hlc());
-                    return Optional.of("another recovery works on slot " + slot.index());
+                    return Optional.of("another recovery is working on slot " + slot.index());
                 }
                 case ChangeVerdict.Moved(var slot, var newer) -> {
                     context.table().learn(slot, newer);
-                    return Optional.of("slot " + slot.index() + " has moved on to epoch " + newer.epoch());
+                    return Optional.of("slot " + slot.index() + " has advanced to epoch " + newer.epoch());
                 }
                 case ChangeVerdict.NoSay(var slot) -> {
-                    return Optional.of("node " + member.node() + " has no say about slot " + slot.index());
+                    return Optional.of("node " + member.node() + " cannot vote on slot " + slot.index());
                 }
             }
         }

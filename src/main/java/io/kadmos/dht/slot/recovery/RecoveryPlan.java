@@ -25,17 +25,19 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
 /**
- * Which slots have lost a quorum when some disks are lost for good, and which members begin anew with them
- * (protocol.md V3, V4). It follows from what every living node knows and holds. The slot goes on with the nodes whose
- * replicas were active in the latest epoch of which a living node has rows, because everything that was chosen before
- * is in their rows. If no living node has any, the nearest living node begins with what its disk may have left of the
- * slot. A slot takes what any of these replicas has; records that only lost disks accepted are lost. Pure.
+ * Computes which slots lose their quorum when some disks are permanently lost, and with which members they restart
+ * (protocol.md V3, V4). The input is the state that every live node reports.
+ *
+ * <p>
+ * A slot continues on the nodes that were active in the latest epoch of which any live node has rows, because their
+ * rows contain everything that was chosen before that epoch. If no live node has rows, the nearest live node starts
+ * with whatever its disk has left of the slot. Records that only lost disks accepted are lost. This class does no I/O.
  */
 final class RecoveryPlan {
 
     /**
-     * How many epochs the first epoch of a recovered slot lies ahead of the newest known one. The lost disks may have
-     * decided on some more epochs, and none of these must ever count (protocol.md V3).
+     * How far a recovered slot's first epoch is ahead of the newest known one. The lost disks may have decided further
+     * epochs, and none of those may ever count (protocol.md V3).
      */
     static final int LEAP = 1 << 16;
 
@@ -51,7 +53,7 @@ final class RecoveryPlan {
         this.slots = slots;
     }
 
-    /** Takes the answer of a living node about some slots. One whose replica has changed is not proven blocked. */
+    /** Adds a live node's report on some slots. A slot whose replica has changed no longer counts as blocked. */
     void surveyed(Member member, List<SlotSurvey> said) {
         living.add(member);
         for (SlotSurvey now : said) {
@@ -62,7 +64,7 @@ final class RecoveryPlan {
         }
     }
 
-    /** The members of any slot that are not living, and the former ones of a slot that is not taken over yet. */
+    /** The members of any slot that are not live, including former members of slots whose state transfer is pending. */
     List<Member> missing() {
         Set<Member> missing = new TreeSet<>(BY_NODE);
         surveys.keySet().forEach(slot -> missing.addAll(responsibleFor(slot)));
@@ -80,8 +82,8 @@ final class RecoveryPlan {
     }
 
     /**
-     * A trial for each slot that a living member has still to take over from living ones. A former member without rows
-     * is the last choice: it has no page of its own, so it waits for another one to be active (protocol.md T2).
+     * A trial for each slot that a live member still has to receive from live ones. A former member without rows is the
+     * last choice, because it has no page of its own and so waits for an active member (protocol.md T2).
      */
     List<TakeoverTrial> trials() {
         List<TakeoverTrial> trials = new ArrayList<>();
@@ -99,18 +101,18 @@ final class RecoveryPlan {
         return trials;
     }
 
-    /** The living nodes that have the rows of an epoch, or of a later one. */
+    /** The live nodes that have the rows of an epoch or a later one. */
     private List<Member> holders(Slot slot, int epoch) {
         return living.stream().filter(member -> survey(slot, member).filter(RecoveryPlan::holdsRows)
                 .filter(survey -> Integer.compareUnsigned(survey.replicaEpoch(), epoch) >= 0).isPresent()).toList();
     }
 
-    /** A trial has shown that the takeover of a slot cannot end. */
+    /** Records that a trial has shown that a slot's state transfer cannot finish. */
     void block(Slot slot) {
         blocked.add(slot);
     }
 
-    /** The slots that cannot go on without these disks, and the blocked ones. */
+    /** The slots that cannot continue without these disks, and the blocked slots. */
     List<Loss> losses(Set<Member> lost) {
         List<Loss> losses = new ArrayList<>();
         for (Slot slot : surveys.keySet()) {
@@ -124,8 +126,8 @@ final class RecoveryPlan {
     }
 
     /**
-     * The slots of these missing disks that cannot go on with the living nodes alone. No other missing disk is counted
-     * on: it may be the one that never comes back.
+     * The slots of these missing disks that cannot continue on the live nodes alone. No other missing disk is counted
+     * on, because it may never return.
      */
     List<Loss> needing(Set<Member> disks) {
         return losses(Set.copyOf(missing())).stream()
@@ -133,8 +135,8 @@ final class RecoveryPlan {
     }
 
     /**
-     * Whether no member has taken a slot over yet, and those that should hand it over are lost by now: a quorum of them
-     * or, after a recovery, any of them (protocol.md V4).
+     * Whether no member has received a slot yet and its sources are lost: a quorum of them or, after a recovery, any of
+     * them (protocol.md V4).
      */
     private boolean waits(Slot slot, ConfigurationTransition newest, Set<Member> lost) {
         Configuration previous = newest.previous();
@@ -148,14 +150,14 @@ final class RecoveryPlan {
                 .anyMatch(survey -> survey.replica() == ReplicaState.ACTIVE && survey.replicaEpoch() == newest.epoch());
     }
 
-    /** The members with which a slot begins anew: its survivors, otherwise the nearest living node. */
+    /** The members with which a slot restarts: its survivors, or else the nearest live node. */
     List<Member> successors(Loss loss) {
         return loss.survivors().isEmpty()
                 ? living.stream().min(nearestFirst(loss.slot())).stream().toList()
                 : loss.survivors();
     }
 
-    /** The succession by which the slot goes on with these members. */
+    /** The transition with which the slot continues on these members. */
     SlotTransition transition(Loss loss, List<Member> successors) {
         int known = loss.configuration().epoch();
         int held = successors.stream().map(member -> survey(loss.slot(), member)).flatMap(Optional::stream)

@@ -18,9 +18,8 @@ import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
 
 /**
- * Answers the questions of a {@link Recovery} on another node: what this node knows and holds of its slots, and that it
- * has given up disks, durably (protocol.md V1, V5, B7). A node whose own disk is contradicted refuses the survey. Event
- * loop only.
+ * Handles the requests of a {@link Recovery} on another node. It reports this node's slot states, and durably
+ * force-removes disks (protocol.md V1, V5, B7). A node whose own disk is untrusted rejects the survey. Event loop only.
  */
 public final class RecoveryServer {
 
@@ -34,12 +33,12 @@ public final class RecoveryServer {
         this.watermarks = watermarks;
     }
 
-    /** Begins to answer the questions of other nodes. */
+    /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
         server.on(SurveySlots.class, (request, caller, answer) -> answer.accept(survey(request.first())));
         server.on(GiveUpDisks.class, (request, caller, answer) -> {
             List<Member> others = request.lost().stream().filter(member -> !member.equals(table.self())).toList();
-            others.forEach(member -> LOG.warn("An operator gave up a disk for good: node={} disk={}",
+            others.forEach(member -> LOG.warn("an operator force-removed a disk: node={} disk={}",
                     member.node().shortHex(), member.disk().hex()));
             watermarks.giveUp(others, () -> answer.accept(new Response.DisksGivenUp()));
         });
@@ -47,8 +46,8 @@ public final class RecoveryServer {
 
     private Response survey(Slot first) {
         if (table.trust().isContradicted()) {
-            return new Response.Disagrees("its disk was put back to an earlier state, or has a copy that is in use,"
-                    + " and cannot be believed");
+            return new Response.Disagrees("its disk was rolled back, or a copy of it is in use,"
+                    + " so it is not trusted");
         }
         List<SlotSurvey> known = IntStream.range(first.index(), first.index() + Request.MAX_BATCH)
                 .filter(index -> index < table.space().count()).mapToObj(Slot::new)

@@ -30,12 +30,15 @@ import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
 
 /**
- * The witnesses of this node's disk: the members that share slots with this node (protocol.md B1–B4). After a start
- * this node asks each of them until it answers once; the answer counts for all slots shared with it. When this start is
- * confirmed for every slot, this node reports its current number of edits to the witnesses every two seconds. Before
- * that it repeats the number that it started with, so that no witness can count the edits of the present start against
- * it. Every response is checked, which detects a rollback under a running process (protocol.md B9). This node also
- * answers as a witness of other disks. Event loop only.
+ * Detects a rollback of this node's disk with the help of its verifiers, which are the members that share slots with it
+ * (protocol.md B1–B4). After a start, this node asks each verifier until it has responded once, and the response counts
+ * for all shared slots.
+ *
+ * <p>
+ * Once the start is verified for every slot, this node reports its current write count to the verifiers every two
+ * seconds. Before that it repeats the count that it started with, so that no verifier can hold the writes of this start
+ * against it. Every response is checked, which detects a rollback under a running process (protocol.md B9). This class
+ * also responds as a verifier of other disks. Event loop only.
  */
 public final class RollbackDetector {
 
@@ -47,28 +50,27 @@ public final class RollbackDetector {
     private final OwnDisk own;
     private final Predicate<Id> isSilent;
     private final BiConsumer<Member, Long> contradicted;
-    /** Asked for membership only, never iterated. */
+    /** Never iterated. */
     private final Set<Member> beingAsked = new HashSet<>();
-    private Set<Member> witnesses = new LinkedHashSet<>();
-    /** Whether a witness may share no slot any more. */
+    private Set<Member> verifiers = new LinkedHashSet<>();
+    /** Whether a verifier may no longer share a slot with this node. */
     private boolean isOutdated;
     private boolean isAskDue;
     private boolean isStarted;
-    /** Whether this start is confirmed for every slot; the disk may not know it yet. */
+    /** Whether this start is verified for every slot. That may not be durable yet. */
     private boolean isConfirmed;
-    /** Whether the disk knows that, too. Only then may this node tell its witnesses greater numbers. */
-    private boolean mayTell;
-    /** The number of edits that this node reports to its witnesses. */
+    /** Whether the verification is durable. Only then may this node report higher write counts. */
+    private boolean mayReport;
+    /** The write count that this node reports to its verifiers. */
     private long reportedEdits;
-    /** The edits at the time of that number, excluding writes of marks: those alone must not cause a new number. */
+    /** The write count at that time without watermark writes, which alone must not cause a new report. */
     private long reportedOwnEdits = -1;
 
     /**
-     * Witnesses of this node's disk.
+     * A detector for this node's disk.
      *
-     * @param isSilent whether a node is not to be asked now, because it would not answer
-     * @param contradicted called once, if a witness contradicts the disk, with that witness and the number of edits
-     *     that it has seen
+     * @param isSilent whether a node should not be asked now, because it would not respond
+     * @param contradicted called once if a verifier reports a rollback, with the write count that it has seen
      */
     public RollbackDetector(SlotContext context, OwnDisk own, Predicate<Id> isSilent,
             BiConsumer<Member, Long> contradicted) {
@@ -79,34 +81,34 @@ public final class RollbackDetector {
         this.reportedEdits = context.table().trust().startedWith();
     }
 
-    /** The disk of this node, the facts that it stores about itself, and its marks of other disks. */
+    /** This node's disk, its metadata, and its watermarks of other disks. */
     public record OwnDisk(Disk disk, NodeMetadata metadata, PeerWriteWatermarks watermarks) {}
 
     /**
-     * Begins to answer as a witness. The answer is {@code Busy} while the marks are not loaded, or when this node's own
-     * disk is contradicted (protocol.md B3).
+     * Registers the handler for other nodes' checks. It responds {@code Busy} until the watermarks are loaded, and when
+     * this node's own disk is untrusted (protocol.md B3).
      */
     public void register(HandlerRegistry server) {
         server.on(CompareDisk.class, this::answer);
     }
 
-    /** Begins to ask witnesses and to tell them; ends with the loop. */
+    /** Starts asking and reporting to the verifiers, until the loop ends. */
     public void start() {
         isStarted = true;
         context.loop().schedule(ASK_INTERVAL, this::askAgain);
-        context.loop().schedule(TELL_INTERVAL, this::tellAgain);
+        context.loop().schedule(TELL_INTERVAL, this::reportAgain);
     }
 
     /**
-     * The members of a slot may have changed. This node asks the new ones at once. Those that share no slot any more
-     * are witnesses until the next interval, so that a change of one slot does not have to look at all slots.
+     * Handles a possible change of a slot's members. New members are asked at once. Former members remain verifiers
+     * until the next interval, so that a change of one slot need not scan all slots.
      */
     public void changed(Slot slot) {
         isOutdated = true;
-        if (isConfirmed || isBelievedAlone()) {
+        if (isConfirmed || isTrustedAsSoleReplica()) {
             context.table().state(slot).ifPresent(this::excuseNewcomers);
         }
-        boolean isNew = context.table().state(slot).filter(state -> addSharers(witnesses, state)).isPresent();
+        boolean isNew = context.table().state(slot).filter(state -> addSharers(verifiers, state)).isPresent();
         if (isNew && !isAskDue) {
             isAskDue = true;
             context.loop().execute(this::ask);
@@ -114,44 +116,44 @@ public final class RollbackDetector {
     }
 
     /**
-     * Only who joins members that believe this disk is a newcomer. Other strangers may be members that a disk which was
-     * put back has forgotten (protocol.md B1).
+     * A member counts as newly joined only if it joins a configuration that trusts this disk. Any other unknown member
+     * may be one that a rolled-back disk has forgotten (protocol.md B1).
      */
     private void excuseNewcomers(SlotState state) {
         Configuration previous = state.transition().previous();
         if (previous != null && !state.isActive() && previous.contains(context.self()) && trust().covers(previous)) {
             state.current().members().stream()
-                    .filter(member -> !previous.contains(member) && !witnesses.contains(member))
+                    .filter(member -> !previous.contains(member) && !verifiers.contains(member))
                     .forEach(trust()::excuse);
         }
     }
 
-    /** Another node has entered this state. Unless it is suspect, this node asks its witnesses again. */
+    /** Handles a state change of another node. Unless that node is suspect, the verifiers are asked again. */
     public void entered(NodeState state) {
         if (state != NodeState.SUSPECT) {
             ask();
         }
     }
 
-    private void answer(CompareDisk question, Contact caller, Consumer<Response> answer) {
+    private void answer(CompareDisk request, Contact caller, Consumer<Response> answer) {
         if (!isStarted || trust().isContradicted()) {
             answer.accept(new Response.Busy());
             return;
         }
-        if (!question.witness().equals(context.self().disk())) {
-            answer.accept(new Response.Disagrees("has another disk by now"));
+        if (!request.witness().equals(context.self().disk())) {
+            answer.accept(new Response.Disagrees("the node has a different disk now"));
             return;
         }
-        Member asker = new Member(caller.id(), question.disk());
+        Member asker = new Member(caller.id(), request.disk());
         long seen = own.watermarks.of(asker);
-        own.watermarks.seen(asker, question.edits());
+        own.watermarks.seen(asker, request.edits());
         answer.accept(new Response.DiskSeen(seen));
     }
 
     private void askAgain() {
         if (isOutdated) {
             isOutdated = false;
-            witnesses = findWitnesses();
+            verifiers = findVerifiers();
         }
         ask();
         context.loop().schedule(ASK_INTERVAL, this::askAgain);
@@ -163,86 +165,83 @@ public final class RollbackDetector {
             return;
         }
         confirm();
-        for (Member witness : List.copyOf(witnesses)) {
-            if (!trust().isConfirmedBy(witness) && !isSilent.test(witness.node()) && beingAsked.add(witness)) {
-                context.calls().ask(witness, question(witness, trust().startedWith()), CALL_TIMEOUT, result -> {
-                    beingAsked.remove(witness);
-                    answered(witness, result);
+        for (Member verifier : List.copyOf(verifiers)) {
+            if (!trust().isConfirmedBy(verifier) && !isSilent.test(verifier.node()) && beingAsked.add(verifier)) {
+                context.calls().ask(verifier, request(verifier, trust().startedWith()), CALL_TIMEOUT, result -> {
+                    beingAsked.remove(verifier);
+                    answered(verifier, result);
                 });
             }
         }
     }
 
-    private void answered(Member witness, CallResult result) {
+    private void answered(Member verifier, CallResult result) {
         if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)) {
-            seen(witness, edits);
+            seen(verifier, edits);
         }
     }
 
-    private void seen(Member witness, long edits) {
-        trust().seen(witness, edits);
+    private void seen(Member verifier, long edits) {
+        trust().seen(verifier, edits);
         if (trust().isContradicted()) {
             own.metadata.rememberUnconfirmed(trust().startedWith());
-            contradicted.accept(witness, edits);
+            contradicted.accept(verifier, edits);
         } else {
             confirm();
         }
     }
 
-    /**
-     * Makes the confirmation durable, so that the next start begins with the edits that are on the disk then
-     * (protocol.md B4).
-     */
+    /** Makes the verification durable, so that the next start uses its own write count (protocol.md B4). */
     private void confirm() {
-        if (!isConfirmed && !witnesses.isEmpty() && context.table().which(this::isDoubtful).isEmpty()) {
+        if (!isConfirmed && !verifiers.isEmpty() && context.table().which(this::isDoubtful).isEmpty()) {
             isConfirmed = true;
-            own.metadata.rememberConfirmed(() -> mayTell = true);
+            own.metadata.rememberConfirmed(() -> mayReport = true);
         }
     }
 
-    private boolean isBelievedAlone() {
-        return witnesses.isEmpty() && trust().covers(new Configuration(Formation.EPOCH, List.of(context.self())));
+    private boolean isTrustedAsSoleReplica() {
+        return verifiers.isEmpty() && trust().covers(new Configuration(Formation.EPOCH, List.of(context.self())));
     }
 
     private boolean isDoubtful(SlotState state) {
         return state.current().contains(context.self()) && !trust().covers(state.current());
     }
 
-    private void tellAgain() {
+    private void reportAgain() {
         long ownEdits = own.disk.durableEdits() - own.watermarks.writtenEdits();
-        if (mayTell && ownEdits != reportedOwnEdits) {
+        if (mayReport && ownEdits != reportedOwnEdits) {
             reportedOwnEdits = ownEdits;
             reportedEdits = own.disk.durableEdits();
         }
         if (!trust().isContradicted()) {
-            List.copyOf(witnesses).stream()
-                    .filter(witness -> trust().isConfirmedBy(witness) && !isSilent.test(witness.node()))
-                    .forEach(this::tell);
+            List.copyOf(verifiers).stream()
+                    .filter(verifier -> trust().isConfirmedBy(verifier) && !isSilent.test(verifier.node()))
+                    .forEach(this::report);
         }
-        context.loop().schedule(TELL_INTERVAL, this::tellAgain);
+        context.loop().schedule(TELL_INTERVAL, this::reportAgain);
     }
 
-    /** An unchanged number is sent too: an idle node whose memory was restored has nothing new to report. */
-    private void tell(Member witness) {
-        context.calls().ask(witness, question(witness, reportedEdits), CALL_TIMEOUT, result -> {
+    /** An unchanged count is sent too: an idle node whose memory was restored has nothing new to report. */
+    private void report(Member verifier) {
+        context.calls().ask(verifier, request(verifier, reportedEdits), CALL_TIMEOUT, result -> {
             if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)
                     && edits > own.disk.durableEdits()) {
-                seen(witness, edits);
+                seen(verifier, edits);
             }
         });
     }
 
-    private CompareDisk question(Member witness, long edits) {
-        return new CompareDisk(witness.disk(), context.self().disk(), edits);
+    private CompareDisk request(Member verifier, long edits) {
+        return new CompareDisk(verifier.disk(), context.self().disk(), edits);
     }
 
-    private Set<Member> findWitnesses() {
+    private Set<Member> findVerifiers() {
         Set<Member> members = new LinkedHashSet<>();
         context.table().states().forEach(state -> addSharers(members, state));
         return members;
     }
 
-    /** Adds the other members of a slot if this node has a part in it. Returns whether one of them is new. */
+    /** Adds the other members of a slot in which this node is involved. Returns whether one of them is new. */
     private boolean addSharers(Set<Member> members, SlotState state) {
         ConfigurationTransition transition = state.transition();
         Configuration previous = transition.previous();

@@ -10,16 +10,16 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /**
- * Finds out after a start whether this node is still the only member where its disk says so (protocol.md B5). It asks
- * the first three nodes that it meets and that take part for newer configurations. The disk is believed for such a slot
- * after one of them has answered, or after one second without an answer, or at once if the disk knows of no other node.
- * The wait ends, because a node that is really alone must start without the nodes that went. Event loop only.
+ * On startup, checks whether slots that list this node as their only replica have since been reconfigured
+ * (protocol.md B5). It asks the first three serving nodes that it meets for newer configurations. The disk is trusted
+ * for such slots after one response, after one second without a response, or at once if the disk knows no other node.
+ * The wait is limited because a node that really is alone must be able to start. Event loop only.
  */
 public final class SoleReplicaCheck {
 
-    /** Longer than it takes to meet a living node, shorter than clients wait. */
+    /** Longer than it takes to meet a live node, and shorter than a client's timeout. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
-    /** One answer is enough; the other questions replace those that get lost. */
+    /** One response is enough. The other requests make up for lost ones. */
     private static final int MAX_ASKED = 3;
 
     private final SlotContext context;
@@ -33,20 +33,20 @@ public final class SoleReplicaCheck {
         this.gossip = gossip;
     }
 
-    /** Begins. Ends when another node has answered, or when the time is over. */
+    /** Starts the check, which ends with the first response or the timeout. */
     public void start() {
         if (metadata.peers().isEmpty()) {
-            trust().believeAlone();
+            trust().trustAsSoleReplica();
         } else {
-            context.loop().schedule(PATIENCE, trust()::believeAlone);
+            context.loop().schedule(PATIENCE, trust()::trustAsSoleReplica);
         }
     }
 
-    /** Another node has entered this state. If it takes part, this node may ask it. */
+    /** Handles a state change of another node, and asks that node if it serves. */
     public void entered(Contact peer, NodeState state) {
         if (state.serves() && asked < MAX_ASKED) {
             asked++;
-            gossip.ask(peer, trust()::believeAlone);
+            gossip.ask(peer, trust()::trustAsSoleReplica);
         }
     }
 

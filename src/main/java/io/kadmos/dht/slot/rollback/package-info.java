@@ -1,5 +1,7 @@
 /**
- * How a node finds out that its disk was put back to an earlier state (protocol.md §7). Event loop only.
+ * Detects that this node's disk was rolled back to an earlier state (protocol.md §7). {@code RollbackDetector} compares
+ * write counts with other members, and {@code SoleReplicaCheck} covers slots that have no other member. Event loop
+ * only.
  */
 @NullMarked
 package io.kadmos.dht.slot.rollback;

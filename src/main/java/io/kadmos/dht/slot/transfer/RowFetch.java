@@ -25,13 +25,13 @@ import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
 
 /**
- * Fetches the records of some rows from the members that listed them, one question at a time, and stores them. Fails if
- * a member does not answer within five seconds, or has none of the records that it is asked for.
+ * Fetches the records of some rows from the members that listed them, one request at a time, and stores them. Fails if
+ * a member does not respond within five seconds or has none of the requested records.
  */
 final class RowFetch {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /** How long the fetch waits for a disk that is behind: a few synchronisations. */
+    /** How long the fetch waits when the disk's write queue is full: a few fsyncs. */
     private static final Duration DISK_REST = Duration.ofMillis(100);
 
     private final SlotContext context;
@@ -58,21 +58,21 @@ final class RowFetch {
     @FunctionalInterface
     interface Storage {
 
-        /** Stores a record, and runs {@code stored} when the row shows it. */
+        /** Stores a record, and runs {@code stored} when the row holds it. */
         void store(Key key, StoredRecord record, Runnable stored);
     }
 
-    /** Hears how many rows came, and their bytes. */
+    /** Receives the number of fetched rows and bytes. */
     @FunctionalInterface
     interface Count {
 
-        /** So many rows came. */
+        /** Reports fetched rows. */
         void moved(int rows, long bytes);
     }
 
     /**
-     * Begins. Calls {@code whenDone} once, with true when all records are stored, though they may not be durable yet,
-     * and with false when the fetch failed.
+     * Starts the fetch. Calls {@code whenDone} once: with true when all records are stored, though not necessarily
+     * durable, and with false if the fetch failed.
      */
     void start(Consumer<Boolean> whenDone) {
         done = whenDone;
@@ -112,7 +112,7 @@ final class RowFetch {
         });
     }
 
-    /** The last record may be stored while the fetch rests, and then both come here. */
+    /** Can be called twice, if the last record is stored while the fetch pauses. */
     private void end(boolean isComplete) {
         Consumer<Boolean> once = done;
         done = _ -> {};

@@ -31,17 +31,19 @@ import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
 import io.kadmos.dht.storage.Listing;
 
 /**
- * One run that brings the rows of one slot to what a succession takes over (protocol.md §6). It goes through the slot
- * page by page in row order. For each page it lists the rows of the sources, merges the lists with a
- * {@link TakeoverMerge}, fetches the records that this node lacks, and notes the keys whose rows on this node did not
- * survive. A transfer that fails keeps the rows that it fetched, so beginning again costs little.
+ * One attempt to transfer the state of one slot to this node (protocol.md §6). It goes through the slot page by page.
+ * For each page it lists the rows of the sources, merges the lists with a {@link TakeoverMerge}, fetches the records
+ * that this node lacks, and notes which local rows did not survive. A failed transfer keeps the rows that it fetched,
+ * so a retry is cheap.
  *
- * <p>A list that comes after its page was merged is ignored, because merging it could bring a deleted value back; a
- * transfer that is over stores nothing (protocol.md T6).
+ * <p>
+ * A list that arrives after its page was merged is ignored, because merging it could resurrect a deleted value. A
+ * finished transfer stores nothing (protocol.md T6).
  *
- * <p>If this node was a member of the previous epoch, other next members may take over from it until it is active. So
- * the transfer replaces its rows by greater ones only, and leaves it to the activation to erase those that did not
- * survive (protocol.md T5, T8).
+ * <p>
+ * If this node was a member of the previous epoch, it is itself a source for other new members until it is active. So
+ * the transfer replaces local rows only with higher ballots, and leaves the erasing to the activation (protocol.md T5,
+ * T8).
  */
 final class SlotTransfer {
 
@@ -55,14 +57,14 @@ final class SlotTransfer {
     private final Consumer<Optional<Set<Key>>> done;
     private final Set<Key> obsolete = new LinkedHashSet<>();
     private @Nullable Gather<CallResult> listing;
-    /** What binds the sources that have answered, and so this node (protocol.md R22). */
+    /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
     private Cutoff cutoff = Cutoff.NONE;
     private boolean over;
 
     /**
-     * A transfer that has not begun.
+     * A transfer that has not started.
      *
-     * @param done called once: with nothing if the transfer failed, otherwise with the keys whose rows did not survive
+     * @param done called once with the keys whose rows did not survive, or with empty if the transfer failed
      */
     SlotTransfer(SlotContext context, Slot slot, TransferPlan plan, Pace pace, RowFetch.Count count,
             Consumer<Optional<Set<Key>>> done) {
@@ -74,34 +76,34 @@ final class SlotTransfer {
         this.done = done;
     }
 
-    /** How much of the time of the sources a transfer takes. */
+    /** How much of the sources' time a transfer may take. */
     enum Pace {
-        /** It does not rest: the slot serves no operation before the transfer is done. */
+        /** No pauses, because the slot serves nothing until the transfer is done. */
         AT_ONCE,
         /**
-         * After every answer with records it rests for as long as it waited for the answer, so it adapts to the load of
-         * clients (protocol.md T9).
+         * After each response with records, it pauses for as long as the response took, which adapts to the clients'
+         * load (protocol.md T9).
          */
         BELOW_CLIENTS;
 
-        /** How long to rest after a question that took this long. */
+        /** The pause after a request that took this long. */
         Duration rest(Duration took) {
             return this == AT_ONCE ? Duration.ZERO : took;
         }
     }
 
     void start() {
-        transferBehind(null);
+        transferAfter(null);
     }
 
-    private void transferBehind(@Nullable Key after) {
+    private void transferAfter(@Nullable Key after) {
         if (!mayChangeRows()) {
             fail();
             return;
         }
         TakeoverMerge merge = new TakeoverMerge(context.self(), plan.previous(), plan.needed());
         listing = new Gather<>(plan.sources(),
-                (member, ended) -> context.calls().list(member, plan.question().apply(after), LIST_TIMEOUT, ended),
+                (member, ended) -> context.calls().list(member, plan.request().apply(after), LIST_TIMEOUT, ended),
                 (member, result) -> listed(member, result, merge, after),
                 () -> merge.keepingDamage(plan.sources()).ifPresentOrElse(merged -> take(merged, after), this::fail));
         listing.start();
@@ -193,7 +195,7 @@ final class SlotTransfer {
             if (!complete) {
                 fail();
             } else if (upTo != null) {
-                transferBehind(upTo);
+                transferAfter(upTo);
             } else {
                 end(Optional.of(obsolete));
             }
@@ -211,7 +213,7 @@ final class SlotTransfer {
         }));
     }
 
-    /** Whether other next members may take over from the rows of this node. */
+    /** Whether other new members may transfer from this node's rows. */
     private boolean isSource() {
         return plan.previous().contains(context.self());
     }

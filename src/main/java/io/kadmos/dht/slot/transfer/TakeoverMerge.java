@@ -23,17 +23,25 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 
 /**
- * Merges the pages that members hand over behind a key. For every key the record with the greatest accepted ballot
- * survives. Pages of sealed members are enough when every quorum of the previous epoch has one of these members; behind
- * a recovery, when all survivors have handed them over (protocol.md V4). The page of one member that is active in the
- * new epoch is enough too, because that member has merged as much before (protocol.md T1).
+ * Merges the pages of rows that members list for a state transfer. For each key, the record with the highest accepted
+ * ballot survives.
  *
- * <p>A key that a sealed member lacks counts as accepted there at the floor of that epoch, the implicit ballot of
- * absence. So a straggler of an older epoch loses, and a deleted key stays deleted (protocol.md T3).
+ * <p>
+ * The merge must include every chosen record. A chosen record is on a quorum of the previous epoch, so pages of sealed
+ * members are sufficient once every quorum contains one of those members. After a recovery, the pages of all survivors
+ * are needed (protocol.md V4). The page of one member that is already active in the new epoch is also sufficient,
+ * because that member has done such a merge itself (protocol.md T1).
  *
- * <p>A key that is damaged on some sealed pages needs so many readable ones that every quorum has one of their members;
- * behind a recovery one is enough. A key that is damaged at an active member is taken from the page of another one
- * (protocol.md T4). One that nobody can read stays damaged, if no member is new. Pure.
+ * <p>
+ * The merge must also not resurrect a deleted key whose tombstone was collected. So a key that a sealed member lacks
+ * counts as accepted there at the floor of that epoch, and beats any leftover record of an older epoch
+ * (protocol.md T3).
+ *
+ * <p>
+ * A corrupt row is neither present nor absent. A key that is corrupt on some sealed pages needs enough readable pages
+ * to intersect every quorum, or one readable page after a recovery. A key that is corrupt on an active member is taken
+ * from another member's page (protocol.md T4). A key that nobody can read stays corrupt, provided that no member is
+ * new. This class does no I/O.
  */
 final class TakeoverMerge {
 
@@ -46,10 +54,10 @@ final class TakeoverMerge {
     private final Map<Member, TakeoverPage> active = new LinkedHashMap<>();
 
     /**
-     * A merge for a member of the next epoch. If it was a member of the previous epoch too, the merge of sealed pages
-     * waits for its own page, so that none of its rows falls behind (protocol.md T2).
+     * A merge for a member of the next epoch. If it was also a member of the previous epoch, a merge of sealed pages
+     * waits for its own page, so that none of its rows regresses (protocol.md T2).
      *
-     * @param sources how many members of the previous epoch must hand over their pages
+     * @param sources how many members of the previous epoch must list their pages
      */
     TakeoverMerge(Member self, Configuration previous, int sources) {
         this.self = self;
@@ -59,7 +67,7 @@ final class TakeoverMerge {
         this.readable = areAllNeeded ? 1 : previous.half();
     }
 
-    /** How many members of the previous epoch must hand over their pages. */
+    /** How many members of the previous epoch must list their pages. */
     static int sourcesOf(ConfigurationTransition taking) {
         Configuration previous = Objects.requireNonNull(taking.previous());
         return taking.isOfRecovery() ? previous.members().size() : previous.half();
@@ -71,8 +79,8 @@ final class TakeoverMerge {
     /**
      * All rows of a range that survive.
      *
-     * @param upTo the last key of the range; null if it reaches to the end of the slot
-     * @param damaged the keys whose damaged rows stay as they are
+     * @param upTo the last key of the range; null if it reaches the end of the slot
+     * @param damaged the keys whose corrupt rows stay unchanged
      */
     record Merged(List<Winner> winners, @Nullable Key upTo, Set<Key> damaged) {
 
@@ -85,7 +93,7 @@ final class TakeoverMerge {
             this(winners, upTo, Set.of());
         }
 
-        /** Whether the row of a key has to go unless it is among the winners. */
+        /** Whether a key's row must be erased unless it is among the winners. */
         boolean decides(Key key) {
             return covers(key) && !damaged.contains(key);
         }
@@ -95,7 +103,7 @@ final class TakeoverMerge {
         }
     }
 
-    /** Takes the page of one member. Returns the merge of all pages so far, if they are enough. */
+    /** Adds one member's page. Returns the merge if the pages so far are sufficient. */
     Optional<Merged> add(Member member, TakeoverPage page) {
         if (page.active()) {
             active.put(member, page);
@@ -111,8 +119,9 @@ final class TakeoverMerge {
     }
 
     /**
-     * When no page is to come: the merge without the keys that are damaged at every member. Each keeps its damaged row,
-     * so such a key stays blocked and the others go on. A newcomer has no such row and would take the key for absent.
+     * The merge when no further page will arrive, without the keys that are corrupt on every member. Each member keeps
+     * its corrupt row, so such a key stays blocked while the others are served. This is impossible with a joining
+     * replica, which has no such row and would treat the key as absent.
      */
     Optional<Merged> keepingDamage(List<Member> next) {
         Map<Member, TakeoverPage> all = new HashMap<>(sealed);
@@ -132,8 +141,8 @@ final class TakeoverMerge {
     /**
      * Merges pages.
      *
-     * @param needed how many of them must be able to read a key
-     * @param floor the epoch for which absence counts: a record that a page lacks survives only if it is not older
+     * @param needed how many of the pages must be able to read a key
+     * @param floor the epoch in which absence counts: a record that a page lacks survives only if it is not older
      */
     Optional<Merged> merged(Map<Member, TakeoverPage> pages, int needed, int floor) {
         return within(new Merged(List.of(), end(pages)), pages, needed, floor);

@@ -21,11 +21,11 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
 
 /**
- * Tries the merges of a takeover, page by page and without fetching a record, to tell one that damaged rows block for
- * good from one that is under way (protocol.md T4, V4). Event loop only.
+ * Tries the merges of a state transfer page by page, without fetching records, to distinguish a transfer that corrupt
+ * rows block permanently from one that is in progress (protocol.md T4, V4). Event loop only.
  *
- * @param taker a next member that is not active yet
- * @param holders all living nodes that have rows to hand over; at least one
+ * @param taker a new member that is not active yet
+ * @param holders all live nodes that have rows to hand over; at least one
  */
 public record TakeoverTrial(SlotTransition taking, Member taker, List<Member> holders) {
 
@@ -36,17 +36,17 @@ public record TakeoverTrial(SlotTransition taking, Member taker, List<Member> ho
         holders = List.copyOf(holders);
     }
 
-    /** Tells once whether the takeover is blocked. That is proven only if every holder lists its rows. */
+    /** Reports once whether the transfer is blocked, which is proven only if every holder lists its rows. */
     public void run(MemberCalls calls, Consumer<Boolean> isBlocked) {
-        tryBehind(null, calls, isBlocked);
+        tryAfter(null, calls, isBlocked);
     }
 
-    private void tryBehind(@Nullable Key after, MemberCalls calls, Consumer<Boolean> isBlocked) {
+    private void tryAfter(@Nullable Key after, MemberCalls calls, Consumer<Boolean> isBlocked) {
         RollCall.ask(calls, holders, new ListTakeover(taking, after), TIMEOUT, heard -> {
             if (heard instanceof Heard.All(var pages)
                     && pages.values().stream().allMatch(TakeoverPage.class::isInstance)) {
                 Optional<Merged> merged = merge(pages);
-                merged.map(Merged::upTo).ifPresentOrElse(last -> tryBehind(last, calls, isBlocked),
+                merged.map(Merged::upTo).ifPresentOrElse(last -> tryAfter(last, calls, isBlocked),
                         () -> isBlocked.accept(merged.isEmpty()));
             } else {
                 isBlocked.accept(false);

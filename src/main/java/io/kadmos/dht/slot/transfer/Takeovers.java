@@ -24,11 +24,11 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 
 /**
- * Makes the replicas of this node active in every epoch that names it a member (protocol.md §6, T7): a
- * {@link SlotTransfer} collects what the previous epoch hands over, then {@code SlotTable.activate} opens the gate.
- * Until then the replica serves no operation, so a takeover does not rest; at most 32 run at once. A takeover that
- * fails begins again after 100 ms, later after up to two seconds, until it succeeds. It waits until the disk of this
- * node is believed, because the node may have been active in that epoch before (protocol.md B1). Event loop only.
+ * Runs the state transfers that activate this node's replicas in every epoch that lists it as a member (protocol.md §6,
+ * T7). A {@link SlotTransfer} collects the rows of the previous epoch, and then {@code SlotTable.activate} lets the
+ * replica serve. The replica serves nothing until then, so transfers do not pause, and up to 32 run at once. A failed
+ * transfer is retried after 100 ms, backing off to two seconds. A transfer waits until this node's disk is trusted,
+ * because the node may already have been active in that epoch (protocol.md B1). Event loop only.
  */
 public final class Takeovers {
 
@@ -42,14 +42,14 @@ public final class Takeovers {
     private final Consumer<Slot> activated;
     private final Map<Slot, Integer> attempts = new LinkedHashMap<>();
     private final Queue<Slot> waiting = new ArrayDeque<>();
-    /** Since when the replicas are sealed that this node has to hand over or to take over. */
+    /** The uptime at which each replica was sealed, for the slots that this node hands over or receives. */
     private final Map<Slot, Duration> sealed = new HashMap<>();
     private int running;
 
     /**
-     * Takeovers of this node.
+     * The state transfers to this node.
      *
-     * @param progress counts the rows that come to this node
+     * @param progress counts the rows that arrive
      * @param activated called with every slot that becomes active
      */
     public Takeovers(SlotContext context, TransferProgress progress, Consumer<Slot> activated) {
@@ -58,7 +58,7 @@ public final class Takeovers {
         this.activated = activated;
     }
 
-    /** The state of a slot changed: starts a takeover if this node needs one. */
+    /** Handles a change of a slot's state, and starts a state transfer if this node needs one. */
     public void changed(Slot slot) {
         if (context.table().state(slot).filter(state -> state.replica() == ReplicaState.SEALED).isPresent()) {
             sealed.putIfAbsent(slot, context.loop().uptime());
@@ -71,7 +71,7 @@ public final class Takeovers {
         }
     }
 
-    /** How many slots this node is taking over or waits to take over. */
+    /** How many slots this node is receiving or waiting to receive. */
     public int count() {
         return (int) attempts.keySet().stream().filter(slot -> isNeeded(slot) || context.table().isActivating(slot))
                 .count();
@@ -128,13 +128,13 @@ public final class Takeovers {
         running--;
         int failed = attempts.merge(slot, 1, Integer::sum);
         if (failed == MAX_PAUSES && isNeeded(slot)) {
-            LOG.warn("a takeover does not end slot={}: start the nodes that are down; if they are lost, or rows are"
-                    + " damaged, POST /cluster/recover tells what can be done", slot.index());
+            LOG.warn("a takeover does not end slot={}; start the nodes that are down, or if they are lost or rows are"
+                    + " corrupt, preview a recovery with POST /cluster/recover", slot.index());
         }
         context.loop().schedule(PAUSE.multipliedBy(Math.min(failed, MAX_PAUSES)), () -> again(slot));
     }
 
-    /** Whether a slot needs another takeover shows only when its activation is durable. */
+    /** Whether a slot needs another transfer is known only when its activation is durable. */
     private void again(Slot slot) {
         if (isNeeded(slot)) {
             waiting.add(slot);

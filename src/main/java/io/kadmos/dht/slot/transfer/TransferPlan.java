@@ -11,13 +11,13 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 
 /**
- * From whom a {@link SlotTransfer} takes rows, how it asks for them, and how long it goes on.
+ * The parameters of a {@link SlotTransfer}.
  *
- * @param sources the members from which it takes rows
- * @param previous the configuration whose members decide which rows survive
- * @param needed how many of them must hand over their rows, unless one that is active in the next epoch does
- * @param question makes the question for the rows of a member behind a key
- * @param isWanted whether the transfer may still change rows: false as soon as the slot is in another state
+ * @param sources the members from which it fetches rows
+ * @param previous the configuration whose members determine which rows survive
+ * @param needed how many of those members must list their rows, unless an active member of the next epoch does
+ * @param request creates the request for a member's rows after a key
+ * @param isWanted whether the transfer may still change rows; false once the slot's state has changed
  */
 record TransferPlan(List<Member> sources, Configuration previous, int needed,
-        Function<@Nullable Key, RowsQuestion> question, BooleanSupplier isWanted) {}
+        Function<@Nullable Key, RowsQuestion> request, BooleanSupplier isWanted) {}

@@ -3,8 +3,8 @@ package io.kadmos.dht.slot.transfer;
 import io.kadmos.dht.record.TransferStatus;
 
 /**
- * Counts slots, rows and bytes that move in one direction. The count begins when the first row or slot moves and ends
- * when no slot is left to go. It stays readable until the next one begins. Event loop only.
+ * Counts the slots, rows and bytes that move in one direction. A count starts when the first row or slot moves, and
+ * ends when no slot remains. It stays readable until the next count starts. Event loop only.
  */
 public final class TransferProgress {
 
@@ -20,14 +20,14 @@ public final class TransferProgress {
         bytes += size;
     }
 
-    /** Adds a slot that is complete at its next member, and takes how many slots are still to go. */
+    /** Adds a slot that is complete on its new member, and updates the number of remaining slots. */
     public void slotDone(int slotsToGo) {
         begin();
         slots++;
         isOver = slotsToGo <= 0;
     }
 
-    /** The counts, with how many slots are still to go. */
+    /** The counts, with the number of remaining slots. */
     public TransferStatus status(int slotsToGo) {
         return new TransferStatus(slotsToGo, slots, keys, bytes);
     }

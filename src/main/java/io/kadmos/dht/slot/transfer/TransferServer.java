@@ -31,12 +31,12 @@ import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * Answers the questions of next members: which rows this replica hands over, and their records (protocol.md §6, T1,
- * T8). It learns the succession that a question tells before it answers. Event loop only.
+ * Serves state transfers: it lists the rows that this replica hands over, and returns their records (protocol.md §6,
+ * T1, T8). It applies the transition in a request before it responds. Event loop only.
  */
 public final class TransferServer {
 
-    /** The size in bytes at which an answer is full, so that transfers leave room for the messages of clients. */
+    /** The size at which a response is full, so that transfers leave bandwidth for clients. */
     static final int FULL_BYTES = 256 << 10;
 
     private final SlotTable table;
@@ -54,7 +54,7 @@ public final class TransferServer {
         this.events = context.events();
     }
 
-    /** Begins to answer the questions of other nodes. */
+    /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
         server.on(ListTakeover.class, (request, caller, answer) -> list(request, answer));
         server.on(FetchRecords.class, (request, caller, answer) -> fetch(request, answer));
@@ -62,7 +62,7 @@ public final class TransferServer {
 
     /**
      * Lists rows only if the replica is durably sealed in the previous epoch or active in the new one, and its disk is
-     * believed (protocol.md T1, B1).
+     * trusted (protocol.md T1, B1).
      */
     private void list(ListTakeover request, Consumer<Response> answer) {
         Slot slot = request.taking().slot();
@@ -70,7 +70,8 @@ public final class TransferServer {
         table.learn(List.of(request.taking()), () -> {
             SlotState state = table.state(slot).orElse(null);
             if (state == null || taking.isNewerThan(state.transition())) {
-                // This node did not know its cluster when it was told: it has learned nothing, and is not sealed.
+                // This node had no bootstrap record when the request arrived, so it has learned nothing and is not
+                // sealed.
                 answer.accept(new Response.NotActive());
             } else if (state.transition().isNewerThan(taking)) {
                 answer.accept(new Response.WrongEpoch(state.transition()));

@@ -24,39 +24,39 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 
 /**
- * Warm-ups of this node: it fetches the rows of slots of which it may become a member while the present members serve
- * operations. The rows are a cache: the replica answers nothing with them, and only those that the takeover confirms
- * survive (protocol.md T9). So many slots warm up at a time that their answers together are like one full answer, and
- * each rests after every answer with records, so that clients come first. A slot about which no proposer has asked for
- * a minute is forgotten. Event loop only.
+ * Pre-copies the rows of slots that this node may join, while the current members keep serving. The rows are only a
+ * cache: the replica serves nothing from them, and only those that the state transfer confirms survive
+ * (protocol.md T9). The number of concurrent pre-copies is chosen so that their responses together are about as large
+ * as one full response, and each pauses after every response with records, which gives clients priority. A slot that no
+ * proposer has asked about for a minute is dropped. Event loop only.
  */
 public final class WarmUps {
 
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
-    /** The most slots that warm up at a time. */
+    /** The maximum number of concurrent pre-copies. */
     private static final int MAX_RUNNING = 32;
-    /** With each slot a large answer fades by this part only: a few empty slots say nothing about the next. */
+    /** The estimated response size decays by only this fraction per slot, because a few empty slots predict little. */
     private static final int FADING = 16;
 
     private final SlotContext context;
     private final TransferProgress progress;
     private final Map<Slot, Entry> entries = new LinkedHashMap<>();
     private final Queue<Entry> waiting = new ArrayDeque<>();
-    /** When a fetch from a member last failed; forgotten after a minute or two. */
+    /** When a fetch from a member last failed. Entries expire after a minute or two. */
     private final Map<Member, Duration> failed = new HashMap<>();
     private int running;
-    /** How many slots may warm up at a time while little is known of their sizes: it doubles with each that ends. */
+    /** The concurrency limit while slot sizes are unknown. It doubles with each completed slot. */
     private int tried = 1;
-    /** The size of an answer with records, as far as the newest ones tell: it rises at once and falls slowly. */
+    /** The estimated size of a response with records. It rises at once and falls slowly. */
     private long answerBytes = 1;
     private boolean isDraining;
 
-    /** The warm-up of one slot. */
+    /** The pre-copy of one slot. */
     private static final class Entry {
         private final SlotEpoch where;
         private final List<Member> members;
         private Duration asked;
-        /** Whether it waits for its turn, or has it. */
+        /** Whether it is queued or running. */
         private boolean queued;
         private boolean complete;
 
@@ -67,24 +67,24 @@ public final class WarmUps {
         }
     }
 
-    /** The warm-ups of this node; {@code progress} counts the rows that come to it. */
+    /** This node's pre-copies. {@code progress} counts the rows that arrive. */
     public WarmUps(SlotContext context, TransferProgress progress) {
         this.context = context;
         this.progress = progress;
     }
 
-    /** Begins to answer the questions of proposers. */
+    /** Registers the handler for proposers' requests. */
     public void register(HandlerRegistry server) {
         server.on(WarmUp.class, (request, caller, answer) -> answer.accept(warmUp(request)));
     }
 
-    /** Begins to forget slots about which no proposer asks any more; ends with the loop. */
+    /** Starts dropping slots that no proposer asks about any more, until the loop ends. */
     public void start() {
         context.loop().schedule(FORGET_AFTER, this::tidy);
     }
 
     private Response warmUp(WarmUp request) {
-        // The proposer takes this member for lost: it still knows a disk that this node had before.
+        // If this node is already a member, the proposer still knows its earlier disk and considers it lost.
         if (isDraining || request.members().contains(context.self())) {
             return new Response.Warm(List.of());
         }
@@ -107,17 +107,17 @@ public final class WarmUps {
         return new Response.Warm(warm);
     }
 
-    /** Whether the replica is active or sealed: a warm-up must not overwrite its rows. */
+    /** Whether the replica is active or sealed, in which case a pre-copy must not overwrite its rows. */
     private boolean holdsRows(Slot slot) {
         return context.table().state(slot).filter(state -> state.replica() != ReplicaState.INACTIVE).isPresent();
     }
 
-    /** Whether the rows of a slot are on this node because of a warm-up. */
+    /** Whether a slot's rows are on this node because of a pre-copy. */
     public boolean isWarmingUp(Slot slot) {
         return entries.containsKey(slot);
     }
 
-    /** How many slots have not completed their warm-up. */
+    /** How many slots have not completed their pre-copy. */
     public int pending() {
         return (int) entries.values().stream().filter(entry -> !entry.complete && !holdsRows(entry.where.slot()))
                 .count();
@@ -128,14 +128,14 @@ public final class WarmUps {
         return isDraining;
     }
 
-    /** From here on this node tells no proposer that it is warm (protocol.md T11). */
+    /** From now on, this node reports no pre-copy as complete (protocol.md T11). */
     public void drain() {
         isDraining = true;
     }
 
     /**
-     * How many slots may still name this node as a member: it told a proposer within the last minute that it is warm,
-     * and has not heard of a decision since (protocol.md T11).
+     * How many slots may still choose this node as a member, because it reported a complete pre-copy within the last
+     * minute and has not learned of a decision since (protocol.md T11).
      */
     public int expected() {
         return (int) entries.values().stream().filter(entry -> entry.complete && isUndecided(entry)).count();
@@ -168,8 +168,8 @@ public final class WarmUps {
     }
 
     /**
-     * The members of a slot, last those that have failed most recently. Else a member that is dead, or whose disk
-     * hangs, would cost every slot a timeout.
+     * The members of a slot, with the most recently failed ones last. Otherwise a dead member, or one with a stalled
+     * disk, would cost every slot a timeout.
      */
     private Iterator<Member> sources(Entry entry) {
         return entry.members.stream()

@@ -1,6 +1,7 @@
 /**
- * How rows come to the next members of a slot: the warm-up before the decision, the takeover behind it, and the
- * answers of the members that have the rows (protocol.md §6). Event loop only.
+ * How rows reach the new members of a slot (protocol.md §6). {@code WarmUps} pre-copies them before the
+ * reconfiguration. After it, {@code Takeovers} runs a {@code SlotTransfer} per slot, which merges the sources' rows
+ * with {@code TakeoverMerge}. {@code TransferServer} is the source's side. Event loop only.
  */
 @NullMarked
 package io.kadmos.dht.slot.transfer;

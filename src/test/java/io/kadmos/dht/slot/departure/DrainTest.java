@@ -52,7 +52,7 @@ class DrainTest {
         cluster.pass(TICK);
         assertThat(drain.status().state()).isEqualTo(DrainStatus.State.DRAINED);
         assertThat(drain.status().readBack()).isEqualTo(new DrainStatus.ReadBack(3, 2));
-        assertThat(drain.status().detail()).contains("3 values were read back, 2 that were never acknowledged stay");
+        assertThat(drain.status().detail()).contains("3 values were read back, 2 were not found on the new replicas");
     }
 
     @Test

@@ -66,7 +66,7 @@ class RecoveryDecisionTest {
     void aSlotThatHasMovedOnStopsItAndIsLearned() {
         Configuration next = new Configuration(2, rival);
         other.context.table().learn(SLOT, new ConfigurationTransition(present, next));
-        assertThat(objection()).contains("moved on to epoch 2");
+        assertThat(objection()).contains("advanced to epoch 2");
         assertThat(proposer.context.table().configuration(SLOT)).contains(next);
     }
 

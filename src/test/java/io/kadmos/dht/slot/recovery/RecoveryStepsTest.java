@@ -70,21 +70,21 @@ class RecoveryStepsTest {
     void aNodeThatDoesNotAnswerStopsItAndIsNamed() {
         cluster.silence(cluster.third);
         recover(ORDER);
-        assertThat(refusal()).contains("third", cluster.third.disk().hex(), "does not answer");
+        assertThat(refusal()).contains("third", cluster.third.disk().hex(), "does not respond");
     }
 
     @Test
     void aNodeThatRefusesTheSurveyStopsIt() {
         cluster.refuse(SurveySlots.class);
         recover(ORDER);
-        assertThat(refusal()).contains("does not tell what it holds");
+        assertThat(refusal()).contains("did not report its slots");
     }
 
     @Test
     void aSecondOrderIsRefusedWhileTheFirstIsUnderWay() {
         recovery.run(ORDER, _ -> {});
         recover(ORDER);
-        assertThat(refusal()).contains("another recovery is under way");
+        assertThat(refusal()).contains("another recovery is in progress");
     }
 
     @Test

@@ -124,7 +124,7 @@ class RollbackDetectorTest {
     @Test
     void aNodeThatWasAloneDoesNotWaitForItsFirstNewcomer() {
         begin(SELF);
-        node.trust.believeAlone();
+        node.trust.trustAsSoleReplica();
         change(0, SELF, NEWCOMER);
         assertThat(isBelievedAmong(SELF, NEWCOMER)).isTrue();
     }
@@ -168,14 +168,14 @@ class RollbackDetectorTest {
     /** It may have been put back to its very beginning. */
     @Test
     void aDiskThatKnowsOfNobodyWaitsForTheInitialMembers() {
-        node.trust.believeAlone();
+        node.trust.trustAsSoleReplica();
         begin(SELF, ONE, TWO);
         assertThat(isBelievedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
     void aNewcomerWaitsForTheMembersThatItJoins() {
-        node.trust.believeAlone();
+        node.trust.trustAsSoleReplica();
         begin(ONE, TWO);
         change(0, SELF, ONE, TWO);
         assertThat(isBelievedAmong(SELF, ONE)).isFalse();

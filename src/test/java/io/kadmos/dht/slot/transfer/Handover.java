@@ -38,7 +38,7 @@ final class Handover {
         slots = IntStream.range(0, space.count()).mapToObj(Slot::new).toList();
         for (ReplicaFixture each : List.of(giver, newcomer)) {
             each.context.table().adopt(new Formation(List.of(giver.member), 1, space));
-            each.context.table().trust().believeAlone();
+            each.context.table().trust().trustAsSoleReplica();
             new TransferServer(each.context, new TransferProgress()).register(each);
             // An answer without room has each question asked alone.
             each.on(ListSlots.class, (_, _, answer) -> answer.accept(new Response.SlotsListed(List.of())));

@@ -60,7 +60,7 @@ public final class LoneReplica {
         Rows rows = new Rows(disk, ceiling, 1 << 20, event -> {});
         DiskTrust trust = new DiskTrust(SELF, 0);
         trust.seen(OTHER, 0);
-        trust.believeAlone();
+        trust.trustAsSoleReplica();
         MemberCalls calls = new MemberCalls((to, request, call, done) -> loop.execute(
                 () -> done.accept(new CallResult.Answered(others.apply(request), loop.uptime()))), loop,
                 node -> Optional.of(OTHER_CONTACT));
