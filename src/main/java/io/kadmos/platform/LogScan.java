@@ -96,7 +96,7 @@ final class LogScan {
             return false;
         }
         CRC32C checksum = new CRC32C();
-        checksum.update(block.array(), offset + TYPE_OFFSET, 1 + length(block, offset));
+        checksum.update(block.slice(offset + TYPE_OFFSET, 1 + length(block, offset)));
         return Integer.rotateRight((int) checksum.getValue(), MASK_ROTATION) + MASK_DELTA == block.getInt(offset);
     }
 
