@@ -77,8 +77,8 @@ class DepartureTest {
         scenario.machine(1).crash();
         scenario.pass(SimulatedNodes.SLOTS.replaceAfter().minusSeconds(1));
         assertThat(status(scenario, 2).state()).isEqualTo(State.FAILED);
-        assertThat(status(scenario, 2).detail()).startsWith("16 slots wait for node-1 to come back,"
-                + " to be given up, or for another node in its place; other nodes that are ready: 1;");
+        assertThat(status(scenario, 2).detail()).startsWith("16 slots wait for node-1 to return,"
+                + " to be force-removed or to be replaced; other nodes that are ready: 1;");
     }
 
     /** Of the three nodes one is dead, and two want to leave. */
@@ -91,7 +91,7 @@ class DepartureTest {
         scenario.pass(SimulatedNodes.SLOTS.replaceAfter().minusSeconds(1));
         long withTheDead = slotsOf(scenario, 1, 2).count();
         long withTheLeaver = slotsOf(scenario, 0, 2).count();
-        assertThat(status(scenario, 2).detail()).startsWith(withTheDead + " slots wait for node-1 to come back,")
+        assertThat(status(scenario, 2).detail()).startsWith(withTheDead + " slots wait for node-1 to return,")
                 .contains("; " + withTheLeaver + " slots wait for a node that can take them over; ",
                         "other nodes that are ready: 0");
     }

@@ -196,7 +196,7 @@ class RecoveryTest {
         scenario.cluster().present().forEach(Machine::crash);
         scenario.cluster().boot(scenario.machine(0));
         scenario.pass(UNTIL_SUSPECT);
-        assertThat(refusal(scenario, 0, orderToActWithout(scenario))).contains("not named as lost");
+        assertThat(refusal(scenario, 0, orderToActWithout(scenario))).contains("not listed as lost");
     }
 
     private static Scenario writtenBy(int machines, int copies) {

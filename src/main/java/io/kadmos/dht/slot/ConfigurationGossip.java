@@ -64,7 +64,7 @@ public final class ConfigurationGossip {
         rpc.call(contact, question, Call.within(CALL_TIMEOUT), result -> {
             if (result instanceof CallResult.Answered(Response.Successions(var transitions, var more), _)) {
                 context.table().learn(transitions, () -> {});
-                if (more && !digests().equals(question.digests())) { // progress, even if another response delivered it first
+                if (more && !digests().equals(question.digests())) { // progress, from any response
                     ask(contact, compared);
                 } else {
                     compared.run();

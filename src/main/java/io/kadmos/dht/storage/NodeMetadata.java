@@ -235,7 +235,8 @@ public final class NodeMetadata {
             take(entry.key(), intact.get());
             return Optional.empty();
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            return Optional.of(StorageException.damaged(name + ": " + e.getMessage()));
+            return Optional.of(StorageException.damaged(
+                    name + ": " + (e instanceof BufferUnderflowException ? "the entry is truncated" : e.getMessage())));
         }
     }
 

@@ -8,7 +8,7 @@ public final class StorageException extends RuntimeException {
      * rollback.
      */
     public static final String WHEN_DAMAGED = "; if the other nodes are ready, empty the directory and start this"
-            + " node again, so that it copies its data from them; if it is the only node, restore a backup";
+            + " node again, so that it copies its data from them; if it is the only node, import a backup";
 
     private static final long serialVersionUID = 1;
 

@@ -77,7 +77,7 @@ class NodeMetadataTest {
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
         new NodeMetadata(disk).load(problem::set);
         assertThat(problem.get()).get().extracting(StorageException::getMessage).asString()
-                .contains("corrupt", "formation", "empty the directory").doesNotContain("snapshot", "copy of");
+                .contains("corrupt", "formation", "empty the directory").doesNotContain("restore");
     }
 
     @Test
@@ -103,7 +103,7 @@ class NodeMetadataTest {
         disk.write(List.of(new Edit(DurableRows.nameOfPromiseCeiling(), Checksum.append(new byte[1]))), () -> {});
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
         new NodeMetadata(disk).load(problem::set);
-        assertThat(problem.get()).get().asString().contains("damaged", "promise-ceiling");
+        assertThat(problem.get()).get().asString().contains("corrupt", "promise-ceiling");
     }
 
     private NodeMetadata load() {

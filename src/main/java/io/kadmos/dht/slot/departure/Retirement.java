@@ -171,11 +171,9 @@ public final class Retirement {
                 if (missing > 0) {
                     valuesMissing += missing;
                     keep(slot);
-                    LOG.warn(
-                            "values were not found on a quorum of the new replicas: count={} slot={}; they may be writes that were"
-                                    + " never acknowledged; they stay on this disk until the node is a member of the slot"
-                                    + " again",
-                            missing, slot.index());
+                    LOG.warn("values were not found on a quorum of the new replicas: count={} slot={}; they may be"
+                            + " writes that were never acknowledged; they stay on this disk until the node is a member"
+                            + " of the slot again", missing, slot.index());
                 }
                 release(slot, state);
             }

@@ -72,7 +72,7 @@ class DrainTest {
         drain.begin();
         cluster.pass(BEYOND_PATIENCE);
         assertThat(drain.status().state()).isEqualTo(DrainStatus.State.FAILED);
-        assertThat(drain.status().detail()).startsWith("0 of 0 slots are handed over; waiting for second to say");
+        assertThat(drain.status().detail()).startsWith("0 of 0 slots are handed over; waiting for second to confirm");
         assertThat(drain.status().awaited()).isOne();
         cluster.answer(AskRelease.class, _ -> new Response.Released());
         cluster.pass(TICK);

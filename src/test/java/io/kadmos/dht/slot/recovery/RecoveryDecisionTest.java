@@ -73,13 +73,13 @@ class RecoveryDecisionTest {
     @Test
     void aNodeWhoseDiskWasPutBackStopsIt() {
         other.context.table().trust().seen(proposer.member, 1);
-        assertThat(objection()).contains(other.member.node().toString(), "no say about slot 0");
+        assertThat(objection()).contains(other.member.node().toString(), "cannot vote on slot 0");
     }
 
     @Test
     void anAnswerWithoutVerdictsStopsIt() {
         other.refused.add(AcceptChange.class);
-        assertThat(objection()).contains(other.member.node().toString(), "no say");
+        assertThat(objection()).contains(other.member.node().toString(), "cannot vote");
     }
 
     private List<List<Member>> successors() {

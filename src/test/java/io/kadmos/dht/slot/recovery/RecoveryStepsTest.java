@@ -62,7 +62,7 @@ class RecoveryStepsTest {
     @Test
     void aMissingDiskThatTheOrderDoesNotNameStopsItBeforeAnyIsGivenUp() {
         recover(new RecoveryOrder(Set.of(LOST), Intent.ACT));
-        assertThat(refusal()).contains("not named as lost", ALSO_LOST.disk().hex());
+        assertThat(refusal()).contains("not listed as lost", ALSO_LOST.disk().hex());
         assertThat(cluster.asked(cluster.second, GiveUpDisks.class)).isEmpty();
     }
 
