@@ -43,8 +43,8 @@ final class ArchitectureTest {
     private static final String DHT = "io.kadmos.dht..";
     private static final String MACHINE = "io.kadmos.platform..";
 
-    /** Who may import whom, as architecture.md says it: the table there is the rule. */
-    private static final List<Row> TABLE = Row.read(Path.of("src/main/docs/architecture.md"));
+    /** The permitted imports between packages, read from the table in architecture.md. */
+    private static final List<Row> TABLE = Row.read(Path.of("docs/internals/architecture.md"));
 
     /** What reads the clock, draws a random number, or leaves the event loop: class and method called. */
     private static final Pattern AMBIENT = Pattern.compile(String.join("|",
@@ -110,7 +110,8 @@ final class ArchitectureTest {
         assertThat(shipped.stream().filter(each -> each.getAllRawSuperclasses().stream()
                 .anyMatch(resideInAnyPackage("org.apache.coyote..", "org.apache.tomcat..")))
                 .map(JavaClass::getSimpleName))
-                .containsExactlyInAnyOrder("ClientProtocol", "ClientEndpoint", "WatchedConnection", "StrictReader");
+                .containsExactlyInAnyOrder("ClientProtocol", "ClientEndpoint", "WatchedConnection",
+                        "StrictHttp11Processor");
     }
 
     @ArchTest
@@ -156,7 +157,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static void theTableAllowsNothingThatIsNotUsed(JavaClasses shipped) {
-        assertThat(TABLE.stream().flatMap(row -> row.unused(shipped).map(room -> row.importer() + " -> " + room)))
+        assertThat(TABLE.stream().flatMap(row -> row.unused(shipped).map(name -> row.importer() + " -> " + name)))
                 .isEmpty();
     }
 
@@ -168,9 +169,9 @@ final class ArchitectureTest {
 
     @Test
     void theArrowsOfTheTablePointDown() {
-        List<String> rooms = TABLE.stream().map(Row::importer).toList();
+        List<String> packages = TABLE.stream().map(Row::importer).toList();
         assertThat(TABLE).allSatisfy(row -> assertThat(row.named())
-                .allMatch(room -> rooms.indexOf(room) > rooms.indexOf(row.importer()),
+                .allMatch(name -> packages.indexOf(name) > packages.indexOf(row.importer()),
                         "stands below " + row.importer()));
     }
 
@@ -211,24 +212,25 @@ final class ArchitectureTest {
         return all.stream().map(JavaClass::getPackage).distinct();
     }
 
-    /** One line of the table: a room, and the rooms that it may import besides itself. */
+    /** One row of the table: a package, and the other packages that it may import. */
     private record Row(String importer, List<String> imported) {
 
         private static final Pattern LINE = Pattern.compile("\\| `([a-z.]+)` \\| (.*) \\|");
-        private static final Pattern ROOM = Pattern.compile("(every room of )?`([a-z.]+)`");
+        private static final Pattern PACKAGE = Pattern.compile("(every package of )?`([a-z.]+)`");
 
         static List<Row> read(Path document) {
             try {
-                return Files.readAllLines(document).stream().map(LINE::matcher).filter(Matcher::matches)
-                        .map(line -> new Row(ROOT + "." + line.group(1), rooms(line.group(2)))).toList();
+                return Files.readAllLines(document).stream().dropWhile(line -> !line.equals("| Package | May import |"))
+                        .map(LINE::matcher).filter(Matcher::matches)
+                        .map(line -> new Row(ROOT + "." + line.group(1), packages(line.group(2)))).toList();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
-        private static List<String> rooms(String cell) {
-            return ROOM.matcher(cell).results()
-                    .map(room -> ROOT + "." + room.group(2) + (room.group(1) == null ? "" : "..")).toList();
+        private static List<String> packages(String cell) {
+            return PACKAGE.matcher(cell).results()
+                    .map(name -> ROOT + "." + name.group(2) + (name.group(1) == null ? "" : "..")).toList();
         }
 
         /** Those of {@link #named()} of which no class of the importer uses any. */
@@ -236,12 +238,12 @@ final class ArchitectureTest {
             List<String> used = shipped.stream().filter(each -> each.getPackageName().equals(importer))
                     .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
                     .map(dependency -> dependency.getTargetClass().getPackageName()).distinct().toList();
-            return named().filter(room -> !used.contains(room));
+            return named().filter(name -> !used.contains(name));
         }
 
-        /** The rooms that are named one by one. */
+        /** The packages that are named individually. */
         Stream<String> named() {
-            return imported.stream().filter(room -> !room.endsWith(".."));
+            return imported.stream().filter(name -> !name.endsWith(".."));
         }
 
         ArchRule rule() {

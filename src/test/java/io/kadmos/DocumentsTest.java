@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +21,7 @@ import io.kadmos.dht.node.Readiness;
 /** Checks what a program can check in the documentation: links, cited names, and that no section is missing. */
 class DocumentsTest {
 
-    private static final List<Path> DIRECTORIES = List.of(Path.of("docs"), Path.of("src/main/docs"));
+    private static final Path DOCS = Path.of("docs");
     private static final Path README = Path.of("README.md");
     private static final Path TROUBLESHOOTING = Path.of("docs/troubleshooting.md");
     private static final int README_WORDS = 900;
@@ -46,13 +45,9 @@ class DocumentsTest {
     }
 
     static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>();
-        for (Path directory : DIRECTORIES.stream().filter(Files::isDirectory).toList()) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-            }
+        try (Stream<Path> files = Files.walk(DOCS)) {
+            return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
         }
-        return pages;
     }
 
     @ParameterizedTest
@@ -100,7 +95,7 @@ class DocumentsTest {
     private static Set<String> wordsOfTheSources() throws IOException {
         Set<String> words = new HashSet<>();
         try (Stream<Path> files = Files.walk(Path.of("src"))) {
-            for (Path source : files.filter(file -> file.toString().endsWith(".java")).toList()) {
+            for (Path source : files.filter(file -> file.toString().matches(".*\\.(java|yml)")).toList()) {
                 WORD.matcher(Files.readString(source)).results().forEach(word -> words.add(word.group()));
             }
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.http.TestAuthority.Signed;
 
-/** HTTPS with the settings that the README shows, its files mounted as Kubernetes mounts a secret. */
+/** HTTPS with the settings that security.md shows, its files mounted as Kubernetes mounts a secret. */
 @Order(4)
 final class TlsIT {
 

@@ -58,7 +58,7 @@ class MutantTest {
 
     @Test
     void everyMutantStandsInTheProtocol() throws IOException {
-        String protocol = Files.readString(Path.of("src/main/docs/protocol.md"));
+        String protocol = Files.readString(Path.of("docs/internals/protocol.md"));
         assertThat(Stream.of(Mutant.values()).filter(mutant -> !protocol.contains("| [" + mutant + "] | ")))
                 .as("mutants without a row in protocol.md §12.2").isEmpty();
     }
