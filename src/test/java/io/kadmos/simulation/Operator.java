@@ -44,7 +44,7 @@ final class Operator {
      */
     boolean restartThoseLedAstray() {
         List<Machine> asking = cluster.present().stream()
-                .filter(machine -> options.has(Fault.CLOCK_JUMPS) && machine.advisesAboutItsClock("start it again"))
+                .filter(machine -> options.has(Fault.CLOCK_JUMPS) && machine.advisesAboutItsClock("restart it"))
                 .toList();
         for (Machine machine : asking) {
             world.timeline().add("an operator starts node-" + machine.index() + " again");

@@ -16,17 +16,17 @@ import io.kadmos.dht.routing.RoutingTable;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * Keeps living contacts in the buckets (protocol.md §11). Before a new contact takes the place of the least recently
- * seen contact of a full bucket, the upkeep pings that one (Kademlia §2.2). For every bucket without a lookup for long,
- * it looks up a random id (Kademlia §2.3).
+ * Keeps the k-buckets filled with live contacts (protocol.md §11). Before a new contact evicts the least recently seen
+ * contact of a full bucket, that contact is pinged (Kademlia §2.2). A bucket without a recent lookup is refreshed by
+ * looking up a random ID (Kademlia §2.3).
  */
 final class BucketUpkeep {
 
-    /** The most pings before eviction at a time. A new contact without a ping stays in the replacement cache. */
+    /** Maximum number of concurrent eviction pings. A new contact without a ping stays in the replacement cache. */
     static final int MAX_EVICTION_PINGS = 16;
-    /** The most lookups that one round begins; the next round begins the others. */
+    /** Maximum number of lookups that one round starts. The next round starts the rest. */
     static final int MAX_REFRESHES = 4;
-    /** How many rounds there are in the time after which a bucket is stale. */
+    /** Number of rounds in the period after which a bucket is stale. */
     private static final int ROUNDS = 60;
 
     private final RoutingTable table;
@@ -58,7 +58,7 @@ final class BucketUpkeep {
         }
     }
 
-    /** Takes a contact that answered at its endpoint into the routing table. */
+    /** Adds a contact that responded at its endpoint to the routing table. */
     void answered(Contact contact) {
         if (table.answered(contact) instanceof Insertion.Full(Contact candidate)) {
             pingBeforeEviction(candidate);

@@ -25,16 +25,16 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
- * Sends and answers greetings (protocol.md W12). The answer to a greeting proves an address, because the question was
- * sent there. A greeting of another node proves nothing, so this node greets it back. Another process with a known name
- * takes the place of the known one only when that one does not answer any more; see {@link IdentityConflictResolver}.
- * At most {@link #MAX_GREETINGS} greetings are under way. More are dropped; this node greets again at the next
- * occasion.
+ * Initiates and responds to handshakes (protocol.md W12). A handshake response proves an address, because the request
+ * was sent there. An incoming request proves nothing, so this node starts its own handshake in return. Another process
+ * with a known name replaces the known process only when that process no longer responds; see
+ * {@link IdentityConflictResolver}. At most {@link #MAX_GREETINGS} handshakes are in flight. Further ones are dropped
+ * and retried at the next opportunity.
  */
 final class Handshake {
 
     static final int MAX_GREETINGS = 128;
-    /** Of these, how many may be to addresses that messages came from: a replay leaves room for the others. */
+    /** Limit on handshakes triggered by incoming messages, so that replayed messages cannot crowd out the rest. */
     static final int MAX_HEARD = MAX_GREETINGS / 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
@@ -61,22 +61,22 @@ final class Handshake {
         this.contests = new IdentityConflictResolver(book, context, introduction, settings, met, this::greet);
     }
 
-    /** Another process is this node: from now on this one greets no node, and says that it is gone if it is asked. */
+    /** Yields to another process with this identity: starts no more handshakes, and responds with the state GONE. */
     void giveWay() {
         hasGivenWay = true;
     }
 
-    /** Whether a process at this contact lost its place to another one with the same disk. */
+    /** Whether the process at this contact lost an identity conflict to another process with the same disk. */
     boolean hasLost(Contact contact) {
         return contests.hasLost(contact);
     }
 
-    /** Greets a node at an address; an unidentified one is any node at that address. */
+    /** Starts a handshake. An unidentified contact matches any node at that address. */
     void greet(Contact to) {
         greet(to, Call.within(settings.callTimeout()));
     }
 
-    /** Greets a node because a message came from there, or named the address. */
+    /** Starts a handshake because a message came from this address or named it. */
     void greetHeard(Contact from) {
         if (underWay.size() < MAX_HEARD) {
             greet(from, Call.inReaction(settings.callTimeout()));
@@ -92,12 +92,12 @@ final class Handshake {
             underWay.remove(to);
             answered(to, result);
             if (result instanceof CallResult.Answered && told.state() != introduction.get().state()) {
-                greet(to); // it has not heard of the new state
+                greet(to); // the peer has not received the new state
             }
         });
     }
 
-    /** Answers the greeting of another node. */
+    /** Responds to a handshake request. */
     void answer(Request.Hello request, Contact caller, Consumer<Response> answer) {
         Introduction theirs = request.introduction();
         if (request.rival() != null && !request.rival().equals(introduction.get().advertised())) {
@@ -108,7 +108,7 @@ final class Handshake {
                     ? new Response.Busy()
                     : new Response.Welcome(introduction.get().ofOneGone()));
         } else if (!self.idOf(theirs.nodeName()).equals(caller.id())) {
-            answer.accept(new Response.Disagrees("node id " + caller.id() + " is not that of the name "
+            answer.accept(new Response.Disagrees("node id " + caller.id() + " does not match the name "
                     + theirs.nodeName() + " in cluster " + self.clusterName()));
         } else if (caller.id().equals(self.id())) {
             answer.accept(answerNamesake(theirs));
@@ -120,7 +120,8 @@ final class Handshake {
     }
 
     /**
-     * A process with this node's name greets: this one itself, or another one, which stays out while this one serves.
+     * Responds to a process with this node's name: this process itself, or a duplicate, which is kept out while this
+     * process serves.
      */
     private Response answerNamesake(Introduction theirs) {
         Introduction own = introduction.get();
@@ -162,8 +163,8 @@ final class Handshake {
         switch (response) {
             case Response.Welcome(Introduction theirs) -> welcomed(to, theirs, roundTrip);
             case Response.Disagrees refusal -> met.accept(new HandshakeResult.Refused(to, refusal));
-            // Busy, Unsupported, or an answer that does not fit a greeting: it counts like silence.
-            case Response other -> LOG.debug("greeting unanswered peer={} response={}", to, other.typeName());
+            // Busy, Unsupported or an unexpected response counts as no response.
+            case Response other -> LOG.debug("handshake failed peer={} response={}", to, other.typeName());
         }
     }
 
@@ -171,7 +172,7 @@ final class Handshake {
         Contact contact = new Contact(self.idOf(theirs.nodeName()), to.endpoint());
         boolean isWhoWasAsked = !to.isIdentified() || to.id().equals(contact.id());
         if (!isWhoWasAsked) {
-            LOG.debug("another node answered peer={} name={}", to, theirs.nodeName());
+            LOG.debug("unexpected node responded peer={} name={}", to, theirs.nodeName());
         } else if (contact.id().equals(self.id())) {
             met.accept(theirs.disk().equals(self.disk())
                     ? new HandshakeResult.Ourselves(to.endpoint())
@@ -192,7 +193,8 @@ final class Handshake {
             case AddressUpdate.Changed(Peer _, Peer peer) -> meet(peer, true, theirs, roundTrip);
             case AddressUpdate.Same(Peer peer) -> meet(peer, false, theirs, roundTrip);
             case AddressUpdate.Rival(Peer known) -> contest(known, contact, theirs, _ -> {});
-            case AddressUpdate.Outdated(Peer known) -> LOG.debug("late answer peer={}", known.contact());
+            case AddressUpdate.Outdated(Peer known) ->
+                LOG.debug("outdated handshake response peer={}", known.contact());
             case AddressUpdate.NoRoom() -> LOG.debug("address book full peer={}", contact);
         }
     }
@@ -204,7 +206,7 @@ final class Handshake {
         }
     }
 
-    /** Whether a node has told another state since it was asked: its answer may be the older of the two. */
+    /** Whether the node has reported another state since the request was sent, so the response may be outdated. */
     private boolean mayBeOutdated(Introduction theirs, Id node, Duration roundTrip) {
         Duration askedAt = context.now().uptime().minus(roundTrip);
         return book.peer(node).filter(known -> !known.introduction().isOfAnotherProcess(theirs)

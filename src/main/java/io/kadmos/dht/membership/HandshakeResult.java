@@ -8,24 +8,24 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Response.Disagrees;
 
-/** What a greeting of this node, or of another node, led to. */
+/** The result of a handshake that this node or another node initiated. */
 sealed interface HandshakeResult {
 
     /**
-     * Another node answered at its endpoint and is in the address book.
+     * Another node responded at its endpoint and is in the address book.
      *
      * @param isNews whether the node was unknown, or known with another address, state or incarnation
-     * @param wallMillis the node's time of day when it answered, in milliseconds since 1970
+     * @param wallMillis the node's wall clock when it responded, in milliseconds since 1970
      */
     record Met(Peer peer, boolean isNews, long wallMillis, Duration roundTrip) implements HandshakeResult {}
 
-    /** A known node greeted this one in another state than before. That does not prove its address. */
+    /** A known node sent a handshake request with a new state. The request does not prove its address. */
     record GreetedBy(Peer peer) implements HandshakeResult {}
 
-    /** Another node refused a greeting of this one, or bears this node's name with another disk. */
+    /** Another node rejected this node's handshake, or has this node's name with another disk. */
     record Refused(Contact by, Disagrees refusal) implements HandshakeResult {}
 
-    /** Another node claims the name of a known node, which still answers. */
+    /** Another node claims the name of a known node that still responds. */
     record DuplicateName(Peer known) implements HandshakeResult {}
 
     /** Another process claims to be this node. */
@@ -34,6 +34,6 @@ sealed interface HandshakeResult {
     /** A node with the same cluster name belongs to another cluster. */
     record OtherCluster(String name, Id theirs) implements HandshakeResult {}
 
-    /** This node itself answered at this endpoint. */
+    /** This node itself responded at this endpoint. */
     record Ourselves(Endpoint endpoint) implements HandshakeResult {}
 }

@@ -26,14 +26,33 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
- * Decides which of two processes is the node whose name both bear. The known one stays as long as it answers at its
- * known address (protocol.md W12, B8).
+ * Decides which of two processes that claim the same node name is that node (protocol.md W12, B8).
  *
- * <p>Another disk takes the place of a known disk that does not answer once. Another start of the same disk, which
- * would vote for the same member, has to wait until the known start has left several questions unanswered, one after
- * the other, and was not heard in the meantime; or says itself that it has given way. That the known start is suspect
- * is not enough, for many questions can get lost in one moment. The start that lost is remembered, up to
- * {@link #MAX_LOSERS} of them: this node answers it nothing any more but that it lost, even when the winner is silent.
+ * <p>
+ * A handshake from an unexpected process has two possible explanations that look the same. The node may have restarted,
+ * perhaps at a new address or with a new disk, and should be admitted quickly. Or a second process is running next to
+ * the first, and must be kept out. The resolver distinguishes them by sending a handshake request to the known process.
+ * If the known process responds, it stays and the challenger is rejected.
+ *
+ * <p>
+ * How much silence is needed to replace the known process depends on the cost of a mistake:
+ *
+ * <ul>
+ * <li>A challenger with a different disk is a different member and cannot cast the known process's votes. One
+ * unanswered request is enough.
+ * <li>A challenger with the same disk ID, possibly a copy of the data directory, would vote as the same member without
+ * knowing what the other process has promised or accepted. The known process must leave several consecutive requests
+ * unanswered and not be heard from in between, or report itself that it has yielded. Being suspect is not enough,
+ * because one brief outage can lose many requests at once.
+ * </ul>
+ *
+ * <p>
+ * The challenger receives {@code Busy} during the check. Because it may exit while it waits, a challenger with the same
+ * disk wins only when it is heard from again after the silence.
+ *
+ * <p>
+ * The loser of a conflict over one disk lacks whatever the winner has written since. This node therefore remembers up
+ * to {@link #MAX_LOSERS} losers and rejects all their requests, even when the winner is silent.
  */
 final class IdentityConflictResolver {
 
@@ -43,15 +62,15 @@ final class IdentityConflictResolver {
     private final MembershipContext context;
     private final Supplier<Introduction> introduction;
     private final Duration patience;
-    /** So many questions in a row does a process with the same disk leave unanswered before it is taken for gone. */
+    /** Number of consecutive unanswered requests after which a process with the same disk is considered gone. */
     private final int unansweredOfTheGone;
     private final Consumer<HandshakeResult> met;
     private final Consumer<Contact> greet;
-    /** The nodes about which a question is open. The set is never iterated. */
+    /** The nodes for which a check is in progress. The set is never iterated. */
     private final Set<Id> open = new HashSet<>();
-    /** The silences that have ended a contest, until a challenger is heard again. At most one for a known node. */
+    /** Completed checks that wait for the challenger to be heard from again. At most one per known node. */
     private final Map<Id, Silence> outlasted = new HashMap<>();
-    /** The start number of each process that lost, by its contact; the earliest loser first. */
+    /** The start number of each process that lost, by contact, oldest first. */
     private final SequencedMap<Contact, Long> losers = new LinkedHashMap<>();
 
     IdentityConflictResolver(AddressBook book, MembershipContext context, Supplier<Introduction> introduction,
@@ -66,13 +85,13 @@ final class IdentityConflictResolver {
     }
 
     /**
-     * A known process has left all questions unanswered, the last of which was asked at an uptime.
+     * A known process left all requests unanswered. The last request was sent at the uptime {@code since}.
      *
-     * @param challenger the start for whose sake it was asked; another one may come much later
+     * @param challenger start number of the process that triggered the check; another challenger may come much later
      */
     private record Silence(Peer known, Duration since, long challenger) {}
 
-    /** A process that claims to be a known node, and what becomes of it. */
+    /** A process that claims to be a known node, and the callback for the response to it. */
     record Challenger(Contact contact, Introduction introduction, Consumer<Response> answer) {
 
         private Challenger answered() {
@@ -81,8 +100,8 @@ final class IdentityConflictResolver {
     }
 
     /**
-     * Whether a process at this contact lost against another one with the same disk. A later process may have won its
-     * place there since.
+     * Whether a process at this contact lost to another process with the same disk. Returns false if a later process at
+     * this contact has won since.
      */
     boolean hasLost(Contact contact) {
         return losers.containsKey(contact) && book.peer(contact.id())
@@ -90,8 +109,8 @@ final class IdentityConflictResolver {
     }
 
     /**
-     * Asks the known process. The challenger is accepted if the known one is gone, and refused if it answers. While
-     * this is open, the challenger is told {@code Busy}, and it may be accepted later all the same.
+     * Checks the known process. The challenger is accepted if the known process is gone, and rejected if it responds.
+     * During the check the challenger receives {@code Busy}, and may still be accepted later.
      */
     void decide(Peer known, Challenger challenger) {
         if (lostBefore(known, challenger)) {
@@ -125,7 +144,7 @@ final class IdentityConflictResolver {
         });
     }
 
-    /** It may have ended or given way while it waited: it wins when it answers this greeting, or greets again. */
+    /** The challenger may have exited or yielded while waiting, so it wins only with its next handshake. */
     private void awaitChallenger(Silence silence, Challenger challenger) {
         outlasted.values().removeIf(earlier -> !isStillSilent(earlier));
         outlasted.put(silence.known.id(), silence);
@@ -156,7 +175,7 @@ final class IdentityConflictResolver {
         }
     }
 
-    /** The known process does, and so does a later start at its address against a challenger from elsewhere. */
+    /** The known process wins, and so does its restart at the same address against a challenger from elsewhere. */
     private boolean keepsThePlace(Introduction present, Peer known, Challenger challenger) {
         boolean isRestart = present.disk().equals(known.disk()) && present.isOfAnotherProcess(challenger.introduction)
                 && !challenger.contact.equals(book.holderOf(known));
@@ -185,27 +204,27 @@ final class IdentityConflictResolver {
         greet.accept(challenger.contact);
     }
 
-    /** Two processes at one address are one after the other: a late message of the earlier one must not count. */
+    /** Two processes at one address run in sequence, so a late message from the earlier one must not count. */
     private void lose(Contact loser, Introduction theirs, Contact winner) {
         if (!loser.equals(winner) && losers.putLast(loser, theirs.start()) == null && losers.size() > MAX_LOSERS) {
             losers.pollFirstEntry();
         }
     }
 
-    /** What such a start has missed since is on the winner's disk only. */
+    /** Whether this process lost before. The writes that it has missed since are only on the winner's disk. */
     private boolean lostBefore(Peer known, Challenger challenger) {
         long start = challenger.introduction.start();
         return start != 0 && known.disk().equals(challenger.introduction.disk())
                 && losers.containsValue(start);
     }
 
-    /** Whether both have one disk, and nothing but an answer tells which of them has it now. */
+    /** Whether both processes have the same disk, so that only a response can show which of them owns it now. */
     private boolean isSameStart(Peer known, Challenger challenger) {
         return known.disk().equals(challenger.introduction.disk()) && isStillKnown(known)
                 && book.peer(known.id()).filter(peer -> peer.state() != NodeState.GONE).isPresent();
     }
 
-    /** What is heard at the known address does not speak for a start that is elsewhere. */
+    /** Traffic from the known address is no evidence for a process that has moved elsewhere. */
     private boolean wasHeardSince(Duration uptime, Peer known) {
         return book.peer(known.id()).filter(peer -> book.holderOf(peer).equals(peer.contact()))
                 .filter(peer -> peer.lastHeard().uptime().compareTo(uptime) >= 0).isPresent();
@@ -217,15 +236,15 @@ final class IdentityConflictResolver {
     }
 
     static Disagrees nameTaken(Introduction bearer) {
-        return new Disagrees(Cause.NAME_TAKEN, "another living node bears the name " + bearer.nodeName()
-                + ", with the disk " + bearer.disk().hex());
+        return new Disagrees(Cause.NAME_TAKEN, "another live node has the name " + bearer.nodeName()
+                + ", with disk ID " + bearer.disk().hex());
     }
 
     static Disagrees diskTaken(Contact bearer) {
         return new Disagrees(Cause.DISK_TAKEN, "the process at " + bearer.endpoint());
     }
 
-    /** The known process, or another one at its address, says who it is; one that has given way is gone. */
+    /** Whether a process at the known address identified itself. A process that has yielded reports GONE. */
     private static boolean isAnswer(CallResult result) {
         return result instanceof CallResult.Answered(Response.Welcome _, Duration _);
     }

@@ -11,17 +11,17 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.membership.peer.Moment;
 
 /**
- * What was met that speaks against this node, for its readiness: who refuses its name, which other process claims to be
- * it, and which other cluster has its cluster's name. Event loop only.
+ * Identity conflicts that this node has detected, reported by the readiness check: nodes that reject its name, another
+ * process that claims to be this node, and another cluster with the same name. Event loop only.
  */
 final class IdentityConflicts {
 
     private static final int MAX_REFUSALS = 16;
-    /** How long an encounter is reported after the last one; nodes greet more often than this. */
+    /** How long a conflict is reported after it was last seen. Handshakes are more frequent than this. */
     private static final Duration REMEMBERED_ENCOUNTER = Duration.ofMinutes(2);
 
     private final Supplier<Moment> now;
-    /** Which nodes refused this one because its name is taken, and why; the oldest refusal comes first. */
+    /** The nodes that rejected this node because its name is taken, with their reasons, oldest first. */
     private final Map<Endpoint, String> refusals = new LinkedHashMap<>();
     private @Nullable Encounter otherCluster;
     private @Nullable Encounter rival;
@@ -30,10 +30,10 @@ final class IdentityConflicts {
         this.now = now;
     }
 
-    /** The last meeting with another process, which is told apart by the explanation. */
+    /** The latest conflict with another process, identified by its explanation. */
     private record Encounter(String explanation, Moment when) {}
 
-    /** A node refused this one, because another one bears its name. */
+    /** Records that a node rejected this node because another node has its name. */
     void nameTaken(Endpoint by, String reason) {
         refusals.put(by, reason);
         if (refusals.size() > MAX_REFUSALS) {
@@ -41,33 +41,33 @@ final class IdentityConflicts {
         }
     }
 
-    /** A node that may have refused this one takes it for what it is. */
+    /** Records that a node accepted this node, which clears an earlier rejection. */
     void welcomed(Endpoint by) {
         refusals.remove(by);
     }
 
-    /** A node of another cluster with the same name was met. Returns the explanation if it is news. */
+    /** Records contact with another cluster of the same name. Returns the explanation if it is new. */
     Optional<String> otherCluster(String explanation) {
         Encounter last = otherCluster;
         otherCluster = new Encounter(explanation, now.get());
         return news(last, explanation);
     }
 
-    /** Another process claims to be this node. Returns the explanation if it is news. */
+    /** Records that another process claims to be this node. Returns the explanation if it is new. */
     Optional<String> rival(Endpoint where) {
         String explanation = "another process claims to be this node, at " + where
-                + ": it has the same name, or a copy of this data directory; stop it";
+                + ": it has the same name, or a copy of this data directory; stop that process";
         Encounter last = rival;
         rival = new Encounter(explanation, now.get());
         return news(last, explanation);
     }
 
-    /** Why other nodes refuse this one. */
+    /** Why other nodes reject this node. */
     Optional<String> nameTaken() {
         return refusals.values().stream().findFirst();
     }
 
-    /** What was met lately, and what to do about it. */
+    /** The explanation of a recent conflict, including what to do about it. */
     Optional<String> lately() {
         return lately(rival).or(() -> lately(otherCluster));
     }

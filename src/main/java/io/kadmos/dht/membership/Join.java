@@ -20,16 +20,17 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /**
- * Finds other nodes (Kademlia §2.3; protocol.md §11). It greets the peers remembered from the last run and the
- * addresses of the seeds. Once a node answers, it looks up its own id and refreshes the buckets that are farther away.
+ * Discovers other nodes (Kademlia §2.3; protocol.md §11). It starts handshakes with the peers saved in the last run and
+ * with the seed addresses. Once a node responds, it looks up its own ID and refreshes the more distant buckets.
  *
- * <p>The seeds are resolved again and again, because the right addresses appear late when a cluster starts or addresses
- * change. A node is lonely while it hears no other node, or while the cluster cannot begin without a node that it does
- * not know. A lonely node tries again after a backoff; any other, once in the seed interval.
+ * <p>
+ * The seeds are resolved repeatedly, because the right addresses appear late when a cluster starts or addresses change.
+ * A node is "lonely" while it hears from no other node, or while the bootstrap needs a node that it does not know. A
+ * lonely node retries with a backoff; any other node retries once per seed interval.
  */
 final class Join {
 
-    /** The most seed addresses that one attempt greets. */
+    /** Maximum number of seed addresses contacted in one attempt. */
     static final int MAX_SEEDS = 64;
     private static final int MAX_OWN_ENDPOINTS = 16;
 
@@ -60,16 +61,16 @@ final class Join {
         this.backoff = settings.lonelyBackoffMin();
     }
 
-    /** The things that joining uses. */
+    /** The dependencies of the join. */
     record Context(MembershipContext membership, MembershipSettings settings, Wanted wanted) {}
 
     /** Which nodes this node should know. */
     interface Wanted {
 
-        /** The ids of the other members with which the cluster began or is to begin. */
+        /** The IDs of the other initial members. */
         List<Id> nodes();
 
-        /** Whether the cluster cannot begin before all of them are known. */
+        /** Whether the bootstrap cannot finish until all of them are known. */
         boolean isUrgent();
     }
 
@@ -90,10 +91,7 @@ final class Join {
         }
     }
 
-    /**
-     * Notes that a node answered that was unknown, or known in another state. Begins the join if this node has not
-     * joined yet.
-     */
+    /** Records a response from a node that was unknown or has changed state. Starts the join if necessary. */
     void met() {
         if (!hasJoined) {
             hasJoined = true;
@@ -101,7 +99,7 @@ final class Join {
         }
     }
 
-    /** Whether this node hears no other node, or does not know a node without which the cluster cannot begin. */
+    /** Whether this node hears from no other node, or does not know a node that the bootstrap needs. */
     private boolean isLonely() {
         return book.heardCount() == 0 || (wanted.isUrgent() && !unknown().isEmpty());
     }
@@ -130,7 +128,7 @@ final class Join {
         return wanted.nodes().stream().filter(node -> book.peer(node).isEmpty()).toList();
     }
 
-    /** Remembers peers to greet at the next start. They must answer again before they count as known. */
+    /** Saves peers to contact at the next start. They must respond again before they count as known. */
     private void rememberPeers(NodeMetadata metadata) {
         List<Contact> heard = book.peers().stream().filter(peer -> !peer.isSuspect()).map(Peer::contact)
                 .limit(NodeMetadata.MAX_PEERS).toList();

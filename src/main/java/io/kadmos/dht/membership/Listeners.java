@@ -6,13 +6,12 @@ import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Formation;
 
 /**
- * Callbacks for what membership finds out. {@link Membership} calls them on the event loop.
+ * Callbacks for membership events. {@link Membership} calls them on the event loop.
  *
- * @param formed called once, with the formation that this node knows and that is durable here; the node may be no
- *     member of it
- * @param conflict called with an explanation for operators when a node of another cluster with the same name is met
- * @param contested called once if another living process has this node's disk, with where that is
- * @param entered called with another node that was met or is in another state than before
+ * @param formed called once, when the bootstrap record is durable on this node, which need not be an initial member
+ * @param conflict called with an explanation for operators on contact with another cluster of the same name
+ * @param contested called once, with the other process's location, if another live process has this node's disk
+ * @param entered called with a node that was discovered or has changed state
  */
 public record Listeners(Consumer<Formation> formed, Consumer<String> conflict, Consumer<String> contested,
         Consumer<Peer> entered) {

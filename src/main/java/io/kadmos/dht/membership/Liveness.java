@@ -23,16 +23,18 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * Finds out which known nodes are alive (protocol.md §11). Liveness decides which node is asked first, and never what a
- * quorum is (protocol.md C1).
+ * The failure detector (protocol.md §11). Liveness decides which node is asked first, never what a quorum is
+ * (protocol.md C1).
  *
- * <p>It pings a node that was not heard for one ping interval. It also pings a node that is heard all the time, every
- * {@code HEARD_INTERVALS} intervals, to measure that node's clock. A suspect node is pinged every
- * {@code SUSPECT_INTERVALS} intervals, a gone one never. In one interval it pings at most {@link #MAX_PINGS} nodes,
- * those first that were pinged longest ago.
+ * <p>
+ * A node is pinged when it has not been heard from for one ping interval. A node with constant traffic is still pinged
+ * every {@code HEARD_INTERVALS} intervals, to measure its clock. A suspect node is pinged every
+ * {@code SUSPECT_INTERVALS} intervals, and a node that is gone is never pinged. At most {@link #MAX_PINGS} nodes are
+ * pinged per interval, least recently pinged first.
  *
- * <p>A node that misses several pings or other questions in a row becomes suspect. It is no longer suspect when it
- * answers a ping or a greeting.
+ * <p>
+ * A node becomes suspect when it misses several consecutive pings or other requests. It is no longer suspect once it
+ * responds to a ping or a handshake.
  */
 final class Liveness {
 
@@ -53,7 +55,7 @@ final class Liveness {
 
     private @Nullable Timer timer;
 
-    /** Pings every node at every interval while this one needs to hear what time it is. */
+    /** Pings every node in every interval while this node needs to confirm the time. */
     Liveness(AddressBook book, MembershipSettings settings, MembershipContext context, BooleanSupplier needsTime,
             Consumer<Sign> signs) {
         this.book = book;
@@ -63,7 +65,7 @@ final class Liveness {
         this.signs = signs;
     }
 
-    /** What liveness tells: a node came back or fell silent, or its clock was measured. */
+    /** A failure detector event: a node recovered or became suspect, or its clock was measured. */
     sealed interface Sign {
 
         /** A suspect node was heard again. */
@@ -72,7 +74,7 @@ final class Liveness {
         /** A node became suspect. */
         record Silent(Peer peer) implements Sign {}
 
-        /** A known node answered a ping. */
+        /** A known node responded to a ping. */
         record Answered(Peer peer, Response.Pong pong, Duration roundTrip) implements Sign {}
     }
 
@@ -86,7 +88,7 @@ final class Liveness {
         }
     }
 
-    /** Notes that a node answered a greeting. */
+    /** Records that a node completed a handshake. */
     void met(Peer peer) {
         heard(peer.id());
         if (needsTime.getAsBoolean()) {
@@ -103,7 +105,7 @@ final class Liveness {
         book.heard(id, context.now()).ifPresent(peer -> signs.accept(new Sign.Returned(peer)));
     }
 
-    /** Notes that a node did not answer a question. */
+    /** Records that a node did not respond to a request. */
     void missed(Id id) {
         Watch watch = watches.computeIfAbsent(id, _ -> new Watch(Duration.ZERO));
         watch.missed++;
@@ -112,7 +114,7 @@ final class Liveness {
         }
     }
 
-    /** Pings a contact at once, and tells whether it answered within one ping interval. */
+    /** Pings a contact immediately and reports whether it responded within one ping interval. */
     void ping(Contact contact, Consumer<Boolean> isThere) {
         Request ping = new Request.Ping(context.loop().wallTime().toEpochMilli());
         context.caller().call(contact, ping, Call.within(settings.pingInterval()),
@@ -147,7 +149,7 @@ final class Liveness {
         return passed.compareTo(settings.pingInterval().multipliedBy(intervals)) >= 0;
     }
 
-    /** The watch of a node. A node that just became known answered a greeting, which counts as its first ping. */
+    /** The ping state of a node. For a new node, the handshake counts as its first ping. */
     private Watch watch(Peer peer) {
         return watches.computeIfAbsent(peer.id(), _ -> new Watch(peer.lastHeard().uptime()));
     }

@@ -18,7 +18,7 @@ record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liv
         implements
             LookupObserver {
 
-    /** Below this many nodes, a node greets every node that it hears of; from here on, only where a bucket has room. */
+    /** Below this cluster size, every discovered node gets a handshake; otherwise only if its bucket has space. */
     static final int FULL_MESH = 512;
 
     @Override

@@ -36,17 +36,18 @@ import io.kadmos.dht.routing.RoutingTable;
 import io.kadmos.dht.rpc.HandlerRegistry;
 
 /**
- * The door of this package: which other nodes there are, at which address, in which state, and how the cluster began
- * (protocol.md §9, §11). It connects the parts of the package, and passes on to each what the others tell.
+ * The entry point of this package: which other nodes exist, their addresses and states, and the bootstrap record
+ * (protocol.md §9, §11). It wires the parts of the package and routes events between them.
  *
- * <p>What it knows of other nodes decides only which node is asked first, never what a quorum is (protocol.md C1). It
- * knows at most {@code AddressBook.MAX_PEERS} other nodes. All methods belong to the event loop. They never block.
+ * <p>
+ * Membership decides only which node is asked first, never what a quorum is (protocol.md C1). It tracks at most
+ * {@code AddressBook.MAX_PEERS} other nodes. All methods run on the event loop and never block.
  */
 public final class Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-    /** The other parts keep the first one: only the advertised address ever changes, and that is told from here. */
+    /** The other parts keep the initial value: only the advertised address changes, and this class announces it. */
     private LocalNode self;
     private final FormingPlan plan;
     private final MembershipSettings settings;
@@ -92,7 +93,7 @@ public final class Membership {
         paths = new PathProbes(book, settings, context);
     }
 
-    /** Registers the handlers of all requests that this package answers. */
+    /** Registers the handlers for all requests that this package serves. */
     public void answerOn(HandlerRegistry server) {
         server.on(Request.Hello.class, hello::answer);
         server.on(Request.Ping.class, this::answer);
@@ -103,7 +104,7 @@ public final class Membership {
         server.on(Request.AskFormation.class, forming::answer);
     }
 
-    /** Begins to form or join, and to call the listeners. The caller loads the facts before. */
+    /** Starts the bootstrap or the join, and the listener calls. The caller must load the node metadata first. */
     public void start(Listeners whoActs) {
         listeners = whoActs;
         forming.start();
@@ -122,7 +123,7 @@ public final class Membership {
         paths.close();
     }
 
-    /** Puts this node into another state, and greets every node that is not suspect so that it learns of it. */
+    /** Changes this node's state and announces it by a handshake with every node that is not suspect. */
     public void enter(NodeState next) {
         if (state != next) {
             state = next;
@@ -130,15 +131,15 @@ public final class Membership {
         }
     }
 
-    /** Tells every node that is not suspect that this one is reached at another address from now on. */
+    /** Announces a new address of this node to every node that is not suspect. */
     public void advertise(Endpoint endpoint) {
         self = self.at(endpoint);
         introduceEverywhere();
     }
 
     /**
-     * Notes that an authentic message came from this contact. A node that is not suspect and is known at this address
-     * is alive; any other is greeted there, and counts when it answers (protocol.md W12).
+     * Records an authenticated message from this contact. A node that is known at this address and not suspect counts
+     * as alive. Any other node counts only after a handshake at this address (protocol.md W12).
      */
     public void heard(Contact from) {
         boolean isWhereItShouldBe = book.peer(from.id())
@@ -150,16 +151,16 @@ public final class Membership {
         }
     }
 
-    /** Asks the node at an address that has not proven itself since the start (protocol.md W15). */
+    /** Challenges the node at an address that has not been verified since startup (protocol.md W15). */
     public void challenge(Contact from) {
         hello.greetHeard(from);
     }
 
     /**
-     * Another node says that another living process has this node's disk, or a copy of it: this one greets no node any
-     * more, until it ends (protocol.md B8).
+     * Handles a report that another live process has this node's disk or a copy of it. This process starts no more
+     * handshakes until it exits (protocol.md B8).
      *
-     * @param rival where that process is, for operators
+     * @param rival the location of that process, for operators
      */
     private void contested(String rival) {
         if (!isContested) {
@@ -169,12 +170,12 @@ public final class Membership {
         }
     }
 
-    /** Whether a process at this contact lost its place to another one with the same disk (protocol.md B8). */
+    /** Whether the process at this contact lost to another process with the same disk (protocol.md B8). */
     public boolean hasLost(Contact contact) {
         return hello.hasLost(contact);
     }
 
-    /** The address at which another node answered; empty if the node is unknown. Takes constant time. */
+    /** The address at which another node responded; empty if the node is unknown. Takes constant time. */
     public Optional<Contact> contact(Id node) {
         return book.peer(node).map(Peer::contact);
     }
@@ -204,7 +205,7 @@ public final class Membership {
         return book.peer(node).filter(Peer::isSuspect).isPresent();
     }
 
-    /** How the cluster began; empty until this node knows it and it is durable here. */
+    /** The bootstrap record; empty until it is durable on this node. */
     public Optional<Formation> formation() {
         return forming.formation();
     }
@@ -224,7 +225,7 @@ public final class Membership {
         return lookups;
     }
 
-    /** The present moment on both clocks. */
+    /** The current moment on both clocks. */
     public Moment now() {
         return context.now();
     }
@@ -234,7 +235,7 @@ public final class Membership {
         return time.skew();
     }
 
-    /** What the other nodes say about the time, among them the members of slots. */
+    /** The cluster time, derived from the clocks of other nodes, including the members of slots. */
     public ClusterTime time() {
         return time;
     }
@@ -288,7 +289,7 @@ public final class Membership {
             case HandshakeResult.Met met -> met(met);
             case HandshakeResult.GreetedBy(Peer peer) -> tellState(peer);
             case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
-            case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("name claimed twice peer={}", known.contact());
+            case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("duplicate node name peer={}", known.contact());
             case HandshakeResult.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
             case HandshakeResult.Rivalled(Endpoint by) -> objections.rival(by).ifPresent(LOG::warn);
             case HandshakeResult.Ourselves(Endpoint endpoint) -> join.foundOurselves(endpoint);
@@ -330,17 +331,16 @@ public final class Membership {
     }
 
     private void tellState(Peer peer) {
-        LOG.info("peer entered state={} name={} peer={}", peer.state(), peer.name(), peer.contact());
+        LOG.info("peer state changed state={} name={} peer={}", peer.state(), peer.name(), peer.contact());
         listeners.entered().accept(peer);
         events.accept(new NodeEvent.PeerEntered(peer.id(), peer.name(), peer.state()));
     }
 
     /**
-     * Only a joining node takes note that its name is taken. A node that takes part already keeps its name, whatever
-     * other nodes answer.
+     * Only a joining node records that its name is taken. An active node keeps its name, whatever other nodes respond.
      */
     private void refused(Contact by, Cause cause, String reason) {
-        LOG.debug("greeting refused by={} reason={}", by, reason);
+        LOG.debug("handshake rejected by={} reason={}", by, reason);
         if (cause == Cause.DISK_TAKEN) {
             contested(reason);
         } else if (state == NodeState.JOINING && cause == Cause.NAME_TAKEN) {
@@ -352,14 +352,15 @@ public final class Membership {
         String ours = forming.formation().map(formation -> formation.clusterId().toString()).orElse("none yet");
         String explanation = "node " + name + " belongs to another cluster of the same name "
                 + self.clusterName() + ": cluster id " + theirs + ", here " + ours
-                + "; two clusters formed apart from each other must not meet, give one of them another name or seeds";
+                + "; separately bootstrapped clusters must not contact each other: change the name or seeds of one";
         objections.otherCluster(explanation).ifPresent(listeners.conflict());
     }
 
     private void decided(Forming.Decision decision) {
         switch (decision) {
             case Forming.Decision.Adopted(Formation formation) -> {
-                LOG.info("cluster known id={} initial-members={}", formation.clusterId(), formation.members().size());
+                LOG.info("cluster identified id={} initial-members={}", formation.clusterId(),
+                        formation.members().size());
                 plan.differences(formation, self.clusterName()).forEach(LOG::warn);
                 events.accept(new NodeEvent.FormationAdopted(formation.clusterId(), formation.members().size()));
                 listeners.formed().accept(formation);
@@ -370,7 +371,7 @@ public final class Membership {
         }
     }
 
-    /** The nodes to find: the members of the formation, or the initial members until it is known. */
+    /** The nodes to find: those in the bootstrap record, or the configured initial members until it is known. */
     private final class FromForming implements Join.Wanted {
 
         @Override

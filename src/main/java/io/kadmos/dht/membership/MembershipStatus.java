@@ -6,16 +6,16 @@ import java.util.Optional;
 import io.kadmos.dht.membership.clock.Skew;
 
 /**
- * The state of membership at one moment, for readiness and operators. An immutable value, safe on any thread.
+ * A snapshot of the membership state, for readiness and operators. Immutable and thread-safe.
  *
- * @param isFormed whether this node knows the formation of its cluster
- * @param missing the names of the initial members that forming waits for; none once it is formed
- * @param disagreement which node does not take part in forming, and why; empty once it is formed
- * @param nameTaken why other nodes refuse this one: another living node bears its name
- * @param encounter which node of another cluster with the same name, or which other process that claims to be this
- *     node, was met lately, and what to do about it
- * @param isOutOfReach whether this node's clock readings are too far ahead for most of the others
- * @param narrow the paths that lose long datagrams
+ * @param isFormed whether this node has the bootstrap record of its cluster
+ * @param missing the names of the initial members that the bootstrap waits for; empty after the bootstrap
+ * @param disagreement which node rejects the bootstrap, and why; empty after the bootstrap
+ * @param nameTaken why other nodes reject this node: another live node has its name
+ * @param encounter a recent conflict with another cluster of the same name or with a process that claims to be this
+ *     node, and what to do about it
+ * @param isOutOfReach whether this node's HLC timestamps are too far ahead for most other nodes
+ * @param narrow the paths that drop large datagrams
  */
 public record MembershipStatus(boolean isFormed, List<String> missing, Optional<String> disagreement,
         Optional<String> nameTaken, Optional<String> encounter, Skew skew, boolean isOutOfReach,

@@ -3,15 +3,14 @@ package io.kadmos.dht.membership;
 import java.util.List;
 
 /**
- * The paths that carry short datagrams and lose the longest ones.
+ * The network paths whose MTU is too small: they carry small datagrams and drop the largest ones.
  *
  * @param names the names of the nodes at the other ends, in the order in which their paths were first probed
- * @param areMost whether most of the paths that were probed lately are narrow; then the cause is probably near this
- *     node
+ * @param areMost whether most recently probed paths are affected, which suggests a cause near this node
  */
 public record NarrowPaths(List<String> names, boolean areMost) {
 
-    /** No path is known to be narrow. */
+    /** No path is known to drop large datagrams. */
     public static final NarrowPaths NONE = new NarrowPaths(List.of(), false);
 
     /** Copies the names. */

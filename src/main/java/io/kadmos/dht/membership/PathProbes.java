@@ -20,18 +20,19 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * Finds paths that carry short datagrams and lose long ones. A link does so whose MTU is smaller than both ends assume
- * (a black hole, RFC 8899 §4.3). Small values work over such a path, larger ones do not.
+ * Detects paths that carry small datagrams and drop large ones. This happens when the MTU of a link is smaller than
+ * both ends assume (a black hole, RFC 8899 §4.3). Small values work over such a path, and larger values do not.
  *
- * <p>Once in a probe interval, this node sends a datagram of full length to one living node, which answers with one of
- * the same length. A node that does not answer but is heard meanwhile missed the probe, and is probed again next. After
- * {@link #MISSES} misses in a row its path is narrow, until an answer comes. A silent node missed nothing. A refusal
- * proves nothing either, because the probe may never have left this node.
+ * <p>
+ * Once per probe interval, this node sends a full-size datagram to one live node, which responds with a datagram of the
+ * same size. If the node does not respond but other traffic from it arrives, it has missed the probe and is probed
+ * again next. After {@link #MISSES} consecutive misses, the path is reported until a probe succeeds. A completely
+ * silent node does not count as a miss. Neither does a rejected call, because the probe may never have left this node.
  */
 final class PathProbes {
 
     static final int MISSES = 3;
-    /** How many paths are remembered: enough to tell one narrow path from a node behind a narrow link. */
+    /** Number of paths tracked: enough to distinguish one bad path from a bad link next to this node. */
     static final int REMEMBERED = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(PathProbes.class);
@@ -77,8 +78,8 @@ final class PathProbes {
     }
 
     /**
-     * The node of the latest probe if its path is in doubt; else the next living node in the order of ids, which begins
-     * anew after the last.
+     * The node of the latest probe if its path is still undecided; otherwise the next live node in ID order, wrapping
+     * around.
      */
     private Optional<Peer> next() {
         Optional<Peer> doubtful = Optional.ofNullable(latest).filter(this::isDoubtful).flatMap(book::peer);
@@ -120,9 +121,9 @@ final class PathProbes {
     private void tell(Id id) {
         String name = book.peer(id).map(Peer::name).orElse("");
         if (isNarrow(id)) {
-            LOG.warn("path narrow: long datagrams get lost, short ones do not; name={} peer={}", name, id);
+            LOG.warn("path MTU too small: large datagrams are lost, small ones arrive name={} peer={}", name, id);
         } else {
-            LOG.info("path wide again: long datagrams get through; name={} peer={}", name, id);
+            LOG.info("path MTU recovered: large datagrams arrive again name={} peer={}", name, id);
         }
     }
 

@@ -7,12 +7,12 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 
 /**
- * A lookup, question by question, told to an operator (protocol.md W13). Immutable, safe on any thread.
+ * A trace of a lookup, request by request, for operators (protocol.md W13). Immutable and thread-safe.
  *
- * @param hops the longest chain of questions that led to an answer
- * @param requests how many nodes the lookup asked
- * @param steps in the order in which the questions ended; a question that the lookup gave up is not among them
- * @param closest the nodes that answered and are closest to the target, nearest first, without this node
+ * @param hops the length of the longest chain of requests that led to a response
+ * @param requests the number of nodes queried
+ * @param steps in order of completion, excluding requests that the lookup abandoned
+ * @param closest the responding nodes closest to the target, nearest first, excluding this node
  */
 public record LookupReport(Id target, int hops, int requests, End end, List<Step> steps, List<Named> closest) {
 
@@ -24,22 +24,22 @@ public record LookupReport(Id target, int hops, int requests, End end, List<Step
 
     /** Why a lookup ended. */
     public enum End {
-        /** The closest nodes seen have answered. */
+        /** The closest known nodes have responded. */
         CONVERGED,
-        /** The lookup asked every node that it heard of, and fewer than k answered. */
+        /** The lookup queried every node that it discovered, and fewer than k responded. */
         EXHAUSTED,
-        /** The lookup asked as many nodes as its bound allows. */
+        /** The lookup reached its request limit. */
         TOO_MANY_REQUESTS,
-        /** The lookup did not begin, because too many lookups are under way. */
+        /** The lookup did not start, because too many lookups are in progress. */
         OVERLOAD
     }
 
     /**
-     * One question to one node.
+     * One request to one node.
      *
-     * @param started since the beginning of the lookup
-     * @param answered whether the node gave a useful answer
-     * @param returned the nodes that the answer named
+     * @param started time since the start of the lookup
+     * @param answered whether the node returned a useful response
+     * @param returned the nodes listed in the response
      */
     public record Step(int hop, Named asked, Duration started, Duration elapsed, boolean answered,
             List<Id> returned) {

@@ -6,14 +6,14 @@ import java.util.Map;
 import io.kadmos.dht.record.NodeState;
 
 /**
- * The numbers of one moment, for metrics. Immutable, safe on any thread.
+ * A snapshot of the values behind the node's metrics. Immutable and thread-safe.
  *
- * @param nodes how many nodes are known in each state, this node included
- * @param contacts the nodes of the routing table
- * @param slotsHeld of how many slots this node is a member
- * @param slotsWithoutQuorum of how many known slots this node reaches no quorum of the members
- * @param narrowPaths how many of the paths tried lately lose long datagrams
- * @param clockSkew how far the clock of this node is ahead of the median of the cluster
+ * @param nodes the number of known nodes in each state, including this node
+ * @param contacts the nodes in the routing table
+ * @param slotsHeld the number of slots of which this node is a member
+ * @param slotsWithoutQuorum the number of known slots for which this node cannot reach a quorum
+ * @param narrowPaths the number of recently probed paths that drop large datagrams
+ * @param clockSkew how far this node's clock is ahead of the cluster median
  */
 public record Measurements(Readiness.Reason reason, Map<NodeState, Integer> nodes, Contacts contacts,
         NodeStatus.Slots slots, int slotsHeld, int slotsWithoutQuorum, Rows rows, int narrowPaths,
@@ -25,22 +25,22 @@ public record Measurements(Readiness.Reason reason, Map<NodeState, Integer> node
     }
 
     /**
-     * The nodes of the routing table.
+     * The nodes in the routing table.
      *
-     * @param live in buckets, and not suspected
-     * @param silent in buckets, and suspected
-     * @param replacements that wait for a place in a bucket
+     * @param live in buckets and not suspect
+     * @param silent in buckets and suspect
+     * @param replacements in the replacement caches
      */
     public record Contacts(int live, int silent, int replacements) {}
 
     /**
-     * What this node stores.
+     * Storage statistics of this node.
      *
-     * @param keys how many rows hold a value
-     * @param tombstones how many rows hold a tombstone
-     * @param indexed the part of the keys that can be listed already, from 0 to 1
-     * @param isDiskFull whether the volume is above its high-water mark
-     * @param isDiskStalled whether the disk does not finish what it was asked for
+     * @param keys the number of rows that hold a value
+     * @param tombstones the number of rows that hold a tombstone
+     * @param indexed the fraction of keys that can already be listed, from 0 to 1
+     * @param isDiskFull whether the volume is above its high watermark
+     * @param isDiskStalled whether disk operations are stalled
      */
     public record Rows(long keys, long tombstones, double indexed, boolean isDiskFull, boolean isDiskStalled) {}
 }

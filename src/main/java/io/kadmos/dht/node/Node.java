@@ -38,14 +38,14 @@ import io.kadmos.dht.storage.StorageException;
 import io.kadmos.dht.storage.WatchedDisk;
 
 /**
- * A node of the cluster, and the only way to it from other threads. Any thread may call any method. Each method hops to
- * the event loop once, and answers through a future that is completed on the loop exactly once. Everything behind this
- * class runs on the loop alone. While the node does not run, an operation on data ends as {@link NotApplied}, and a
- * question about the node fails with an {@link IllegalStateException}.
+ * A cluster node, and the only entry point to it from other threads. Any thread may call any method. Each method
+ * switches to the event loop once and returns a future that is completed exactly once, on the loop. All other classes
+ * of the node run only on the loop. While the node is not running, data operations return {@link NotApplied}, and
+ * status queries fail with an {@link IllegalStateException}.
  */
 public final class Node {
 
-    /** How long closing waits for operations that are under way; each has a deadline of its own. */
+    /** How long closing waits for in-flight operations, each of which also has its own deadline. */
     private static final Duration CLOSING_BOUND = Duration.ofSeconds(10);
 
     private final NodeSettings settings;
@@ -69,7 +69,7 @@ public final class Node {
         this.loop = ports.loop();
     }
 
-    /** Reads the disk and begins to take part. Fails with a {@link StorageException} if the disk cannot be trusted. */
+    /** Loads the disk and starts serving. Fails with a {@link StorageException} if the disk cannot be trusted. */
     public CompletableFuture<Void> start() {
         CompletableFuture<Void> started = new CompletableFuture<>();
         loop.execute(() -> {
@@ -97,27 +97,26 @@ public final class Node {
     }
 
     /**
-     * Lists keys of a slot, behind a key or from the beginning: at least those that were written before
-     * (protocol.md R17). The outcome comes within the timeout of the call.
+     * Lists the keys of a slot, after a key or from the start, including at least those written before the call
+     * (protocol.md R17). Completes within the call's timeout.
      */
     public CompletableFuture<ListOutcome> list(Slot slot, @Nullable Key after, Call call) {
         return operate(refusal -> refusal, (node, done) -> node.list(slot, after, call, done));
     }
 
     /**
-     * Lists the beginning of some ranges of keys, at most so many keys and folders (protocol.md R21). The outcome comes
-     * within the timeout of the call.
+     * Lists the first keys and folders of some key ranges (protocol.md R21). Completes within the call's timeout.
      *
-     * @param limit 1 to 1 000
+     * @param limit maximum number of entries, 1 to 1,000
      */
     public CompletableFuture<RangeOutcome> list(KeyRanges ranges, int limit, Call call) {
         return operate(refusal -> refusal, (node, done) -> node.list(ranges, limit, call, done));
     }
 
     /**
-     * Tells a follower how keys change, until it ends or the node closes (protocol.md R22).
+     * Sends key changes to a subscriber until it unsubscribes or the node closes (protocol.md R22).
      *
-     * @param since a position from which to go on; {@link Following#NOW} tells what changes from now on
+     * @param since the resume position, or {@link Following#NOW} for future changes only
      */
     public Following follow(Followed keys, long since, Follower follower) {
         Subscription subscription = new Subscription(keys, since, follower, loop);
@@ -132,45 +131,44 @@ public final class Node {
     }
 
     /**
-     * Gives up the damaged rows of a key, as an operator has decided: what another member can still read is its value
-     * from now on, or it has none (protocol.md R18). The outcome comes within the timeout of the call.
+     * Discards the corrupt rows of a key at an operator's request. The key then has the value that another member can
+     * still read, or no value (protocol.md R18). Completes within the call's timeout.
      */
     public CompletableFuture<ReadOutcome> giveUpDamage(Key key, Call call) {
         return operate(refusal -> refusal, (node, done) -> node.giveUpDamage(key, call, done));
     }
 
-    /** What this node knows; fails while the node does not run. */
+    /** The status of this node. Fails if the node is not running. */
     public CompletableFuture<NodeStatus> status() {
         return ask((node, done) -> done.accept(node.status()));
     }
 
-    /** The time by which this node decides what has expired; fails while the node does not run. */
+    /** The time by which this node decides what has expired. Fails if the node is not running. */
     public CompletableFuture<TrustedTime> time() {
         return ask((node, done) -> done.accept(node.time()));
     }
 
-    /** The numbers of this moment; fails while the node does not run. */
+    /** The current metric values. Fails if the node is not running. */
     public CompletableFuture<Measurements> measurements() {
         return ask((node, done) -> done.accept(node.measurements()));
     }
 
-    /** The nodes that this node knows, by distance; fails while the node does not run. */
+    /** The routing table of this node. Fails if the node is not running. */
     public CompletableFuture<RoutingReport> routingTable() {
         return ask((node, done) -> done.accept(node.routingTable()));
     }
 
     /**
-     * The nodes that another node knows. Empty if this node does not know that node, or it does not answer within the
-     * timeout of the call.
+     * The routing table of another node. Empty if that node is unknown or does not respond within the call's timeout.
      */
     public CompletableFuture<Optional<RoutingReport>> routingTable(Id node, Call call) {
         return ask((running, done) -> running.routingTable(node, call, done));
     }
 
     /**
-     * Surveys which slots have lost a quorum of their disks and, if the order says so, begins them anew with what is
-     * left (protocol.md §8). It asks all nodes that are left several times. It takes some seconds, at most 5 for every
-     * 256 slots and each question.
+     * Finds the slots that have lost a quorum of their disks and, if requested, restarts them from the remaining data
+     * (protocol.md §8). It queries all remaining nodes several times. This takes a few seconds, at most 5 per query for
+     * every 256 slots.
      */
     public CompletableFuture<RecoveryOutcome> recover(RecoveryOrder order) {
         return ask((running, done) -> running.recover(order, done));
@@ -184,7 +182,7 @@ public final class Node {
         return ask((running, done) -> running.announceRestore(timeout, done));
     }
 
-    /** Whether this node can serve, and if not, why; fails while the node does not run. */
+    /** Whether this node can serve, and if not, why. Fails if the node is not running. */
     public CompletableFuture<Readiness> readiness() {
         return ask((node, done) -> done.accept(node.readiness()));
     }
@@ -197,29 +195,29 @@ public final class Node {
         return ask((node, done) -> node.placement(key, call, done));
     }
 
-    /** Finds the nodes closest to a target and tells every question; fails while the node does not run. */
+    /** Finds the nodes closest to a target and reports every request. Fails if the node is not running. */
     public CompletableFuture<LookupReport> lookup(Id target) {
         return ask((node, done) -> node.lookup(target, done));
     }
 
-    /** Reads a key as {@link #get} does, linearizably, and tells every round; fails while the node does not run. */
+    /** Reads a key linearizably, like {@link #get}, and reports every round. Fails if the node is not running. */
     public CompletableFuture<ReadReport> explain(Key key, Call call) {
         return ask((node, done) -> node.explain(key, call, done));
     }
 
-    /** Begins the drain of this node, if it has not begun, and tells how far it is (protocol.md T11). */
+    /** Starts draining this node, unless it is already draining, and returns the progress (protocol.md T11). */
     public CompletableFuture<DrainStatus> drain() {
         return ask((node, done) -> done.accept(node.drain()));
     }
 
-    /** How far the drain of this node is. */
+    /** The progress of this node's drain. */
     public CompletableFuture<DrainStatus> drainStatus() {
         return ask((node, done) -> done.accept(node.drainStatus()));
     }
 
     /**
-     * Seals and opens datagrams with these keys from now on (protocol.md W4). Has no effect while the node does not
-     * run.
+     * Encrypts and decrypts datagrams with these keys from now on (protocol.md W4). Has no effect if the node is not
+     * running.
      */
     public CompletableFuture<Void> replaceKeyring(Keyring keyring) {
         CompletableFuture<Void> replaced = new CompletableFuture<>();
@@ -232,7 +230,7 @@ public final class Node {
         return replaced;
     }
 
-    /** Tells other nodes that this one is reached at another address from now on. */
+    /** Announces a new address of this node to the other nodes. */
     public CompletableFuture<Void> advertise(Endpoint endpoint) {
         CompletableFuture<Void> told = new CompletableFuture<>();
         loop.execute(() -> {
@@ -244,7 +242,7 @@ public final class Node {
         return told;
     }
 
-    /** Takes no more operations, waits up to 10 s for those that are under way, and stops. */
+    /** Rejects new operations, waits up to 10 s for in-flight operations, and stops. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         loop.execute(() -> {
@@ -259,10 +257,10 @@ public final class Node {
     }
 
     /**
-     * An operation on data. It is refused while the node does not run or closes, and the node waits for it when it
-     * closes.
+     * Runs a data operation. It is rejected if the node is not running or is closing, and closing waits for it.
      *
-     * @param refused the identity: a refusal is an outcome of every operation, which the type parameter cannot say
+     * @param refused the identity function: a rejection is an outcome of every operation, which the type parameter
+     *     cannot express
      */
     private <T> CompletableFuture<T> operate(Function<NotApplied, T> refused, Operation<T> operation) {
         CompletableFuture<T> future = new CompletableFuture<>();
@@ -282,12 +280,12 @@ public final class Node {
         return future;
     }
 
-    /** A question about the node itself. */
+    /** Runs a query about the node itself. */
     private <T> CompletableFuture<T> ask(Operation<T> question) {
         CompletableFuture<T> future = new CompletableFuture<>();
         loop.execute(() -> {
             if (running == null) {
-                future.completeExceptionally(new IllegalStateException("the node does not run"));
+                future.completeExceptionally(new IllegalStateException("the node is not running"));
             } else {
                 attempt(running.operations(), question, future);
             }

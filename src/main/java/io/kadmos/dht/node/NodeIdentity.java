@@ -6,16 +6,16 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
 
 /**
- * The names, the disk and the keys of a node. Immutable, safe on any thread.
+ * The names, disk and keys of a node. Immutable and thread-safe.
  *
- * @param advertised where other nodes reach it
+ * @param advertised the address at which other nodes reach it
  * @param release its version, for operators
- * @param keyring seals and opens its datagrams
+ * @param keyring encrypts and decrypts its datagrams
  */
 public record NodeIdentity(String clusterName, String nodeName, DiskId disk, Endpoint advertised, String release,
         Keyring keyring) {
 
-    /** The id that follows from the two names. */
+    /** The node ID, derived from the cluster name and the node name. */
     public Id id() {
         return Id.ofNode(clusterName, nodeName);
     }

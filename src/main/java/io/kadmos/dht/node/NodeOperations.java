@@ -31,7 +31,7 @@ import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
 
-/** What a running node does for {@link Node}. Each operation goes to the part that does it. Event loop only. */
+/** Implements the operations of {@link Node} by delegating to the parts of a running node. Event loop only. */
 final class NodeOperations {
 
     private final LocalNode self;
@@ -82,10 +82,7 @@ final class NodeOperations {
         followers.follow(subscription);
     }
 
-    /**
-     * Waits for silent members half of the timeout only, so that the answer comes in time and tells what the others
-     * hold.
-     */
+    /** Waits only half the timeout for silent members, so that the other members' data is returned in time. */
     void placement(Key key, Call call, Consumer<Optional<Placement>> done) {
         registers.versions(key, new Call(call.timeout().dividedBy(2), call.trace()),
                 versions -> done.accept(report.placement(key, versions)));

@@ -12,10 +12,10 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TransferStatus;
 
 /**
- * What a node knows at one moment, for operators. Immutable, safe on any thread.
+ * A snapshot of a node's view of the cluster, for operators. Immutable and thread-safe.
  *
- * @param clusterId the cluster of the node; empty until it has joined one
- * @param nodes every known node, this node included, nearest to this node first
+ * @param clusterId empty until the node has joined a cluster
+ * @param nodes every known node, including this node, nearest to this node first
  */
 public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, List<Peer> nodes, int replicationFactor,
         Slots slots, Transfers transfers) {
@@ -38,19 +38,19 @@ public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, 
             Optional<Duration> roundTrip, Instant lastSeen, int slots, String release, boolean isSelf) {}
 
     /**
-     * The slots by state.
+     * Slot counts by state.
      *
-     * @param active with no change under way
-     * @param moving with a change under way
-     * @param underReplicated with fewer members that serve than the replication factor
+     * @param active with no reconfiguration in progress
+     * @param moving with a reconfiguration in progress
+     * @param underReplicated with fewer serving members than the replication factor
      */
     public record Slots(int total, int active, int moving, int underReplicated) {}
 
     /**
-     * What moves because slots change their members.
+     * State transfers caused by reconfigurations.
      *
-     * @param incoming what other nodes hand over to this node
-     * @param outgoing what this node hands over to other nodes
+     * @param incoming from other nodes to this node
+     * @param outgoing from this node to other nodes
      */
     public record Transfers(TransferStatus incoming, TransferStatus outgoing) {}
 }

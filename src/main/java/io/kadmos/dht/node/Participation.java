@@ -18,8 +18,8 @@ import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.WatchedDisk;
 
 /**
- * Whether this node takes part in its cluster: from the moment when it knows the formation, until it drains or the
- * other nodes contradict its disk (protocol.md F8, B1, B6, B8). Event loop only.
+ * Tracks whether this node is an active member: from the moment it has the bootstrap record until it drains or other
+ * nodes reject its disk (protocol.md F8, B1, B6, B8). Event loop only.
  */
 final class Participation {
 
@@ -29,7 +29,7 @@ final class Participation {
     private final Membership membership;
     private final SlotTable table;
     private final Consumer<NodeEvent> events;
-    /** Whether this node says that it does not take part because its disk is no good. */
+    /** Whether this node reports itself as inactive because its disk is unhealthy. */
     private boolean isAbsent;
 
     Participation(LocalNode self, Membership membership, SlotTable table, Consumer<NodeEvent> events) {
@@ -39,35 +39,35 @@ final class Participation {
         this.events = events;
     }
 
-    /** The formation is known and durable. A node that an operator has told to drain before does not take part. */
+    /** The bootstrap record is known and durable. A node that is already draining does not become active. */
     void formed(Formation formation) {
         table.adopt(formation);
         if (membership.introduction().state() == NodeState.JOINING) {
             enter(NodeState.ACTIVE, Readiness.Reason.READY);
         }
-        LOG.info("Taking part: cluster={} id={} slots={} of {}", self.clusterName(), formation.clusterId(),
+        LOG.info("serving cluster={} id={} slots={} of {}", self.clusterName(), formation.clusterId(),
                 table.served().size(), formation.slots().count());
     }
 
-    /** Another cluster has the same name. This node goes on; an operator has to act. */
+    /** Another cluster has the same name. This node keeps running, and an operator must act. */
     void conflict(String explanation) {
         LOG.error("{}", explanation);
     }
 
-    /** A member has seen the disk of this node with more edits than it has now. */
+    /** A member has seen this node's disk with a higher write sequence number than it has now. */
     void rolledBack(Member by, long edits) {
         events.accept(new NodeEvent.DiskRolledBack());
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
         String cause = edits == PeerWriteWatermarks.GIVEN_UP
-                ? "node " + name(by.node()) + " says that an operator gave it up"
-                : "node " + name(by.node()) + " has seen " + edits + " writes of this disk, more than the disk holds:"
-                        + " a snapshot of the disk or of the virtual machine was restored, or the log lost its end";
+                ? "node " + name(by.node()) + " reports that an operator force-removed this disk"
+                : "node " + name(by.node()) + " has seen " + edits + " writes to this disk, more than the disk holds:"
+                        + " a snapshot of the disk or of the virtual machine was restored, or the log was truncated";
         LOG.error("{} ({})", ReadinessRule.ROLLED_BACK.message(), cause);
     }
 
     /**
-     * The disk hangs, or is worn, or goes on. While it is no good, this node says that it does not take part: so other
-     * nodes prefer members that answer, and replace this one if it lasts (protocol.md C9).
+     * The disk has stalled, has persistent read errors, or has recovered. While the disk is unhealthy, this node
+     * reports itself as inactive, so other nodes prefer responsive members and eventually replace it (protocol.md C9).
      */
     void diskIs(WatchedDisk.Health health) {
         NodeState state = membership.introduction().state();
@@ -80,14 +80,14 @@ final class Participation {
             }
             return;
         }
-        LOG.warn("the disk goes on");
+        LOG.warn("disk is responding again");
         if (isAbsent && state == NodeState.JOINING && !table.trust().isContradicted()) {
             enter(NodeState.ACTIVE, Readiness.Reason.READY);
         }
         isAbsent = false;
     }
 
-    /** Another living process has this node's disk, or a copy of it. */
+    /** Another live process has this node's disk, or a copy of it. */
     void contested(String rival) {
         table.trust().contested(rival);
         enter(NodeState.JOINING, Readiness.Reason.DUPLICATE_DISK);

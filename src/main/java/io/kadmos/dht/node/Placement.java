@@ -11,7 +11,7 @@ import io.kadmos.dht.record.Version;
 
 /**
  * Where a key is placed: its id, its slot, the epoch, and what each member of the slot holds, nearest member first.
- * Immutable, safe on any thread.
+ * Immutable and thread-safe.
  */
 public record Placement(Id id, Slot slot, int epoch, List<Replica> replicas) {
 
@@ -25,7 +25,7 @@ public record Placement(Id id, Slot slot, int epoch, List<Replica> replicas) {
      *
      * @param name empty if this node does not know it
      * @param distance between the key and the member
-     * @param version of the value that the member holds; empty if it holds none or did not answer
+     * @param version of the value that the member holds; empty if it holds none or did not respond
      */
     public record Replica(String name, Id id, Distance distance, NodeState state, Optional<Version> version) {}
 }

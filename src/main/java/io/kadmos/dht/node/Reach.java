@@ -1,10 +1,10 @@
 package io.kadmos.dht.node;
 
 /**
- * How many slots this node reaches: a quorum of their members serves, as far as this node knows.
+ * The number of slots for which a quorum of members is serving, as far as this node knows.
  *
- * @param slots how many
- * @param total of how many known slots
+ * @param slots the number of reachable slots
+ * @param total the number of known slots
  */
 record Reach(int slots, int total) {
 

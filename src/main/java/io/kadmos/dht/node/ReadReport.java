@@ -6,9 +6,9 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.register.Explanation;
 
 /**
- * How a read went, told to an operator. Immutable, safe on any thread.
+ * A trace of a read, for operators. Immutable and thread-safe.
  *
- * @param names of the members that the gateway asked; empty for a member whose name this node does not know
+ * @param names of the members that the gateway queried; empty for a member whose name is unknown
  */
 public record ReadReport(Explanation explanation, Map<Id, String> names) {
 

@@ -14,7 +14,7 @@ public record Readiness(Reason reason, String message) {
         Objects.requireNonNull(message);
     }
 
-    /** Whether clients should send requests to this node. That includes a full disk, since reads and deletes go on. */
+    /** Whether clients should send requests to this node. True for a full disk, since reads and deletes still work. */
     public boolean isReady() {
         return reason == Reason.READY || reason == Reason.STORAGE_FULL;
     }
@@ -27,27 +27,27 @@ public record Readiness(Reason reason, String message) {
         JOINING("joining"),
         /** The node reaches a quorum of the members of at most half of the slots. */
         ISOLATED("isolated"),
-        /** Datagrams arrive that another secret sealed. */
+        /** Incoming datagrams are encrypted with a different secret. */
         AUTH_MISMATCH("auth-mismatch"),
-        /** Long datagrams get lost on most paths, short ones do not. */
+        /** Most paths drop large datagrams but carry small ones. */
         MTU("mtu"),
         /** The clock is too far off the median of the cluster. */
         CLOCK_SKEW("clock-skew"),
         /** Another live node has the same name. */
         DUPLICATE_NAME("duplicate-name"),
-        /** Another living process has the same disk, or a copy of it. */
+        /** Another live process has the same disk, or a copy of it. */
         DUPLICATE_DISK("duplicate-disk"),
-        /** The disk was put back to an earlier state. */
+        /** The disk was rolled back to an earlier state. */
         ROLLED_BACK("rolled-back"),
-        /** The disk does not finish what the node asks it for. */
+        /** Disk operations are stalled. */
         DISK_STALLED("disk-stalled"),
-        /** A part of the disk stays unreadable; others take over. */
+        /** Part of the disk has persistent read errors, and other nodes take over the slots. */
         DISK_WORN("disk-worn"),
         /** The node drains, or has drained. */
         DRAINING("draining"),
-        /** The disk is above its high-water mark. The node takes no write that grows, but serves the rest. */
+        /** The disk is above its high watermark. The node rejects writes that need more space, and serves the rest. */
         STORAGE_FULL("storage-full"),
-        /** The node takes part, and no other reason applies. */
+        /** The node is serving, and no other reason applies. */
         READY("ready");
 
         private final String code;
@@ -56,7 +56,7 @@ public record Readiness(Reason reason, String message) {
             this.code = code;
         }
 
-        /** The code as it appears in health answers and logs. */
+        /** The code as it appears in health responses and logs. */
         public String code() {
             return code;
         }

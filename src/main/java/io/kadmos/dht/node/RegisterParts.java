@@ -21,10 +21,7 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.PromiseCeiling;
 
-/**
- * The wired parts of a node that read and write keys, answer for this replica, and keep it like the others. Event loop
- * only.
- */
+/** Wires the parts of a node that read and write keys, serve as a replica, and repair it. Event loop only. */
 final class RegisterParts {
 
     private final RegisterClient client;
@@ -65,13 +62,13 @@ final class RegisterParts {
         repairServer.register(registry);
     }
 
-    /** Begins repair and the sweep of expired values, until the loop ends. */
+    /** Starts repair and the sweep of expired values, which run until the loop stops. */
     void start() {
         repair.start();
         sweeper.start();
     }
 
-    /** This node met another node, or that node has entered another state. */
+    /** Another node was discovered or has changed state. */
     void entered(Peer peer) {
         repair.entered(peer.id(), peer.state());
     }
@@ -81,7 +78,7 @@ final class RegisterParts {
         return client;
     }
 
-    /** Who follows keys through this gateway. */
+    /** The subscribers of this gateway. */
     Followers followers() {
         return followers;
     }

@@ -34,7 +34,7 @@ import io.kadmos.dht.storage.SlotStates;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.dht.storage.WatchedDisk;
 
-/** The parts of a node whose facts are loaded: wires, starts and closes them. Event loop only. */
+/** Wires, starts and closes the parts of a node whose metadata has been loaded. Event loop only. */
 final class RunningNode {
 
     private final EventLoop loop;
@@ -98,8 +98,8 @@ final class RunningNode {
     }
 
     /**
-     * Reads the rest of the disk and begins to take part. Tells once whether the disk can be trusted; if not, the node
-     * does not take part.
+     * Loads the rest of the disk and starts serving. Reports once whether the disk can be trusted; if not, the node
+     * does not serve.
      */
     void start(Consumer<Optional<StorageException>> started) {
         stored.load(problem -> {
@@ -126,17 +126,17 @@ final class RunningNode {
         return operations;
     }
 
-    /** Seals and opens datagrams with these keys from now on. */
+    /** Encrypts and decrypts datagrams with these keys from now on. */
     void replace(Keyring keyring) {
         channel.replace(keyring);
     }
 
-    /** Tells other nodes that this one is reached at another address from now on. */
+    /** Announces a new address of this node to the other nodes. */
     void advertise(Endpoint endpoint) {
         membership.advertise(endpoint);
     }
 
-    /** Ends every call. From here on this node neither sends nor receives. Other scheduled tasks end with the loop. */
+    /** Aborts every call and stops sending and receiving. Other scheduled tasks stop with the loop. */
     void close() {
         registers.followers().close();
         membership.close();

@@ -31,7 +31,7 @@ import io.kadmos.dht.slot.transfer.WarmUps;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.Rows;
 
-/** The wired parts of a node that see to its slots, besides those that answer for their data. Event loop only. */
+/** Wires the parts of a node that manage its slots, other than those that serve their data. Event loop only. */
 final class SlotParts {
 
     private final Membership membership;
@@ -57,10 +57,10 @@ final class SlotParts {
     private final TransferProgress outgoing = new TransferProgress();
 
     /**
-     * Wires the parts; none works before {@link #start}.
+     * Wires the parts, which are idle until {@link #start}.
      *
-     * @param contradicted called with a member that has seen the disk of this node with more edits than it has now, and
-     *     with that number of edits
+     * @param contradicted called with a member that has seen this node's disk with a higher write sequence number than
+     *     it has now, and with that number
      */
     SlotParts(SlotContext context, Membership membership, Caller rpc, RollbackDetector.OwnDisk storage,
             BiConsumer<Member, Long> contradicted) {
@@ -107,7 +107,7 @@ final class SlotParts {
         recoveryServer.register(server);
     }
 
-    /** Begins to work, until the loop ends. */
+    /** Starts the parts, which run until the loop stops. */
     void start() {
         tombstones.start();
         warmUps.start();
@@ -118,7 +118,7 @@ final class SlotParts {
         solitude.start();
     }
 
-    /** This node met another node, or that node has entered another state. */
+    /** Another node was discovered or has changed state. */
     void entered(Peer peer) {
         witnesses.entered(peer.state());
         solitude.entered(peer.contact(), peer.state());
@@ -137,7 +137,7 @@ final class SlotParts {
         return locator;
     }
 
-    /** Whether an operator gave up the disk of a member. */
+    /** Whether an operator has force-removed the disk of a member. */
     boolean isGivenUp(Member member) {
         return watermarks.isGivenUp(member);
     }
@@ -152,17 +152,17 @@ final class SlotParts {
         return rows;
     }
 
-    /** What other nodes hand over to this node. */
+    /** The state transfers to this node. */
     TransferStatus incoming() {
         return incoming.status(takeovers.count() + warmUps.pending());
     }
 
-    /** What this node hands over to other nodes. */
+    /** The state transfers from this node. */
     TransferStatus outgoing() {
         return outgoing.status(retirement.toGo());
     }
 
-    /** The recovery that an operator orders when slots have lost a quorum of their disks. */
+    /** The recovery from quorum loss, which an operator starts. */
     Recovery recovery() {
         return recovery;
     }

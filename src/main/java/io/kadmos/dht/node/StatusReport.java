@@ -38,7 +38,7 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.WatchedDisk;
 import io.kadmos.dht.storage.WatchedDisk.Health;
 
-/** Puts together what the parts of a node know, for operators and for health checks. Event loop only. */
+/** Collects the state of a node's parts for operators and health checks. Event loop only. */
 final class StatusReport {
 
     private final LocalNode self;
@@ -50,7 +50,7 @@ final class StatusReport {
     private final Rpc rpc;
     private final Watches watches;
 
-    /** What notices trouble of this node that its other parts do not. */
+    /** Monitors for problems that the other parts of the node do not detect. */
     record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk) {}
 
     StatusReport(LocalNode self, FormingPlan plan, Membership membership, SlotParts parts, Rpc rpc,

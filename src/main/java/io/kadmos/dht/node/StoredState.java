@@ -8,10 +8,10 @@ import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.StorageException;
 
-/** What a node keeps on its disk besides its facts: rows, slot states and disk marks. Event loop only. */
+/** A node's persistent state other than its metadata: rows, slot states and write watermarks. Event loop only. */
 record StoredState(Rows rows, SlotTable table, PeerWriteWatermarks watermarks) {
 
-    /** Reads the three parts, one after the other, and tells once whether the disk can be trusted. */
+    /** Loads the three parts in sequence and reports once whether the disk can be trusted. */
     void load(Consumer<Optional<StorageException>> loaded) {
         rows.start(problem -> unless(problem, loaded,
                 () -> table.load(trouble -> unless(trouble, loaded, () -> watermarks.load(loaded)))));

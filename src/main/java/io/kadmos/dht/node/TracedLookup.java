@@ -15,7 +15,7 @@ import io.kadmos.dht.node.LookupReport.End;
 import io.kadmos.dht.node.LookupReport.Named;
 import io.kadmos.dht.node.LookupReport.Step;
 
-/** A lookup that records its questions. Event loop only. */
+/** A lookup that records its requests. Event loop only. */
 final class TracedLookup {
 
     private final Id target;

@@ -10,26 +10,26 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Tells whether a node with another secret speaks to this one, so that the readiness of an isolated node can name that
- * reason. A single datagram proves nothing, since anyone can send anything. A node shows by several datagrams that it
- * is one: they come from one address, under one key and sender instance, and their packet numbers rise. Event loop
+ * Detects a node that sends datagrams with a different secret, so that the readiness check of an isolated node can name
+ * that cause. A single datagram proves nothing, since anyone can send anything. A sender counts as a node after several
+ * datagrams from one address, with the same key and sender instance and with increasing packet numbers. Event loop
  * only.
  */
 final class WrongSecretWatch {
 
-    /** As many as a node sends to a silent seed in one greeting, less one that is lost. */
+    /** The number of packets that one handshake sends to a silent seed, minus one to allow for loss. */
     static final int TELLING_PACKETS = 3;
-    /** How many sources are watched, the ones heard last; more than a cluster has nodes with a wrong secret. */
+    /** Number of most recent sources tracked; more than a cluster has nodes with a wrong secret. */
     static final int MAX_SOURCES = 256;
     /**
-     * A node that cannot understand another one tries again within a minute, even if it knows other nodes: the reason
-     * must not come and go meanwhile.
+     * A node that cannot reach another node retries within a minute, even if it knows other nodes. The readiness reason
+     * must not flap in between.
      */
     static final Duration LATELY = Duration.ofSeconds(150);
 
     private final EventLoop loop;
     private final Map<Source, Trace> unproven = new LruMap<>(MAX_SOURCES);
-    /** Apart from the others, so that any number of forged sources displaces no real one. */
+    /** Kept separately, so that forged sources cannot evict a real one. */
     private final Map<Source, Trace> nodes = new LruMap<>(MAX_SOURCES);
     private @Nullable Duration latest;
 

@@ -1,6 +1,7 @@
 /**
- * One running node: its assembly from the parts of the core, and the only way in from other threads. Any thread may
- * call {@code Node} and read the values that it answers with; all other classes belong to the event loop.
+ * Assembles a running node from the core components, and is the only entry point from other threads. Any thread may
+ * call {@code Node} and read the values that it returns. All other classes, such as {@code RunningNode} and
+ * {@code StatusReport}, run only on the event loop.
  */
 @NullMarked
 package io.kadmos.dht.node;

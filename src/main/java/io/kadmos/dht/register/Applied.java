@@ -9,13 +9,14 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Version;
 
 /**
- * What a write has done to its key. Immutable, safe on any thread.
+ * The effect of a write on its key. Immutable and thread-safe.
  *
- * @param created whether the key held no value before
+ * @param created whether the key had no value before
  * @param expiresAt when the value expires; null if it does not, or if a later write has replaced it
- * @param fence greater than that of every earlier write of the key (protocol.md R20); empty if it is not known any more
- * @param value what a {@link Mutation.Effect.Update} made; null for every other write. If a later write has replaced
- *        it, only the request that made a small one knows it
+ * @param fence the fencing token, greater than that of every earlier write of the key (protocol.md R20); empty if it is
+ *     no longer known
+ * @param value the result of a {@link Mutation.Effect.Update}; null for other writes. If a later write has replaced the
+ *     value, it is known only to the request that produced it, and only if it is small
  */
 public record Applied(Version version, boolean created, @Nullable Instant expiresAt, OptionalLong fence,
         @Nullable Body value) {

@@ -8,7 +8,7 @@ import io.kadmos.dht.record.Version;
 
 /**
  * The conditions of a write, evaluated in the order of RFC 9110 §13.2.2: {@code If-Match}, then {@code If-None-Match}.
- * A gateway evaluates them against the newest record of a quorum (protocol.md R10). Immutable, safe on any thread.
+ * A gateway evaluates them against the newest record of a quorum (protocol.md R10). Immutable and thread-safe.
  */
 public record Conditions(@Nullable Tags ifMatch, @Nullable Tags ifNoneMatch) {
 

@@ -9,10 +9,10 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Version;
 
 /**
- * How a linearizable read went, told to an operator. Immutable, safe on any thread.
+ * A trace of a linearizable read, for operators. Immutable and thread-safe.
  *
  * @param version of the value that the read found
- * @param elapsed from the call to the outcome, including the time in the line of the key
+ * @param elapsed from the call to the outcome, including the time in the key's queue
  * @param rounds the first rounds of the read, in order
  */
 public record Explanation(ReadOutcome outcome, Optional<Version> version, Duration elapsed, List<Round> rounds) {
@@ -22,7 +22,7 @@ public record Explanation(ReadOutcome outcome, Optional<Version> version, Durati
         rounds = List.copyOf(rounds);
     }
 
-    /** One question to the members of the slot, and their replies until the round ended. */
+    /** One request to the members of the slot, and their replies until the round ended. */
     public record Round(Phase phase, List<Reply> replies) {
 
         /** Copies the replies. */
@@ -32,10 +32,10 @@ public record Explanation(ReadOutcome outcome, Optional<Version> version, Durati
     }
 
     /**
-     * What one member replied.
+     * One member's reply.
      *
      * @param outcome one of a few fixed words
-     * @param version of the value or tombstone that the member holds; empty if its reply tells none
+     * @param version of the member's value or tombstone; empty if the reply contains none
      * @param elapsed since the round began
      */
     public record Reply(Member member, String outcome, Optional<Version> version, Duration elapsed) {}

@@ -5,7 +5,7 @@ import java.util.Objects;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRanges;
 
-/** The keys that a client follows. Immutable. */
+/** The keys that a client watches. Immutable. */
 public sealed interface Followed {
 
     /** A single key, which need not exist. */

@@ -1,41 +1,41 @@
 package io.kadmos.dht.register;
 
 /**
- * Hears how keys change (protocol.md R22). The node calls it on its event loop, and nothing after {@link #ended}: every
- * method must return at once.
+ * A subscriber to key changes (protocol.md R22). The node calls it on the event loop, so every method must return
+ * immediately. No call follows {@link #ended}.
  */
 public interface Follower {
 
-    /** The most changes that are told at a time. */
+    /** Maximum number of changes delivered at a time. */
     int PAGE = 1_000;
 
-    /** From here on nothing is missed: every write that is acknowledged from now on is told. */
+    /** The subscription is live: every write that is acknowledged from now on will be reported. */
     void live();
 
     /**
-     * A key has come to this state. States between two that are told may be left out, and a state may be told again;
-     * the last one of a key is always told.
+     * Delivers a new state of a key. Intermediate states may be skipped and a state may be repeated, but the latest
+     * state of a key is always delivered.
      */
     void changed(KeyChange change);
 
     /**
-     * Whether the follower takes further changes now, up to {@value #PAGE} of them before it is asked again. While it
-     * does not it is told nothing, and afterwards what keys have come to meanwhile.
+     * Whether the subscriber can take up to {@value #PAGE} more changes before it is asked again. It receives nothing
+     * while it is not ready, and afterwards the latest states of the keys that changed in the meantime.
      */
     default boolean isReady() {
         return true;
     }
 
-    /** Nothing more is told. */
+    /** The subscription has ended. */
     void ended(End end);
 
-    /** Why nothing more is told. */
+    /** Why a subscription ended. */
     enum End {
-        /** The position is so old that the node could have forgotten deleted keys: list the keys, then follow anew. */
+        /** The position is so old that tombstones may have been removed. List the keys, then subscribe again. */
         TOO_OLD,
-        /** As many follow this node as it can tell. */
+        /** This node has reached its limit on subscribers. */
         TOO_MANY,
-        /** The node closes. */
+        /** The node is shutting down. */
         CLOSED
     }
 }

@@ -1,18 +1,18 @@
 package io.kadmos.dht.register;
 
-/** What a follower holds while it follows. Callable from any thread. */
+/** A subscriber's handle on its subscription. Thread-safe. */
 public interface Following {
 
-    /** Follow from now on, not from an earlier position. */
+    /** Subscribes to future changes only, instead of resuming from a position. */
     long NOW = 0;
 
     /**
-     * From where to go on, for a follower that has heard everything that was told before this call: if it follows again
-     * from here, it misses nothing. It only rises, also while nothing changes. {@link #NOW} before the follower is
-     * live.
+     * The resume position for a subscriber that has received everything delivered before this call: resuming from it
+     * misses nothing. It never decreases, and advances even while nothing changes. {@link #NOW} until the subscription
+     * is live.
      */
     long position();
 
-    /** The follower hears nothing more, once the event loop has taken note. */
+    /** Cancels the subscription. Delivery stops once the event loop has processed the cancellation. */
     void end();
 }

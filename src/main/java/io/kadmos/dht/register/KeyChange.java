@@ -7,21 +7,21 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.RangePage.Found;
 
 /**
- * The state that a key has come to (protocol.md R22). Immutable, safe on any thread.
+ * A new state of a key (protocol.md R22). Immutable and thread-safe.
  *
- * @param value what the key has; null unless the kind is {@link Kind#PUT}
- * @param position from where to go on: a client that has heard all changes up to this one, in the order in which they
- *     were told, misses nothing if it follows again from here
+ * @param value the key's value; null unless the kind is {@link Kind#PUT}
+ * @param position the resume position: a client that has received all changes up to this one, in delivery order, misses
+ *     nothing if it resumes from here
  */
 public record KeyChange(Key key, Kind kind, @Nullable Found value, long position) {
 
-    /** How a key came to its state. */
+    /** The kind of change. */
     public enum Kind {
-        /** It was given a value, or another one, or another end. */
+        /** The key has a new value or a new expiry. */
         PUT,
         /** Its value was deleted. */
         DELETE,
-        /** The time of its value was over. */
+        /** Its value expired. */
         EXPIRE
     }
 
@@ -35,7 +35,7 @@ public record KeyChange(Key key, Kind kind, @Nullable Found value, long position
         return new KeyChange(key, kind, value, where);
     }
 
-    /** Exactly a put has a value. */
+    /** The value must be present for a put, and only for a put. */
     public KeyChange {
         Objects.requireNonNull(key);
         if ((kind == Kind.PUT) != (value != null)) {

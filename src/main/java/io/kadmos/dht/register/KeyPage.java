@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 
 /**
- * Keys of a slot in row order, behind the key from which the listing began. The page has every key of its range that
- * was written before the listing began (protocol.md R17). It may also have keys whose values are deleted or were never
- * chosen; a read tells what a key holds. Immutable, safe on any thread.
+ * A page of a slot's keys in row order, after the key at which the listing started. The page includes every key in its
+ * range that was written before the listing started (protocol.md R17). It may also include keys whose values are
+ * deleted or were never chosen; only a read shows what a key holds. Immutable and thread-safe.
  *
- * @param keys of clients; receipts (protocol.md R19) are left out
- * @param damaged the keys of the range whose rows a member cannot read, those of receipts included
- * @param hasGaps whether keys may be missing after all, because too many members cannot read a part of their rows
- * @param last the end of the range, if the slot may have keys behind it; null if the slot has no more
+ * @param keys client keys, excluding idempotency records (protocol.md R19)
+ * @param damaged the keys in the range whose rows are corrupt on some member, including idempotency records
+ * @param hasGaps whether keys may be missing because too many members cannot read some of their rows
+ * @param last the end of the range if the slot may have more keys; otherwise null
  */
 public record KeyPage(List<Key> keys, Set<Key> damaged, boolean hasGaps, @Nullable Key last) implements ListOutcome {
 
@@ -26,7 +26,7 @@ public record KeyPage(List<Key> keys, Set<Key> damaged, boolean hasGaps, @Nullab
         damaged = Set.copyOf(damaged);
     }
 
-    /** A page of a range of listed keys, of which some are damaged. */
+    /** A page of listed keys, some of which are corrupt. */
     public static KeyPage of(SequencedCollection<Key> range, Set<Key> damaged, boolean more) {
         return new KeyPage(range.stream().filter(key -> !key.isReceipt()).toList(),
                 range.stream().filter(damaged::contains).collect(Collectors.toSet()), false,

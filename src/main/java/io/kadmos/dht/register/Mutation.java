@@ -9,8 +9,8 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.OpId;
 
 /**
- * A write as a client asks for it: an op id that is the same for each of its retries (protocol.md R11), conditions, and
- * an effect. Immutable, safe on any thread.
+ * A write requested by a client: an operation ID that is the same for all its retries (protocol.md R11), conditions,
+ * and an effect. Immutable and thread-safe.
  */
 public record Mutation(OpId op, Conditions conditions, Effect effect) {
 
@@ -21,7 +21,7 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
         Objects.requireNonNull(effect);
     }
 
-    /** How long the value that the write sets is to live; empty if it sets none, or one without end. */
+    /** The TTL of the value that the write sets; empty if it sets no value, or a value that does not expire. */
     public Optional<Duration> timeToLive() {
         return switch (effect) {
             case Effect.Put(_, var timeToLive) -> Optional.ofNullable(timeToLive);
@@ -33,13 +33,13 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
     /** What a write does to a key. */
     public sealed interface Effect {
 
-        /** Sets the value, without end or for a time to live that begins when the gateway takes the request. */
+        /** Sets the value, with an optional TTL that starts when the gateway receives the request. */
         record Put(Body body, @Nullable Duration timeToLive) implements Effect {}
 
         /**
-         * Makes a new value of the present one in one step, whatever else is written (protocol.md R20).
+         * Atomically computes a new value from the current one, regardless of concurrent writes (protocol.md R20).
          *
-         * @param timeToLive begins when the gateway takes the request; null for none
+         * @param timeToLive starts when the gateway receives the request; null for none
          * @param keepsExpiry whether an existing value keeps its expiry, so that the TTL applies to a new key only
          */
         record Update(Function function, @Nullable Duration timeToLive, boolean keepsExpiry) implements Effect {
@@ -55,8 +55,8 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
     }
 
     /**
-     * What a change does to a value. Pure, for a gateway may apply it several times until one result is chosen, and
-     * quick, for it runs on the event loop.
+     * The function of an update. It must be pure, because a gateway may apply it several times until one result is
+     * chosen, and fast, because it runs on the event loop.
      */
     @FunctionalInterface
     public interface Function {
@@ -65,25 +65,25 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
         Next apply(@Nullable Body present);
 
         /**
-         * Whether the gateway may make many such changes of one key together, while others of them wait. Each takes
-         * microseconds then, and makes a value of a few bytes.
+         * Whether the gateway may batch many such updates of one key. Each must then take only microseconds and produce
+         * a value of a few bytes.
          */
         default boolean isSmall() {
             return false;
         }
     }
 
-    /** What comes of a function. */
+    /** The result of a function. */
     public sealed interface Next {
 
         /**
          * The new value.
          *
-         * @param changes how many changes of clients made it
+         * @param changes the number of client updates that produced it
          */
         record Value(Body body, int changes) implements Next {
 
-            /** What one change made. */
+            /** The result of a single update. */
             public Value(Body body) {
                 this(body, 1);
             }

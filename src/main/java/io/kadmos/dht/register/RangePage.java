@@ -11,11 +11,11 @@ import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 
 /**
- * The beginning of a range of keys, in the order of their bytes. A key that had a value from the beginning of the
- * listing to its end is there; one that had none in all that time is not (protocol.md R21). Immutable, safe on any
- * thread.
+ * The first keys of a range, in byte order. The page includes every key in its range that had a value for the whole
+ * listing, and no key that was absent for the whole listing (protocol.md R21). Immutable and thread-safe.
  *
- * @param next the key or folder behind which the rest of the range begins; it need not exist. Null if there is no rest
+ * @param next the key or folder after which the rest of the range starts, which need not exist; null at the end of the
+ *     range
  */
 public record RangePage(List<Entry> entries, @Nullable String next) implements RangeOutcome {
 
@@ -27,7 +27,7 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
         entries = List.copyOf(entries);
     }
 
-    /** About how much memory the page takes, together with the answer that is made of it. */
+    /** The approximate memory size of the page and of the response built from it. */
     public int footprintBytes() {
         return entries.stream().mapToInt(entry -> BYTES_OF_ENTRY + BYTES_OF_CHARACTER * entry.name().length()).sum();
     }

@@ -9,8 +9,8 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Version;
 
 /**
- * A quorum agrees on what the key holds: a value, or nothing (protocol.md R8). A read with {@code Consistency.LOCAL}
- * has the answer of one member instead, which may be stale.
+ * The value of a key, or its absence, as agreed by a quorum (protocol.md R8). A read with {@code Consistency.LOCAL}
+ * returns one member's value instead, which may be stale.
  */
 public record Read(Optional<Value> value) implements ReadOutcome {
 

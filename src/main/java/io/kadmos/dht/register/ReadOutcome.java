@@ -1,4 +1,4 @@
 package io.kadmos.dht.register;
 
-/** How a read ended: with an answer, or not applied. */
+/** The outcome of a read: a result, or not applied. */
 public sealed interface ReadOutcome permits Read, NotApplied {}

@@ -3,14 +3,14 @@ package io.kadmos.dht.register;
 import java.time.Duration;
 
 /**
- * The settings of the registers. A simulation shortens the intervals.
+ * The settings of the registers. Simulations shorten the intervals.
  *
- * @param repairInterval the mean pause between two comparisons when one other member is left to compare; shorter
- *     with more
- * @param sweepInterval the pause between two searches of this replica for expired values
- * @param rowCacheBytes how many bytes of memory the cached rows may take
- * @param largestValuesUnderWay how many values whose size is not known yet may be on their way to the gateway at once;
- *     each counts as the largest one
+ * @param repairInterval the mean delay between two repair comparisons when one other member remains to be compared;
+ *     shorter with more members
+ * @param sweepInterval the delay between two scans of this replica for expired values
+ * @param rowCacheBytes the memory limit of the row cache, in bytes
+ * @param largestValuesUnderWay maximum number of values of unknown size in flight to the gateway; each is budgeted at
+ *     the maximum value size
  */
 public record RegisterSettings(Duration repairInterval, Duration sweepInterval, long rowCacheBytes,
         int largestValuesUnderWay) {
@@ -32,7 +32,7 @@ public record RegisterSettings(Duration repairInterval, Duration sweepInterval, 
         if (!repairInterval.isPositive() || !sweepInterval.isPositive() || rowCacheBytes <= 0
                 || largestValuesUnderWay <= 0) {
             throw new IllegalArgumentException(
-                    "not positive: " + repairInterval + ", " + sweepInterval + ", " + rowCacheBytes + ", "
+                    "must be positive: " + repairInterval + ", " + sweepInterval + ", " + rowCacheBytes + ", "
                             + largestValuesUnderWay);
         }
     }

@@ -1,7 +1,7 @@
 package io.kadmos.dht.register;
 
 /**
- * The write is applied and durable on a quorum (protocol.md R5, R7). Immutable, safe on any thread.
+ * The write is applied and durable on a quorum (protocol.md R5, R7). Immutable and thread-safe.
  *
  * @param durable how many replicas had confirmed the record when the gateway decided the outcome
  * @param replicas how many members the configuration has

@@ -1,6 +1,7 @@
 /**
- * The outcomes of operations on keys, and the writes and conditions that clients ask for. All types are immutable
- * values, safe on any thread.
+ * The requests and outcomes of operations on keys: {@code Mutation} and {@code Conditions} describe a write, and
+ * {@code ReadOutcome}, {@code WriteOutcome} and {@code RangeOutcome} are the results. These types are immutable and
+ * thread-safe. {@code Follower} and {@code Following} are the interfaces for watching keys.
  */
 @NullMarked
 package io.kadmos.dht.register;

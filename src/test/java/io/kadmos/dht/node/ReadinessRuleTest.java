@@ -42,7 +42,8 @@ class ReadinessRuleTest {
 
     @Test
     void anInitialMemberThatMissesNoneSaysForWhatItWaits() {
-        assertThat(judge(blank(List.of(), Optional.empty())).message()).contains("waiting for the initiator");
+        assertThat(judge(blank(List.of(), Optional.empty())).message())
+                .contains("waiting for the bootstrap coordinator");
     }
 
     @Test
@@ -62,8 +63,8 @@ class ReadinessRuleTest {
     @Test
     void aNodeWithoutAQuorumIsIsolated() {
         assertThat(ReadinessRule.judge(formed(FINE), true, ALONE, Optional.empty(), false))
-                .isEqualTo(new Readiness(Reason.ISOLATED, "a majority of the members answers for 2 of 4 slots only:"
-                        + " check that the nodes run with their disks, and that UDP passes"));
+                .isEqualTo(new Readiness(Reason.ISOLATED, "a quorum is reachable for only 2 of 4 slots; check that"
+                        + " the other nodes are running with their original disks and that UDP traffic passes"));
     }
 
     @Test
@@ -89,7 +90,7 @@ class ReadinessRuleTest {
         assertThat(judge(formed(new Skew(Duration.ofSeconds(1), Level.ALARM))).isReady()).isTrue();
         Readiness stepped = judge(formed(new Skew(Duration.ofHours(3), Level.ALARM)));
         assertThat(stepped.isReady()).isTrue();
-        assertThat(stepped.message()).contains("the time of day has stepped by 10800000 ms");
+        assertThat(stepped.message()).contains("the wall clock has jumped by 10800000 ms");
     }
 
     @Test
@@ -103,7 +104,7 @@ class ReadinessRuleTest {
     void aNodeWithOneNarrowPathOfManySaysSoAndIsReady() {
         Readiness readiness = judge(formed(new NarrowPaths(List.of("b"), false)));
         assertThat(readiness.isReady()).isTrue();
-        assertThat(readiness.message()).contains("taking part, but datagrams", "to or from b");
+        assertThat(readiness.message()).contains("serving, but datagrams", "to or from b");
     }
 
     @Test

@@ -28,18 +28,20 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * How this node comes to know the formation of its cluster: as the initiator, as another initial member, or as a node
- * that joins later. With two initial members or more, no two nodes ever adopt different formations, whatever disks are
- * lost and in whatever order nodes start (protocol.md F7).
+ * Obtains the bootstrap record ({@code Formation}) of the cluster: as the bootstrap coordinator, as another initial
+ * member, or as a node that joins later. With two or more initial members, no two nodes ever adopt different records,
+ * whichever disks are lost and in whatever order nodes start (protocol.md F7).
  *
- * <p>The initiator asks every other initial member, again and again, whether it is blank. A member makes the
- * initiator's disk id durable before it answers (protocol.md F2). When all members are blank, the initiator makes the
- * formation durable and then offers it until every member has it (protocol.md F3). It tells the formation to other
- * nodes only when a second disk has it, or when it is the only member (protocol.md F4). Until then, an initiator that
- * loses its disk may form anew, and no other node may have adopted the first formation.
+ * <p>
+ * The coordinator repeatedly asks every other initial member whether it is blank, that is, has no bootstrap record. A
+ * member persists the coordinator's disk ID before it responds (protocol.md F2). When all members are blank, the
+ * coordinator persists the record and then offers it until every member has it (protocol.md F3). It reveals the record
+ * to other nodes only when a second disk has it, or when it is the only member (protocol.md F4). Until then, a
+ * coordinator that loses its disk may bootstrap again, so no other node may have adopted the first record.
  *
- * <p>A blank node asks any node that told a cluster id for the formation, and makes the formation durable before
- * it tells other nodes. Event loop only.
+ * <p>
+ * A blank node fetches the record from any node that reported a cluster ID, and persists the record before passing it
+ * on. Event loop only.
  */
 public final class Forming {
 
@@ -54,18 +56,16 @@ public final class Forming {
     private final InitiatorCheck initiatorCheck;
     private final FormingRound round;
     private final boolean isInitiator;
-    /** The initial members that have the formation, as far as the initiator knows. */
+    /** The initial members that have the bootstrap record, as far as the coordinator knows. */
     private final Set<Id> acknowledged = new HashSet<>();
-    /** Why a node does not take part in this forming, by its id: this node, or an initial member that it asked. */
+    /** Why a node rejects this bootstrap, by node ID: this node, or an initial member that it asked. */
     private final Map<Id, String> disagreements = new TreeMap<>();
 
-    /** The formation that this node made as the initiator. It is durable here, but maybe on no other disk yet. */
+    /** The record that this node created as the coordinator. It is durable here, but maybe on no other disk yet. */
     private @Nullable Formation decided;
-    /** The adopted formation. It is durable here and, unless this is the only member, on another disk as well. */
+    /** The adopted record. It is durable here and, unless this is the only member, on another disk as well. */
     private @Nullable Formation formation;
-    /**
-     * A formation is on its way to the disk. Until it is durable, this node says neither that it is blank nor formed.
-     */
+    /** Whether a record is being written. Until it is durable, this node reports neither blank nor formed. */
     private boolean isAdopting;
     private boolean isAsking;
     private @Nullable Timer timer;
@@ -84,21 +84,21 @@ public final class Forming {
     }
 
     /**
-     * The things that forming uses.
+     * The dependencies of the bootstrap.
      *
-     * @param introduction supplies how this node introduces itself at this moment
-     * @param decisions told every decision, on the loop
+     * @param introduction supplies this node's current introduction
+     * @param decisions receives every decision, on the event loop
      */
     public record Context(MembershipContext membership, Supplier<Introduction> introduction,
             Consumer<Decision> decisions) {}
 
-    /** What forming decides or finds out. */
+    /** An outcome of the bootstrap. */
     public sealed interface Decision {
 
-        /** This node adopted the formation, which is durable here. It is told once in a run of the node. */
+        /** This node adopted the bootstrap record, which is durable here. Reported once per process. */
         record Adopted(Formation formation) implements Decision {}
 
-        /** A node of the same cluster name has another formation. */
+        /** A node with the same cluster name has a different bootstrap record. */
         record Conflict(Id node, Formation theirs) implements Decision {}
     }
 
@@ -119,8 +119,8 @@ public final class Forming {
     }
 
     /**
-     * The names of the initial members that forming waits for: on the initiator, those that did not say that they are
-     * blank; on another node, those that are unknown or suspect. None once this node knows the formation.
+     * The names of the initial members that the bootstrap waits for: on the coordinator, those that have not reported
+     * blank; on other nodes, those that are unknown or suspect. Empty once this node has the bootstrap record.
      */
     public List<String> missing() {
         if (formation != null) {
@@ -130,14 +130,14 @@ public final class Forming {
     }
 
     /**
-     * Why a node does not take part in this forming: the reason of the one with the smallest id. Empty once this node
-     * knows the formation.
+     * The objection of the node with the smallest ID among those that reject this bootstrap. Empty once this node has
+     * the bootstrap record.
      */
     public Optional<String> disagreement() {
         return formation == null ? disagreements.values().stream().findFirst() : Optional.empty();
     }
 
-    /** Asks a node that told a cluster id for the formation of its cluster. */
+    /** Requests the bootstrap record from a node that reported a cluster ID. */
     private void askFormation(Contact contact) {
         isAsking = true;
         context.caller().call(contact, new Request.AskFormation(), Call.within(settings.callTimeout()), result -> {
@@ -152,7 +152,7 @@ public final class Forming {
     public void answer(Request.AskFormation request, Contact caller, Consumer<Response> answer) {
         answer.accept(formation != null
                 ? new Response.AlreadyFormed(formation)
-                : new Response.Disagrees("belongs to no cluster yet"));
+                : new Response.Disagrees("has not joined a cluster yet"));
     }
 
     /** Responds to the bootstrap coordinator's proposal (protocol.md F2). */
@@ -167,7 +167,7 @@ public final class Forming {
             follow(proposal.initiator(), answer);
         } else {
             initiatorCheck.ask(caller, member::told);
-            disagree("follows another disk of the initiator, and asks it which one it has", answer);
+            disagree("knows another disk of the bootstrap coordinator and is checking which is current", answer);
         }
     }
 
@@ -192,15 +192,15 @@ public final class Forming {
             return;
         }
         if (!member.follows(offer.initiator())) {
-            answer.accept(new Response.Disagrees(self.nodeName() + " was told of another disk of the initiator"));
+            answer.accept(new Response.Disagrees(self.nodeName() + " knows another disk of the bootstrap coordinator"));
         } else if (!offer.formation().members().contains(self.asMember())) {
-            answer.accept(new Response.Disagrees(self.nodeName() + " has another disk by now"));
+            answer.accept(new Response.Disagrees(self.nodeName() + " now has a different disk"));
         } else {
             adopt(offer.formation(), () -> answer.accept(new Response.AlreadyFormed(offer.formation())));
         }
     }
 
-    /** Answers and returns true if this node is not blank: its answer then does not depend on the proposal or offer. */
+    /** Responds and returns true if this node is not blank, since the proposal or offer then does not matter. */
     private boolean answersWithoutProposal(Consumer<Response> answer) {
         if (formation != null) {
             answer.accept(new Response.AlreadyFormed(formation));
@@ -233,7 +233,7 @@ public final class Forming {
                 .filter(peer -> !peer.isSuspect()).toList();
     }
 
-    /** One of the nodes that told a cluster id, at random, because any one of them may never answer. */
+    /** A random node among those that reported a cluster ID, because any one of them may never respond. */
     private Optional<Peer> anyFormed() {
         List<Peer> formed = book.peers().stream()
                 .filter(peer -> !peer.isSuspect() && peer.introduction().clusterId() != null).toList();
@@ -264,7 +264,7 @@ public final class Forming {
                     round.notBlank(to.id());
                 }
                 case Response _ -> {
-                    // No answer, or one that does not fit the question: the next tick asks again.
+                    // No response, or an unexpected one: the next tick asks again.
                 }
             }
         });
@@ -281,7 +281,7 @@ public final class Forming {
                         // The member follows an earlier disk of this node: it needs the proposal first.
                         case Response.Disagrees _ -> propose(to);
                         case Response _ -> {
-                            // No answer, or one that does not fit the offer: the next tick offers again.
+                            // No response, or an unexpected one: the next tick offers again.
                         }
                     }
                 });
@@ -294,7 +294,8 @@ public final class Forming {
     }
 
     /**
-     * Another node has this formation: a blank node adopts it, an initiator's own is confirmed, another is a conflict.
+     * Handles another node's record: a blank node adopts it, the coordinator's own record is confirmed, and a different
+     * record is a conflict.
      */
     private void learn(Id from, Formation theirs) {
         Formation ours = formation != null ? formation : decided;

@@ -12,56 +12,59 @@ import io.kadmos.dht.message.Request.ProposeForming;
 import io.kadmos.dht.record.DiskId;
 
 /**
- * An initial member's side of forming: which proposals and offers this node follows. Only the initiator forms
- * (protocol.md F1), and only with its latest disk.
+ * An initial member's side of the bootstrap: which proposals and offers this node follows. Only the coordinator may
+ * bootstrap (protocol.md F1), and only with its latest disk.
  *
- * <p>The initiator may lose its disk after it made a formation with it. A member that told the new disk that it is
- * blank must not adopt that formation (protocol.md F5). A message of the lost disk may still arrive. So this node
- * follows another disk than before only after the initiator, asked for its disk, named that disk (protocol.md F6).
- * Pure.
+ * <p>
+ * The coordinator may lose its disk after creating a bootstrap record on it. A member that has reported blank to the
+ * new disk must not adopt that record (protocol.md F5), but a message from the lost disk may still arrive. So this node
+ * switches to another disk only after it has asked the coordinator, and the coordinator has named that disk
+ * (protocol.md F6). Pure.
  */
 final class FormingMember {
 
-    /** How many disks that this node left are remembered. An initiator rarely loses that many before it has formed. */
+    /** Number of superseded disks remembered. A coordinator rarely loses that many before the bootstrap ends. */
     static final int MAX_SUPERSEDED = 64;
 
     private final LocalNode self;
     private final FormingPlan plan;
 
-    /** The initiator's disks that this node left, the oldest first. It does not follow them again. */
+    /** The coordinator's superseded disks, oldest first. This node never follows them again. */
     private final Deque<DiskId> superseded = new ArrayDeque<>();
 
     private @Nullable DiskId initiator;
-    /** The disk that the initiator named last when it was asked. */
+    /** The disk that the coordinator named in its latest response. */
     private @Nullable DiskId successor;
 
-    /** @param initiator the initiator's disk that this node followed when it stopped */
+    /**
+     * @param initiator the coordinator's disk that this node followed when it stopped
+     */
     FormingMember(LocalNode self, FormingPlan plan, Optional<DiskId> initiator) {
         this.self = self;
         this.plan = plan;
         this.initiator = initiator.orElse(null);
     }
 
-    /** The id of the initiator, which is the smallest id of an initial member; empty without initial members. */
+    /** The coordinator's ID, which is the smallest ID of an initial member; empty without initial members. */
     static Optional<Id> initiator(LocalNode self, FormingPlan plan) {
         return plan.initialMembers().stream().map(self::idOf).min(Comparator.naturalOrder());
     }
 
-    /** Why this node does not take part in what the proposer proposes; empty if it has no objection. */
+    /** Why this node rejects the proposal; empty if it has no objection. */
     Optional<String> objection(ProposeForming proposal, Id proposer) {
         if (!plan.initialMembers().contains(self.nodeName())) {
-            return Optional.of("is not among its own initial members " + plan.initialMembers());
+            return Optional.of("is not listed in its own initial members " + plan.initialMembers());
         }
         if (!isSamePlan(proposal)) {
-            return Optional.of("was told initial members " + plan.initialMembers() + ", replication factor "
+            return Optional.of("is configured with initial members " + plan.initialMembers() + ", replication factor "
                     + plan.replicationFactor() + ", slot bits " + plan.slots().bits() + ", not "
                     + proposal.initialMembers() + ", " + proposal.replicationFactor() + ", " + proposal.slotBits());
         }
         if (!initiator(self, plan).equals(Optional.of(proposer))) {
-            return Optional.of("only the initial member with the smallest id may form");
+            return Optional.of("rejects the proposal: the coordinator must be the initial member with the smallest ID");
         }
         return superseded.contains(proposal.initiator())
-                ? Optional.of("the initiator has a newer disk")
+                ? Optional.of("knows a newer disk of the bootstrap coordinator")
                 : Optional.empty();
     }
 
@@ -71,20 +74,20 @@ final class FormingMember {
                 && proposal.slotBits() == plan.slots().bits();
     }
 
-    /** Whether this node follows this disk, or may follow it now; if not, the initiator must be asked for its disk. */
+    /** Whether this node follows this disk or may do so now. If not, it must ask the coordinator for its disk. */
     boolean mayFollow(DiskId disk) {
         return initiator == null || disk.equals(initiator) || disk.equals(successor);
     }
 
     /**
-     * Notes the disk that the initiator named. The caller asks again only after the answer came, or cannot come any
-     * more. So each answer names the same disk as the one before, or a later one.
+     * Records the disk that the coordinator named. The caller sends a new request only after the previous one has
+     * completed or timed out, so each response names the same disk as the previous one, or a later disk.
      */
     void told(DiskId present) {
         successor = present;
     }
 
-    /** Follows this disk of the initiator from now on. */
+    /** Follows this disk of the coordinator from now on. */
     void follow(DiskId disk) {
         if (initiator != null && !initiator.equals(disk)) {
             superseded.addLast(initiator);
@@ -95,7 +98,7 @@ final class FormingMember {
         initiator = disk;
     }
 
-    /** Whether this node follows this disk of the initiator. */
+    /** Whether this node follows this disk of the coordinator. */
     boolean follows(DiskId disk) {
         return disk.equals(initiator);
     }

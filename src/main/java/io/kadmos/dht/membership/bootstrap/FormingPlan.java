@@ -13,29 +13,29 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotSpace;
 
 /**
- * The settings with which a cluster is formed, if it does not exist yet. Every initial member has the same
- * (protocol.md F1). A value out of bounds is an {@link IllegalArgumentException}.
+ * The settings with which a new cluster is bootstrapped. They must be the same on every initial member
+ * (protocol.md F1). A value out of range causes an {@link IllegalArgumentException}.
  *
- * @param initialMembers the names of the initial members, ascending, each once; none on a node that only joins
- * @param replicationFactor how many members a slot is to have
+ * @param initialMembers the names of the initial members, sorted and distinct; empty on a node that only joins
+ * @param replicationFactor the target number of members per slot
  */
 public record FormingPlan(List<String> initialMembers, int replicationFactor, SlotSpace slots) {
 
-    /** Sorts the names, drops repeated ones, and checks every bound. */
+    /** Sorts the names, removes duplicates and checks all limits. */
     public FormingPlan {
         initialMembers = initialMembers.stream().distinct().sorted().toList();
         Objects.requireNonNull(slots);
         if (initialMembers.size() > Formation.MAX_MEMBERS) {
-            throw new IllegalArgumentException(initialMembers.size() + " initial members");
+            throw new IllegalArgumentException("too many initial members: " + initialMembers.size());
         }
         if (replicationFactor < 1 || replicationFactor > Configuration.MAX_MEMBERS) {
-            throw new IllegalArgumentException("replication factor " + replicationFactor);
+            throw new IllegalArgumentException("replication factor out of range: " + replicationFactor);
         }
     }
 
     /**
-     * How this plan differs from the formation of the cluster that the node belongs to, one sentence a setting. The
-     * formation is in force, so an operator who changed a setting has to be told that it does nothing.
+     * How this plan differs from the cluster's bootstrap record, one sentence per setting. The record takes precedence,
+     * so an operator who changed a setting must be warned that the change has no effect.
      */
     public List<String> differences(Formation formed, String clusterName) {
         List<String> differences = new ArrayList<>();

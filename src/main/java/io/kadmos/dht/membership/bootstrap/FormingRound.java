@@ -11,9 +11,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 
-/**
- * What the initiator knows of the initial members: which of them said that they are blank, and with which disk. Pure.
- */
+/** The bootstrap coordinator's view of the initial members: which have reported blank, with which disk. Pure. */
 final class FormingRound {
 
     private final LocalNode self;
@@ -27,24 +25,24 @@ final class FormingRound {
         blank.put(self.id(), self.asMember());
     }
 
-    /** Notes that an initial member said that it is blank and has the same settings. Its newest disk counts. */
+    /** Records that an initial member reported blank and has the same settings. Its newest disk counts. */
     void blank(Id node, DiskId disk) {
         if (names().stream().anyMatch(name -> self.idOf(name).equals(node))) {
             blank.put(node, new Member(node, disk));
         }
     }
 
-    /** Notes that a member disagrees, even if it said before that it is blank. */
+    /** Records that a member disagrees, even if it reported blank before. */
     void notBlank(Id node) {
         blank.remove(node);
     }
 
-    /** The names of the initial members that have not said that they are blank. */
+    /** The names of the initial members that have not reported blank. */
     List<String> missing() {
         return names().stream().filter(name -> !blank.containsKey(self.idOf(name))).toList();
     }
 
-    /** The formation, once all initial members have said that they are blank. */
+    /** The bootstrap record, once all initial members have reported blank. */
     Optional<Formation> formation() {
         return missing().isEmpty()
                 ? Optional.of(new Formation(List.copyOf(blank.values()), plan.replicationFactor(), plan.slots()))

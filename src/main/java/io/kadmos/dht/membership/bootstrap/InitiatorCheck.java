@@ -14,8 +14,8 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.rpc.CallResult;
 
 /**
- * Asks the initiator for its disk (protocol.md F6). A lost disk answers no question, however late its earlier messages
- * arrive. One question at a time is under way.
+ * Asks the bootstrap coordinator for its current disk (protocol.md F6). A lost disk cannot respond to a new request,
+ * however late its earlier messages arrive. At most one request is in flight.
  */
 final class InitiatorCheck {
 
@@ -30,7 +30,7 @@ final class InitiatorCheck {
         this.timeout = timeout;
     }
 
-    /** Asks the initiator, unless a question is under way, and tells the disk that it names. Silence is not told. */
+    /** Asks the coordinator unless a request is in flight, and reports the disk. A timeout is not reported. */
     void ask(Contact initiator, Consumer<DiskId> told) {
         if (isUnderWay) {
             return;

@@ -8,28 +8,28 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.peer.Moment;
 
 /**
- * The time of day by which a node decides what has expired (protocol.md G6). The clocks of more than half of all nodes
- * have agreed on it, its own included, and the uptime carries it on. A step of the own time of day does not move
- * it. After such a step the node has to hear from the others again, since it cannot tell whether its clock was set or
- * its uptime stood still. Pure.
+ * The time by which a node decides what has expired (protocol.md G6). It is a wall-clock time on which more than half
+ * of all nodes, including this one, have agreed, and it advances with the monotonic clock. A step of the local wall
+ * clock does not move it. After such a step the node needs confirmation from other nodes, because it cannot determine
+ * whether its wall clock was set or its monotonic clock was paused. Pure.
  */
 final class AgreedTime {
 
-    /** A time of day that has stepped counts again when it has run evenly for so long: time to set it right. */
+    /** A stepped wall clock is trusted again after running steadily this long, which leaves time to correct it. */
     static final Duration EVEN = Duration.ofHours(1);
-    /** More other nodes than this do not count: a node of a large cluster may not know half of the others. */
+    /** Maximum number of other nodes counted: in a large cluster, a node may not know half of the others. */
     private static final int MOST_OTHERS = 15;
-    /** The other node may write its answer at any moment of the round trip. */
+    /** The other node may read its clock at any point of the round trip. */
     private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(2);
 
-    /** What other nodes count on. */
+    /** The times that other nodes use. */
     private final ClockOffsets others = new ClockOffsets(MAX_ROUND_TRIP);
-    /** The agreed time at some moment; the time of day at that moment while no time is agreed on. */
+    /** The agreed time at some moment, or the wall clock at that moment while no time is agreed. */
     private Moment line;
-    /** The uptime at which the node began to count on another time than before. */
+    /** The uptime at which this node last switched to a different time. */
     private Duration countedSince;
     private Moment seen;
-    /** The uptime at the last step of the own time of day. */
+    /** The uptime at the last step of the local wall clock. */
     private Duration evenSince;
     private boolean isKnown;
     private boolean isConfirmed;
@@ -42,10 +42,10 @@ final class AgreedTime {
     }
 
     /**
-     * Compares the two clocks of this node; it has to be called now and then, and before any question. Returns whether
-     * the time of day has stepped since the last call.
+     * Compares the wall clock with the monotonic clock. Must be called periodically and before any query. Returns
+     * whether the wall clock has stepped since the last call.
      *
-     * @param isAlone whether there is no other node that could be asked
+     * @param isAlone whether there is no other node to ask
      */
     boolean look(Moment now, boolean isAlone) {
         boolean hasStepped = !isNear(seen.wall().plus(now.since(seen)), now.wall());
@@ -65,7 +65,7 @@ final class AgreedTime {
         return hasStepped;
     }
 
-    /** Another node told which time it counts on. If it was asked before the last step, that may be long ago. */
+    /** Records the time that another node uses. A response to a request from before the last step may be very old. */
     void told(Id node, long millis, Duration roundTrip, Moment now) {
         if (now.uptime().minus(roundTrip).compareTo(evenSince) >= 0) {
             others.measured(node, millis, roundTrip, now.uptime());
@@ -73,11 +73,11 @@ final class AgreedTime {
     }
 
     /**
-     * Counts what was told. A time is agreed on when more than half of all nodes count on it, not of those that were
-     * heard so far: two that start with one wrong time may hear each other first.
+     * Evaluates the reported times. Agreement needs more than half of all nodes, not just of those that have responded:
+     * two nodes that start with the same wrong time may reach each other first.
      *
-     * @param otherNodes how many other nodes there are. If there is only one, this node follows it if its own time of
-     *     day, which has stepped, agrees with it: the machine has slept
+     * @param otherNodes the number of other nodes. If there is only one, this node follows it when the stepped local
+     *     wall clock agrees with it, which means that this machine was suspended
      */
     void decide(Moment now, int otherNodes) {
         int nodes = 1 + Math.min(otherNodes, MOST_OTHERS);
@@ -103,22 +103,22 @@ final class AgreedTime {
         others.forget(node);
     }
 
-    /** What this node tells the others: its time of day if that runs evenly, else the time agreed on. */
+    /** The time that this node reports: its wall clock if that runs steadily, otherwise the agreed time. */
     Moment own(Moment now) {
         return isEven(now) ? now : new Moment(now.uptime(), at(now));
     }
 
-    /** The time agreed on, or the time of day while there is none. */
+    /** The agreed time, or the wall clock while there is none. */
     Instant at(Moment now) {
         return line.wall().plus(now.since(line));
     }
 
-    /** How far the time of day is ahead of the time agreed on. */
+    /** How far the wall clock is ahead of the agreed time. */
     Duration lead(Moment now) {
         return Duration.between(at(now), now.wall());
     }
 
-    /** For how long the node has counted on this time, give or take what clocks differ by. */
+    /** How long this node has used the current time base, ignoring small differences between clocks. */
     Duration counted(Moment now) {
         return now.uptime().minus(countedSince);
     }
@@ -128,7 +128,7 @@ final class AgreedTime {
         return isKnown;
     }
 
-    /** Whether the time was agreed on since the own time of day has stepped. */
+    /** Whether the time has been confirmed since the last step of the local wall clock. */
     boolean isConfirmed() {
         return isConfirmed;
     }

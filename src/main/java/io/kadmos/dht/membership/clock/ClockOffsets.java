@@ -12,18 +12,18 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.peer.Moment;
 
 /**
- * What the clocks of other nodes show, by the times in their answers. It keeps the newest measurement of
- * {@link #MAX_NODES} nodes, against the uptime of this node, so that a step of this node's time of day makes none of
- * them wrong. Pure.
+ * Estimates the clocks of other nodes from the times in their responses. It keeps the newest measurement for
+ * {@link #MAX_NODES} nodes, relative to this node's uptime, so a step of the local wall clock invalidates none of them.
+ * Pure.
  */
 final class ClockOffsets {
 
     /** More nodes make the median no better. When there are more, the oldest measurement is dropped. */
     static final int MAX_NODES = 256;
     private static final long NANOS_PER_MILLI = 1_000_000;
-    /** Some 3 000 years before and after 1970: beyond it no node tells a time of day. Sums of these do not overflow. */
+    /** Limit on reported times: about 3,000 years before and after 1970. Sums of such values do not overflow. */
     private static final long MAX_MILLIS = 100_000_000_000_000L;
-    /** The other node may write its answer at any moment of the round trip, so a longer one is too inexact. */
+    /** The other node may read its clock at any point of the round trip, so a longer round trip is too imprecise. */
     static final Duration MAX_ROUND_TRIP = Duration.ofMillis(400);
 
     /** By node: what its clock showed when this node's uptime began, in milliseconds since 1970; the oldest first. */
@@ -35,7 +35,7 @@ final class ClockOffsets {
         this.maxRoundTrip = maxRoundTrip;
     }
 
-    /** Another node told its time, in an answer that arrived at this uptime. */
+    /** Records another node's time from a response that arrived at this uptime. */
     void measured(Id node, long wallMillis, Duration roundTrip, Duration receivedAt) {
         if (roundTrip.compareTo(maxRoundTrip) > 0) {
             return;
@@ -65,10 +65,10 @@ final class ClockOffsets {
     }
 
     /**
-     * The time on which more than half of the clocks agree to within {@link Skew#UNREADY}, one of this node included:
-     * that one's time if it is among them. Empty if there is no such time, or no other clock.
+     * The time on which more than half of the clocks, counting the local one, agree to within {@link Skew#UNREADY}. It
+     * is the local time if the local clock is in that majority. Empty if there is no such time or no other clock.
      *
-     * @param nodes how many nodes there are, this one included; those that were not heard agree with no other
+     * @param nodes the number of nodes, including this one; nodes without a measurement agree with no other node
      */
     Optional<Instant> majority(Moment own, int nodes) {
         List<Long> all = Stream.concat(Stream.of(0L), ahead(own).stream()).sorted().toList();
@@ -80,7 +80,7 @@ final class ClockOffsets {
         return Optional.of(isNear(middle) ? own.wall() : own.wall().plusMillis(middle));
     }
 
-    /** How many milliseconds each clock is ahead of one of this node. */
+    /** How many milliseconds each clock is ahead of the given local clock. */
     private List<Long> ahead(Moment own) {
         long beginning = inRange(own.wall().toEpochMilli()) - own.uptime().toMillis();
         return beginnings.values().stream().map(each -> each - beginning).toList();

@@ -24,30 +24,30 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.rpc.Rpc;
 
 /**
- * What the other nodes say about the time, and what this node may believe (protocol.md G6, W14): the one door to the
- * time by which it decides what has expired, and the evidence for its hybrid clock. Event loop only.
+ * Combines the times that other nodes report into a time that this node can trust (protocol.md G6, W14). It is the only
+ * source of the time used for expiry, and it supplies the evidence for the hybrid clock. Event loop only.
  */
 public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
 
-    /** How long the number of other members is kept: to count them means to look at every slot. */
+    /** How long the number of other members is cached, because counting them visits every slot. */
     private static final Duration COUNTED_FOR = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTime.class);
 
     private final AddressBook book;
     private final Supplier<Moment> clock;
-    /** The times of day of the others, right or wrong. */
+    /** The wall clocks of the other nodes, whether correct or not. */
     private final ClockOffsets walls = new ClockOffsets(ClockOffsets.MAX_ROUND_TRIP);
     private final AgreedTime agreed;
-    /** The latest readings that were refused, by the nodes that showed them; of nodes in the book only. */
+    /** The latest rejected HLC timestamps, by sender. Only nodes in the address book are included. */
     private final Map<Id, Long> refused = new LinkedHashMap<>();
-    /** The nodes for which this one's readings are too far ahead. */
+    /** The nodes for which this node's HLC timestamps are too far ahead. */
     private final Set<Id> outrun = new LinkedHashSet<>();
 
     private Supplier<OptionalInt> otherMembers = OptionalInt::empty;
     private OptionalInt others = OptionalInt.empty();
     private Duration countedAt = Duration.ZERO;
-    /** How far the time of day is from the median of all, by the last measurement. */
+    /** How far the wall clock is from the median of all clocks, as last measured. */
     private Skew skew = Skew.NONE;
 
     public ClusterTime(AddressBook book, Supplier<Moment> clock) {
@@ -62,8 +62,8 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     }
 
     /**
-     * The time by which this node decides what has expired; every role asks here. It is unknown while the node says
-     * that its clock is wrong, and until the others have confirmed the time after a start or a step of the time of day.
+     * The time that every role uses to decide what has expired. It is unknown while this node reports clock skew, and
+     * after a start or a wall clock step until other nodes have confirmed the time.
      */
     public TrustedTime trusted() {
         Moment now = look();
@@ -72,15 +72,15 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
                 : TrustedTime.UNKNOWN;
     }
 
-    /** Whether this node has to hear from the others: it cannot tell the time, or its time of day shows another one. */
+    /** Whether this node needs input from other nodes: its time is unknown, or differs from its wall clock. */
     public boolean isInDoubt() {
         Moment now = look();
         return !agreed.isConfirmed() || Skew.isTooFar(agreed.lead(now));
     }
 
     /**
-     * How far this node's time of day is from those of the nodes it knows or, where they do not tell, from the time
-     * that it counts on.
+     * How far this node's wall clock is from those of the known nodes or, if they are inconclusive, from the agreed
+     * time.
      */
     public Skew skew() {
         Moment now = look();
@@ -88,14 +88,14 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         return skew.isTrusted() && Skew.isTooFar(step) ? new Skew(step, Skew.Level.ALARM) : skew;
     }
 
-    /** Another node told its time of day. */
+    /** Records another node's wall clock. */
     public void told(Id node, long wallMillis, Duration roundTrip) {
         Moment now = look();
         walls.measured(node, wallMillis, roundTrip, now.uptime());
         skew = walls.skew(now);
     }
 
-    /** Another node answered a ping. */
+    /** Records another node's response to a ping. */
     public void told(Id node, Response.Pong pong, Duration roundTrip) {
         told(node, pong.wallMillis(), roundTrip);
         Moment now = look();
@@ -103,26 +103,26 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         decide(now);
     }
 
-    /** What this node answers to a ping. */
+    /** This node's response to a ping. */
     public Response.Pong pong() {
         Moment now = look();
         return new Response.Pong(now.wall().toEpochMilli(), agreed.own(now).wall().toEpochMilli());
     }
 
-    /** Another node does not answer any more. */
+    /** Records that another node no longer responds. */
     public void silent(Id node) {
         walls.forget(node);
         agreed.forget(node);
     }
 
-    /** One that is no node of this cluster is not heard. */
+    /** Ignores senders that are not nodes of this cluster. */
     @Override
     public void refused(Id node, long hlc) {
         outrun.remove(node);
         Optional<Peer> peer = book.peer(node);
         if (peer.isPresent() && refused.put(node, hlc) == null) {
-            LOG.warn("clock-skew of a peer: its clock reading is too far ahead and was refused name={} peer={}"
-                    + " reading={}: synchronise its clock", peer.get().name(), peer.get().contact(),
+            LOG.warn("clock-skew of a peer: rejected a timestamp that is too far ahead name={} peer={}"
+                    + " reading={}; synchronise the clock of that node", peer.get().name(), peer.get().contact(),
                     HybridClock.time(hlc));
         }
         if (refused.size() > AddressBook.MAX_PEERS) {
@@ -150,7 +150,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         }
     }
 
-    /** Whether this node's readings are too far ahead for most of the others, so that they vote for none of them. */
+    /** Whether this node's HLC timestamps are so far ahead that most other nodes reject its ballots. */
     public boolean isOutOfReach() {
         if (outrun.isEmpty()) {
             return false;
@@ -177,14 +177,14 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         return readings.size() < most ? 0 : readings.get(most - 1);
     }
 
-    /** The other nodes that take part. */
+    /** The other nodes that are serving. */
     private List<Id> voters() {
         return book.peers().stream()
                 .filter(peer -> peer.state().serves())
                 .map(Peer::id).toList();
     }
 
-    /** The present moment, after a look at whether the time of day has stepped. */
+    /** The current moment, after checking for a wall clock step. */
     Moment look() {
         Moment now = clock.get();
         boolean isFirstCount = others.isEmpty();
@@ -194,12 +194,12 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         }
         boolean isAlone = others.isPresent() && others.getAsInt() == 0;
         if (isAlone) {
-            forgetTimesOfDay(); // those of nodes that have left would count for ever
+            forgetTimesOfDay(); // otherwise the times of departed nodes would count forever
         }
         if (agreed.look(now, isAlone)) {
             forgetTimesOfDay();
-            LOG.warn("clock-step: the time of day of this node has stepped to {}, while it counts on {}: until that is"
-                    + " decided, values end by the uptime; check the clock", now.wall(), agreed.at(now));
+            LOG.warn("clock-step: wall clock jumped to {} (expected {}); TTLs follow the monotonic clock until the time"
+                    + " is confirmed; check the clock", now.wall(), agreed.at(now));
         }
         if (isFirstCount) {
             decide(now);
@@ -207,7 +207,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         return now;
     }
 
-    /** A node that does not know its cluster yet cannot tell how many are most. */
+    /** A node that does not know its cluster yet cannot determine the size of a majority. */
     private void decide(Moment now) {
         others.ifPresent(count -> agreed.decide(now, count));
     }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How far this node's time of day is from the median of the nodes it knows, itself included. No promise of the protocol
- * depends on clocks (protocol.md §1). They decide how exact expiry is, and how fairly gateways share a key. An
- * immutable value, safe on any thread.
+ * How far this node's wall clock is from the median of the known nodes, including itself. No safety guarantee of the
+ * protocol depends on clocks (protocol.md §1). They affect the precision of expiry, and how fairly gateways share a
+ * key. Immutable and thread-safe.
  *
  * @param offset positive if this node's clock is ahead
  */
@@ -16,12 +16,12 @@ public record Skew(Duration offset, Level level) {
     /** From this distance on, an operator should check the clocks. */
     public static final Duration ALARM = Duration.ofMillis(500);
     /**
-     * Above this distance two clocks do not agree. A node that is further from the median of at least three takes no
-     * writes that expire, and ends nothing (protocol.md G6).
+     * Two clocks further apart than this disagree. A node that is further from the median of at least three clocks
+     * rejects writes with a TTL and expires no keys (protocol.md G6).
      */
     public static final Duration UNREADY = Duration.ofSeconds(10);
     private static final Duration UNREADY_BEHIND = UNREADY.negated();
-    /** How many nodes a skew needs, this node included: of two clocks, no node can tell which one is wrong. */
+    /** Minimum number of nodes, including this one: with two clocks, it is unknown which one is wrong. */
     public static final int MIN_NODES = 3;
 
     static final Skew NONE = new Skew(Duration.ZERO, Level.FINE);
@@ -48,7 +48,7 @@ public record Skew(Duration offset, Level level) {
         return new Skew(own, level(own.abs()));
     }
 
-    /** Whether two clocks that are so far apart do not agree, whichever of them is ahead. */
+    /** Whether two clocks with this offset disagree, whichever is ahead. */
     static boolean isTooFar(Duration offset) {
         return offset.compareTo(UNREADY) > 0 || offset.compareTo(UNREADY_BEHIND) < 0;
     }

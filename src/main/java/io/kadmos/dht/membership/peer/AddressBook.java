@@ -14,19 +14,19 @@ import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.record.NodeState;
 
 /**
- * The other nodes that this node knows: for each node id, the newest introduction and the endpoint at which the node
- * answered a greeting (protocol.md W12). The book holds at most {@link #MAX_PEERS} nodes. When it is full, a new node
- * replaces the suspect node that has been silent longest; without a suspect, the new node stays out. The book compares
- * incarnations within one disk only. Pure.
+ * The other nodes that this node knows: for each node ID, the newest introduction and the endpoint at which the node
+ * completed a handshake (protocol.md W12). The book holds at most {@link #MAX_PEERS} nodes. When it is full, a new node
+ * replaces the suspect node that has been silent longest; if no node is suspect, the new node is not added.
+ * Incarnations are compared only for the same disk. Pure.
  */
 public final class AddressBook {
 
-    /** A node takes some 300 bytes, so a full book takes about 5 MiB. */
+    /** An entry takes about 300 bytes, so a full book takes about 5 MiB. */
     public static final int MAX_PEERS = 16_384;
 
     private final int capacity;
     private final Map<Id, Peer> peers = new LinkedHashMap<>();
-    /** Where new starts of known nodes say that they are, until they have answered there. Never iterated. */
+    /** The addresses that restarted nodes claim, until they have responded there. Never iterated. */
     private final Map<Id, Contact> moving = new HashMap<>();
 
     public AddressBook() {
@@ -66,7 +66,7 @@ public final class AddressBook {
                 .anyMatch(peer -> !peer.isSuspect() && peer.contact().endpoint().equals(endpoint));
     }
 
-    /** Enters or renews a node that answered a greeting at this contact. */
+    /** Adds or updates a node that completed a handshake at this contact. */
     public AddressUpdate answered(Contact contact, Introduction introduction, Moment now) {
         Peer known = peers.get(contact.id());
         if (known == null) {
@@ -87,9 +87,8 @@ public final class AddressBook {
     }
 
     /**
-     * Takes what a known node says about itself without being asked, if it has the same disk and the introduction is
-     * not older than the known one. The node's address stays the one at which it answered. Returns whether the node's
-     * state changed.
+     * Applies an unsolicited introduction from a known node, if it has the same disk and is not older than the known
+     * one. The node keeps its verified address. Returns whether the node's state changed.
      */
     public boolean introduced(Id id, Introduction introduction, Moment now) {
         Peer known = peers.get(id);
@@ -123,8 +122,8 @@ public final class AddressBook {
     }
 
     /**
-     * The process of a known node is gone, and this start of its disk has its place from now on (protocol.md B8). Its
-     * address counts when it has answered there.
+     * Replaces the process of a known node with a new process on the same disk (protocol.md B8). The new address counts
+     * once the process has responded there.
      */
     public void succeed(Contact successor, long start) {
         Peer known = peers.computeIfPresent(successor.id(), (_, peer) -> peer.ofStart(start));
@@ -135,7 +134,7 @@ public final class AddressBook {
         }
     }
 
-    /** Where the process is that has the place of a known node, even if it has not answered there yet. */
+    /** The contact of the process that currently represents a known node, even if it has not responded there yet. */
     public Contact holderOf(Peer known) {
         return moving.getOrDefault(known.id(), known.contact());
     }
@@ -158,7 +157,7 @@ public final class AddressBook {
         return new AddressUpdate.New(peer);
     }
 
-    /** The known endpoint if it is the advertised one and the node is not suspect; else the one that answered. */
+    /** The known endpoint if it is the advertised one and the node is not suspect; otherwise the responding one. */
     private static Endpoint better(Peer known, Endpoint answered, Introduction introduction) {
         boolean knownIsAdvertised = known.contact().endpoint().equals(introduction.advertised());
         return knownIsAdvertised && !known.isSuspect() ? known.contact().endpoint() : answered;
@@ -169,8 +168,8 @@ public final class AddressBook {
     }
 
     /**
-     * Whether an earlier start speaks. The start that has the place is none, whatever it counts: its disk may have been
-     * put back, or copied, before the last restart (protocol.md B8).
+     * Whether the introduction is from an earlier process. The current process is never outdated, whatever its
+     * incarnation: its disk may have been rolled back or copied before the last restart (protocol.md B8).
      */
     private static boolean isOutdated(Introduction introduction, Peer known) {
         boolean hasThePlace = introduction.start() != 0 && introduction.start() == known.introduction().start();

@@ -1,6 +1,6 @@
 package io.kadmos.dht.membership.peer;
 
-/** What the address book does with a node that answered a greeting at its address. */
+/** The effect on the address book of a node that completed a handshake at its address. */
 public sealed interface AddressUpdate {
 
     /** The node was unknown, and is in the book now. */
@@ -12,15 +12,15 @@ public sealed interface AddressUpdate {
     /** The node was known with the same address, state and incarnation. */
     record Same(Peer peer) implements AddressUpdate {}
 
-    /** The answer is late: the node has started again with this disk since. The book is unchanged. */
+    /** The response is late: the node has since restarted with this disk. The book is unchanged. */
     record Outdated(Peer known) implements AddressUpdate {}
 
     /**
-     * Another process is known by this name: with another disk, or with this one at another address. The caller asks
-     * that one before this one may take its place.
+     * Another process is known by this name, with another disk or with this disk at another address. The caller must
+     * check that process before replacing it.
      */
     record Rival(Peer known) implements AddressUpdate {}
 
-    /** The book is full and has no suspect node that it could forget. */
+    /** The book is full and has no suspect node to evict. */
     record NoRoom() implements AddressUpdate {}
 }

@@ -12,13 +12,13 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 
 /**
- * What does not change about this node while it runs. An immutable value, safe on any thread.
+ * The identity of this node, which is fixed while it runs. Immutable and thread-safe.
  *
  * @param asMember this node with its disk
- * @param incarnation how many times the node started with this disk, this start included
- * @param advertised the address at which the node wants to be reached
- * @param release the version of the node's software, for operators
- * @param start a random number that this process drew at its start
+ * @param incarnation how many times the node has started with this disk, including this start
+ * @param advertised the address at which other nodes should reach this node
+ * @param release the software version, for operators
+ * @param start a random number generated at process start
  */
 public record LocalNode(String clusterName, String nodeName, Member asMember, long incarnation, Endpoint advertised,
         String release, long start) {

@@ -9,11 +9,11 @@ import io.kadmos.dht.runtime.Seeds;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /**
- * The things that the classes of this package share.
+ * The dependencies that the membership classes share.
  *
- * @param network asks other nodes, on the event loop
- * @param metadata the durable facts of this node; they are loaded before membership starts
- * @param datagramMessageBytes the longest message that travels in one datagram, in bytes
+ * @param network sends requests to other nodes, on the event loop
+ * @param metadata the persistent node metadata, loaded before membership starts
+ * @param datagramMessageBytes the size of the largest message that fits in one datagram, in bytes
  */
 public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata,
         RandomGenerator random,

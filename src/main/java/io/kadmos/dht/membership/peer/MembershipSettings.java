@@ -3,28 +3,28 @@ package io.kadmos.dht.membership.peer;
 import java.time.Duration;
 
 /**
- * The intervals of membership. Values that do not fit together are an {@link IllegalArgumentException}.
+ * The timing settings of membership. Inconsistent values cause an {@link IllegalArgumentException}.
  *
- * @param callTimeout how long one greeting, question of forming or probe of a path may take: a greeted
- *     node may first ask the present holder of the name, so this allows for two round trips
- * @param pingInterval a node that was not heard for this long is pinged; a ping may take as long
- * @param missedPings how many unanswered pings in a row make a node suspect
- * @param introductionAge how old a node's introduction may get before the node is greeted again, so that a change of
- *     its state arrives even if the node's own greeting was lost
- * @param lonelyBackoffMin the first pause of a lonely node between two attempts to find other nodes
- * @param lonelyBackoffMax the longest such pause: far shorter than a startup probe waits
- * @param seedInterval how often a node that is not lonely resolves the seeds and looks up a random point; so it finds
- *     the other nodes after a partition during which addresses changed
- * @param formingInterval how often the initiator repeats its questions and offers
- * @param probeInterval how often the path to one other node is probed with the longest datagram
+ * @param callTimeout timeout of a handshake, bootstrap request or path probe; it allows for two round trips, because
+ *     the peer may first check the current holder of the name
+ * @param pingInterval a node is pinged after this long without traffic; also the ping timeout
+ * @param missedPings number of consecutive missed pings that make a node suspect
+ * @param introductionAge age of an introduction at which the handshake is repeated, so that a state change arrives even
+ *     if its announcement was lost
+ * @param lonelyBackoffMin initial delay between attempts to find other nodes; see {@code Join}
+ * @param lonelyBackoffMax maximum of that delay, far shorter than a startup probe waits
+ * @param seedInterval how often a connected node resolves the seeds and looks up a random ID, to find the other nodes
+ *     after a partition during which addresses changed
+ * @param formingInterval how often the bootstrap coordinator repeats its proposals and offers
+ * @param probeInterval how often the path to one other node is probed with a full-size datagram
  */
 public record MembershipSettings(Duration callTimeout, Duration pingInterval, int missedPings,
         Duration introductionAge, Duration lonelyBackoffMin, Duration lonelyBackoffMax, Duration seedInterval,
         Duration formingInterval, Duration probeInterval) {
 
     /**
-     * With these, a silent node is suspect after 4 to 7 s, and a path that loses long datagrams is narrow after some
-     * 10 s.
+     * With these defaults, a silent node is suspect after 4 to 7 s, and a path that drops large datagrams is detected
+     * after about 10 s.
      */
     public static final MembershipSettings DEFAULT = new MembershipSettings(Duration.ofSeconds(2),
             Duration.ofSeconds(1), 3, Duration.ofSeconds(30), Duration.ofSeconds(1), Duration.ofSeconds(5),
@@ -41,7 +41,7 @@ public record MembershipSettings(Duration callTimeout, Duration pingInterval, in
             throw new IllegalArgumentException("every interval must be positive");
         }
         if (lonelyBackoffMax.compareTo(lonelyBackoffMin) < 0) {
-            throw new IllegalArgumentException("the backoff must not shrink");
+            throw new IllegalArgumentException("the maximum backoff must not be less than the minimum");
         }
     }
 }

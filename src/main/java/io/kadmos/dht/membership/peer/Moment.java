@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * One moment on both clocks of a node.
+ * One instant on both clocks of a node.
  *
- * @param uptime the time since a moment before the node started, for timeouts
- * @param wall the time of day
+ * @param uptime the monotonic clock, which counts from a point before the node started; used for timeouts
+ * @param wall the wall clock
  */
 public record Moment(Duration uptime, Instant wall) {
 

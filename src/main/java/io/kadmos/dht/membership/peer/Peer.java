@@ -9,13 +9,13 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 
 /**
- * Another node as this node knows it at one moment. An immutable value, safe on any thread.
+ * A snapshot of what this node knows about another node. Immutable and thread-safe.
  *
- * @param contact the node's id, with the endpoint at which it answered a greeting (protocol.md W12)
+ * @param contact the node ID, with the endpoint at which the node completed a handshake (protocol.md W12)
  * @param introduction the node's newest introduction
  * @param introduced when this node received that introduction
- * @param lastHeard when the node was last heard from its known address
- * @param isSuspect whether the node missed too many questions in a row and was not heard since
+ * @param lastHeard when a message last arrived from the node's known address
+ * @param isSuspect whether the node missed too many consecutive requests and has been silent since
  */
 public record Peer(Contact contact, Introduction introduction, Moment introduced, Moment lastHeard,
         boolean isSuspect) {
@@ -40,7 +40,7 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
         return new Member(id(), disk());
     }
 
-    /** The state that the node told, or {@code SUSPECT} if it is suspect. A node that is gone stays gone. */
+    /** The state that the node reported, or {@code SUSPECT} if it is suspect. A node that is gone stays gone. */
     public NodeState state() {
         return isSuspect && introduction.state() != NodeState.GONE ? NodeState.SUSPECT : introduction.state();
     }
@@ -53,7 +53,7 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
         return new Peer(contact, introduction, introduced, lastHeard, true);
     }
 
-    /** The same node after another start of its disk, of which nothing else is known yet. */
+    /** The same node after a restart with the same disk, about which nothing else is known yet. */
     Peer ofStart(long start) {
         return new Peer(contact, introduction.ofStart(start), introduced, lastHeard, isSuspect);
     }

@@ -12,8 +12,8 @@ import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Tells what has become of all keys of some ranges that changed since a clock reading, page by page, while changes that
- * happen meanwhile are told live (protocol.md R22). What cannot be told now is tried again. Event loop only.
+ * Reports, page by page, the current state of all keys in some ranges that changed since an HLC timestamp, while new
+ * changes are delivered live (protocol.md R22). A page that fails is retried. Event loop only.
  */
 final class CatchUp {
 
@@ -26,22 +26,22 @@ final class CatchUp {
     private final Listener listener;
     private final Queue<KeyRange> left;
 
-    /** Who hears what a catch-up finds. */
+    /** Receives the changes that a catch-up finds. */
     interface Listener {
 
-        /** Whether it still wants to hear. */
+        /** Whether the listener still wants changes. */
         boolean isListening();
 
-        /** Whether it takes a page now. If not, it has the catch-up go on later. */
+        /** Whether the listener can take a page now. If not, it resumes the catch-up later. */
         boolean isReady(Runnable goOn);
 
-        /** What changes from now on is newer than the page that comes next. */
+        /** Any change from now on is newer than the next page. */
         void pageBegins();
 
-        /** What a key has come to. */
+        /** Delivers the current state of a key. */
         void tell(KeyChange change);
 
-        /** All is told, or the listener has left. */
+        /** All changes have been delivered, or the listener has left. */
         void ended();
     }
 

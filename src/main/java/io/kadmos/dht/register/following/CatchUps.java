@@ -27,9 +27,9 @@ import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Brings followers that come again, or were not ready, or all of them after a break, to where the others are
- * (protocol.md R22). Few catch up at once, the others wait; all hear what happens meanwhile. A follower that is not
- * ready gives its turn to others. Event loop only.
+ * Brings subscribers up to the common position: those that reconnect or were not ready, and all of them after a gap in
+ * the feeds (protocol.md R22). Only a few catch up at once and the rest wait, but all receive live changes in the
+ * meantime. A subscriber that is not ready yields its turn. Event loop only.
  */
 final class CatchUps {
 
@@ -48,8 +48,8 @@ final class CatchUps {
     private final Set<Key> overtaken = new HashSet<>();
 
     /**
-     * @param position where those are that have caught up
-     * @param isForgotten whether deleted keys may be forgotten since a clock reading
+     * @param position the common position of the subscribers that have caught up
+     * @param isForgotten whether tombstones written since an HLC timestamp may have been removed
      */
     CatchUps(RegisterClient registers, RangeClient ranges, Position position, LongPredicate isForgotten) {
         this.registers = registers;
@@ -59,7 +59,7 @@ final class CatchUps {
         this.isForgotten = isForgotten;
     }
 
-    /** Brings a follower that is live to where the others are. */
+    /** Brings a live subscriber up to the common position. */
     void add(Subscription subscription) {
         if (subscription.since() == Following.NOW) {
             subscription.caughtUp(position);
@@ -105,7 +105,7 @@ final class CatchUps {
         }
     }
 
-    /** A single key costs less to read than to ask all nodes whether it changed. */
+    /** Reading a single key is cheaper than asking all nodes whether it changed. */
     private void read(OfOne catchingUp, Key key) {
         if (!catchingUp.isListening()) {
             catchingUp.ended();
@@ -127,19 +127,21 @@ final class CatchUps {
         });
     }
 
-    /** The catch-up of one follower. */
+    /** The catch-up of one subscriber. */
     private final class OfOne implements CatchUp.Listener {
 
         private final Subscription subscription;
         private final long began;
 
-        /** @param began up to this reading all changes will be told */
+        /**
+         * @param began all changes up to this timestamp will be delivered
+         */
         private OfOne(Subscription subscription, long began) {
             this.subscription = subscription;
             this.began = began;
         }
 
-        /** A slow follower may take longer than nodes remember. */
+        /** A slow subscriber may take longer than nodes keep tombstones. */
         @Override
         public boolean isListening() {
             if (!subscription.isOver() && isForgotten.test(subscription.since())) {
@@ -183,14 +185,14 @@ final class CatchUps {
         return isCatchingUpAll;
     }
 
-    /** A change is told live, so what a page says about the key is older. */
+    /** A change was delivered live, so the page's entry for the key is older. */
     void overtake(Key key) {
         if (isCatchingUpAll) {
             overtaken.add(key);
         }
     }
 
-    /** Tells what has become of all keys of some ranges since a clock reading, and then that this is done. */
+    /** Reports the state of all keys in some ranges that changed since an HLC timestamp, then signals completion. */
     void catchUpAll(Collection<KeyRange> wanted, long since, Consumer<KeyChange> told, Runnable done) {
         isCatchingUpAll = true;
         start(wanted, since, new CatchUp.Listener() {
@@ -201,7 +203,7 @@ final class CatchUps {
 
             @Override
             public boolean isReady(Runnable goOn) {
-                return true; // each follower for itself
+                return true; // readiness is checked per subscriber
             }
 
             @Override

@@ -11,8 +11,8 @@ import io.kadmos.dht.slot.Roster;
 import io.kadmos.dht.slot.Roster.Duty;
 
 /**
- * What one node has told about its changes: all of them from one clock reading until another one, for the slots that it
- * serves (protocol.md R22). Event loop only.
+ * The progress of one node's change feed: the node has reported all changes between two HLC timestamps, for the slots
+ * that it serves (protocol.md R22). Event loop only.
  */
 final class Feed {
 
@@ -26,15 +26,15 @@ final class Feed {
     private int interest;
     private int questions;
 
-    /** What the node is asked for next lies behind this point. */
+    /** The next request asks for changes after this point. */
     ChangePoint heard() {
         return heard;
     }
 
-    /** Takes an answer to a question that stood for an interest of the followers. */
+    /** Processes the response to a request that was sent for a given version of the watched key set. */
     void take(KeyChanges changes, Duty asked, int asking) {
         if (asking < interest) {
-            return; // it is late, and passes over changes of keys that are followed by now
+            return; // the response is late and skips changes of keys that are now watched
         }
         if (!changes.continues()) {
             from = NEVER;
@@ -51,43 +51,43 @@ final class Feed {
         }
     }
 
-    /** Notes that the node is asked. Returns the number of the question. */
+    /** Records a new request to the node and returns its number. */
     int ask() {
         return ++questions;
     }
 
-    /** Whether no later question was asked since. */
+    /** Whether this is the latest request. */
     boolean isLast(int question) {
         return question == questions;
     }
 
-    /** Whether the node tells what interests the followers, in all slots that it should serve. */
+    /** Whether the feed covers the watched keys in all slots that the node should serve. */
     boolean tellsAll(int wanted, Duty duty) {
         return tells(wanted) && epochs.equals(duty.epochs());
     }
 
-    /** Whether the node tells what interests the followers. */
+    /** Whether the feed covers the watched keys. */
     boolean tells(int wanted) {
         return interest >= wanted && until > 0;
     }
 
-    /** Whether the node speaks for a slot in an epoch. */
+    /** Whether the feed covers a slot in an epoch. */
     boolean speaksFor(Slot slot, int epoch) {
         Integer served = epochs.get(slot);
         return served != null && served == epoch;
     }
 
-    /** Up to where the node has told all changes since a clock reading; 0 if some may be missing. */
+    /** The timestamp up to which the node has reported all changes since {@code since}; 0 if some may be missing. */
     long told(long since) {
         return from <= since ? until : 0;
     }
 
-    /** How often the node began to tell, because it had forgotten changes. */
+    /** How often the feed has restarted because the node no longer had the requested changes. */
     int beginnings() {
         return beginnings;
     }
 
-    /** Changes that are missing were heard of in another way. */
+    /** Records that the missing changes were obtained in another way. */
     void completeSince(long reading) {
         from = Math.min(from, reading);
     }

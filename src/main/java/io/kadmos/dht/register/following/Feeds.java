@@ -28,8 +28,8 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.Roster.Duty;
 
 /**
- * Asks every node for its changes, again and again while there are followers, and knows up to when a majority of
- * the members of every slot has told all of theirs (protocol.md R22). Event loop only.
+ * Polls every node for its changes while there are subscribers, and tracks the timestamp up to which a majority of
+ * every slot's members has reported all changes (protocol.md R22). Event loop only.
  */
 final class Feeds {
 
@@ -41,13 +41,13 @@ final class Feeds {
     private final BooleanSupplier isBusy;
     private final Map<Id, Feed> feeds = new LinkedHashMap<>();
     private KeyPrefixes followed = KeyPrefixes.NONE;
-    /** Counts how often more keys were followed. */
+    /** The version of the watched key set, incremented whenever the set grows. */
     private int interest;
     private boolean isOpen;
 
     /**
-     * @param told takes what a node tells
-     * @param isBusy whether so much is told that the nodes should wait
+     * @param told receives the changes that a node reports
+     * @param isBusy whether the backlog is so large that polling should pause
      */
     Feeds(GatewayContext gateway, BiConsumer<Id, KeyChanges> told, BooleanSupplier isBusy) {
         this.gateway = gateway;
@@ -72,7 +72,7 @@ final class Feeds {
         refresh();
     }
 
-    /** Asks nodes that serve slots since lately, too, and no more those that serve none. */
+    /** Starts polling nodes that have begun to serve slots, and stops polling nodes that serve none. */
     void refresh() {
         Set<Id> nodes = gateway.table().roster().ofNodes().keySet();
         feeds.keySet().retainAll(nodes);
@@ -83,7 +83,7 @@ final class Feeds {
         });
     }
 
-    /** Asks no node any more. */
+    /** Stops polling. */
     void close() {
         isOpen = false;
         feeds.clear();
@@ -93,7 +93,7 @@ final class Feeds {
     private void ask(Id node, Feed feed) {
         Duty duty = gateway.table().roster().ofNodes().get(node);
         if (duty == null) {
-            feeds.remove(node, feed); // if it serves slots again, a refresh asks it anew
+            feeds.remove(node, feed); // if the node serves slots again, a refresh resumes polling
             return;
         }
         int question = feed.ask();
@@ -123,7 +123,7 @@ final class Feeds {
         }
     }
 
-    /** Whether every write that is acknowledged from now on is told: a quorum of each slot tells what it accepts. */
+    /** Whether every write acknowledged from now on will be reported, because a quorum of each slot has a feed. */
     boolean isComplete() {
         Collection<Duty> duties = gateway.table().roster().duties();
         if (!duties.isEmpty() && duties.stream().allMatch(this::tellsAll)) {
@@ -141,7 +141,10 @@ final class Feeds {
         return feed != null && feed.tellsAll(interest, duty);
     }
 
-    /** Up to when a quorum of each slot has told all changes since a clock reading; 0 if some may be missing. */
+    /**
+     * The timestamp up to which a quorum of each slot has reported all changes since the given one; 0 if some may be
+     * missing.
+     */
     long toldSince(long reading) {
         List<Configuration> slots = gateway.table().configurations();
         return IntStream.range(0, slots.size()).mapToLong(slot -> {
@@ -158,8 +161,8 @@ final class Feeds {
     }
 
     /**
-     * Returns what to call when all changes from a clock reading until now have been heard in another way: then nothing
-     * is missing in what the nodes tell, unless one begins anew meanwhile.
+     * Returns a callback for when all changes from a timestamp until now have been obtained in another way. The feeds
+     * then count as complete, unless one has restarted in the meantime.
      */
     LongConsumer completion() {
         Map<Feed, Integer> beginnings = new HashMap<>();

@@ -23,24 +23,24 @@ import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
 /**
- * Tells followers how keys change: the last state of each key, whichever nodes die, join or start anew meanwhile
- * (protocol.md R22). Without followers it does nothing. Event loop only.
+ * Delivers key changes to subscribers. Each receives the latest state of every watched key, whichever nodes fail, join
+ * or restart in the meantime (protocol.md R22). Idle while there are no subscribers. Event loop only.
  */
 public final class Followers {
 
-    /** Each takes some hundred bytes here; who holds a connection for each has a bound of his own. */
+    /** A subscriber takes a few hundred bytes here. A caller that holds a connection for each has its own limit. */
     static final int MOST = 1 << 16;
 
     private static final Duration TICK = Duration.ofMillis(500);
-    /** A client that polls comes again within this time. */
+    /** A polling client returns within this time. */
     private static final Duration LINGERING = Duration.ofSeconds(10);
-    /** Behind a longer break, what nodes have logged may lack rows that were handed over to them. */
+    /** After a longer gap, the change logs of nodes may lack rows that they received by state transfer. */
     private static final Duration LONGEST_BREAK = Duration.ofSeconds(10);
-    /** So long a gateway waits for nodes that can still tell all. */
+    /** How long a gateway waits for nodes that can still report all changes. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /** The clock of another gateway may be ahead of this one's until they hear of each other. */
+    /** Another gateway's clock may be ahead of this one until the two exchange a message. */
     private static final Duration MOST_AHEAD = Duration.ofMinutes(1);
-    /** Any reading at all. */
+    /** Matches any timestamp. */
     private static final long EVER = Long.MAX_VALUE - 1;
 
     private final GatewayContext gateway;
@@ -51,9 +51,9 @@ public final class Followers {
     private final Feeds feeds;
     private final CatchUps catchUps;
     private final Position position = new Position();
-    /** Up to when the nodes have told all; some of it may still be open. */
+    /** The timestamp up to which the nodes have reported all changes. Some of them may still be undecided. */
     private long told;
-    /** The uptime at which that was known: readings may stand still for long. */
+    /** The uptime at which that was known, because HLC timestamps may not advance for a long time. */
     private Duration toldAt = Duration.ZERO;
     private boolean isTicking;
     private boolean isFollowing;
@@ -61,9 +61,9 @@ public final class Followers {
     private int left;
 
     /**
-     * Follows through the gateway of these registers.
+     * Watches keys through the gateway of these registers.
      *
-     * @param forgetAfter how long deleted keys are remembered
+     * @param forgetAfter how long tombstones are kept
      */
     public Followers(RegisterClient registers, RangeClient ranges, Duration forgetAfter) {
         this.gateway = registers.gateway();
@@ -73,7 +73,7 @@ public final class Followers {
         this.catchUps = new CatchUps(registers, ranges, position, this::isForgotten);
     }
 
-    /** Tells a follower what it wants to hear, until it leaves. */
+    /** Delivers the watched changes to a subscriber until it unsubscribes. */
     public void follow(Subscription subscription) {
         if (all.count() >= MOST) {
             subscription.end(End.TOO_MANY);
@@ -104,12 +104,12 @@ public final class Followers {
         left++;
     }
 
-    /** Ends all followers: the node closes. */
+    /** Ends all subscriptions because the node is shutting down. */
     public void close() {
         all.all().forEach(each -> each.end(End.CLOSED));
     }
 
-    /** How many follow. */
+    /** The number of subscribers. */
     public int count() {
         return all.count();
     }
@@ -118,7 +118,7 @@ public final class Followers {
         return gateway.clock().tick(gateway.loop().wallTime()) - since > HybridClock.span(rememberedFor);
     }
 
-    /** No node has told such a position yet: what happens until then would be missed. */
+    /** No node has reported this position yet, so changes before it would be missed. */
     private boolean isAhead(long since) {
         return since - gateway.clock().latest() > HybridClock.span(MOST_AHEAD);
     }
@@ -145,7 +145,7 @@ public final class Followers {
         gateway.loop().schedule(TICK, this::tick);
     }
 
-    /** Those who wait are live as soon as every write that is acknowledged from now on is told. */
+    /** Makes waiting subscribers live as soon as every write acknowledged from now on will be reported. */
     private void goLive() {
         if (starting.isEmpty() || !feeds.isComplete() || !isBegun()) {
             return;
@@ -158,7 +158,7 @@ public final class Followers {
         });
     }
 
-    /** The first follower is told nothing of before. */
+    /** The first subscriber receives no earlier changes. */
     private boolean isBegun() {
         if (!isFollowing) {
             long begin = feeds.toldSince(EVER);
@@ -166,7 +166,7 @@ public final class Followers {
                 feeds.completion().accept(begin);
                 told = begin;
                 toldAt = gateway.loop().uptime();
-                position.rise(begin); // whatever is open: the first follower is live from here on
+                position.rise(begin); // regardless of undecided changes: the first subscriber is live from here on
                 isFollowing = true;
             }
         }
@@ -191,8 +191,9 @@ public final class Followers {
     }
 
     /**
-     * After a break, all followers are told what has become of all keys since. One that comes meanwhile is not: its
-     * keys may have changed while nobody followed them, so that a page which is on its way is older than its own.
+     * After a gap, sends all subscribers the state of all keys that changed during it. A subscriber that arrives in the
+     * meantime is excluded: its keys may have changed while nobody watched them, so a page in flight may be older than
+     * its own.
      */
     private void catchUpAll() {
         if (isForgotten(told)) {

@@ -28,22 +28,25 @@ import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.slot.SlotTable;
 
 /**
- * What members say that they accepted, until it is known what is chosen (protocol.md R22). A record that a quorum
- * accepted at one ballot is chosen. If no quorum says so for a while, an identity round has one accept the newest
- * record again, and that is heard like any other. Event loop only.
+ * Buffers the records that members report as accepted, until it is known which are chosen (protocol.md R22). A record
+ * is chosen when a quorum has accepted it at one ballot. If no quorum reports that for a while, an identity round has
+ * the newest record accepted again, which is then reported like any other change. Event loop only.
  */
 final class HeardChanges {
 
-    /** So long after the last news of a key a quorum should have said the same. */
+    /** A quorum should agree within this time after the last report about a key. */
     private static final Duration PATIENCE = Duration.ofMillis(250);
-    /** A round beside the write of a large value would outbid it, and move the value again: it has its whole time. */
+    /**
+     * A concurrent round would preempt the write of a large value and transfer it again, so the write gets its full
+     * time.
+     */
     private static final Duration PATIENCE_WITH_LARGE = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final int ROUNDS_AT_ONCE = 32;
     private static final Call CALL = Call.within(Duration.ofSeconds(5));
-    /** Above this, nodes wait with what they have to tell. */
+    /** Above this backlog, nodes hold back their changes. */
     private static final int BUSY = 4_096;
-    /** Of so many keys the last chosen record is remembered: members that tell it later say nothing new. */
+    /** Number of keys whose last chosen record is remembered, so that late reports of it are ignored. */
     private static final int REMEMBERED = 8_192;
 
     private final SlotTable table;
@@ -54,7 +57,7 @@ final class HeardChanges {
     private int rounds;
     private boolean isLooking;
 
-    /** A key of which something was accepted that may be chosen. */
+    /** A key with an accepted record that may be chosen. */
     static final class Open {
 
         private final long position;
@@ -89,35 +92,37 @@ final class HeardChanges {
         }
     }
 
-    /** @param chosen takes the records that are chosen */
+    /**
+     * @param chosen receives the records that are chosen
+     */
     HeardChanges(RegisterClient registers, BiConsumer<Key, Summary> chosen) {
         this.table = registers.gateway().table();
         this.registers = registers;
         this.chosen = chosen;
     }
 
-    /** Whether so much is open that no more should be heard for now. */
+    /** Whether the backlog of undecided changes is too large to take more for now. */
     boolean isBusy() {
         return open.size() > BUSY;
     }
 
-    /** The position at which the oldest open change was heard; {@code otherwise} if none is open. */
+    /** The position at which the oldest undecided change was received; {@code otherwise} if there is none. */
     long oldest(long otherwise) {
         return open.isEmpty() ? otherwise : open.firstEntry().getValue().position;
     }
 
-    /** Forgets all. */
+    /** Discards all state. */
     void clear() {
         open.clear();
         latest.clear();
     }
 
-    /** Changes were missed: what nodes said before may be outdated, so it counts for no quorum any more. */
+    /** Changes were missed, so earlier reports may be outdated and no longer count towards a quorum. */
     void doubt() {
         open.values().forEach(each -> each.said.replaceAll((_, said) -> new Said(said.summary(), false)));
     }
 
-    /** A node tells what has changed, while all changes up to a position are known. */
+    /** Processes the changes that a node reports, while all changes up to a position are known. */
     void heard(Id node, KeyChanges changes, long position) {
         Set<SlotEpoch> served = changes.served() == null ? null : Set.copyOf(changes.served());
         for (KeyEntry row : changes.rows()) {
@@ -192,8 +197,8 @@ final class HeardChanges {
     }
 
     /**
-     * Has a quorum accept the newest record of a key again. That decides about everything that was accepted before; and
-     * it will be heard, unless there was nothing to accept.
+     * Has a quorum accept the newest record of a key again. This decides everything that was accepted before, and the
+     * result is reported as a change unless there was nothing to accept.
      */
     private void decide(Key key) {
         Open each = Objects.requireNonNull(open.get(key));

@@ -1,8 +1,8 @@
 package io.kadmos.dht.register.following;
 
 /**
- * Up to where this node has heard all changes, as a clock reading: a client that follows from there misses nothing
- * (protocol.md R22). Set on the event loop, read by any thread.
+ * The HLC timestamp up to which this node has received all changes. A client that resumes from it misses nothing
+ * (protocol.md R22). Written on the event loop, read by any thread.
  */
 final class Position {
 
@@ -12,7 +12,7 @@ final class Position {
         return reading;
     }
 
-    /** It never falls. */
+    /** Advances the position, which never decreases. */
     void rise(long to) {
         reading = Math.max(reading, to);
     }

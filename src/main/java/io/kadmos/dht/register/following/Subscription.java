@@ -13,8 +13,8 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * One follower of this node, what it follows, and from where it can go on. Event loop only, but for the methods of
- * {@link Following}.
+ * One subscriber of this node, with its watched keys and its resume position. Event loop only, except for the methods
+ * of {@link Following}.
  */
 public final class Subscription implements Following {
 
@@ -22,17 +22,17 @@ public final class Subscription implements Following {
     private volatile long since;
     private final Follower follower;
     private final EventLoop loop;
-    /** Where all followers are that have caught up; null until this one has. */
+    /** The common position of all subscribers that have caught up; null until this one has. */
     private volatile @Nullable Position common;
     private Runnable leave = () -> {};
     private boolean isLive;
     private boolean isOver;
-    /** Something was not told, because the follower was not ready for it. */
+    /** Whether a change was skipped because the subscriber was not ready. */
     private boolean isBehind;
-    /** Keys whose changes were told live while a page of earlier changes is on its way. */
+    /** Keys whose changes were delivered live while a page of earlier changes is in flight. */
     private final Set<Key> overtaken = new HashSet<>(0);
 
-    /** A follower that wants to hear the changes of some keys since a position, or from now on. */
+    /** A subscription to the changes of some keys since a position, or from now on. */
     public Subscription(Followed keys, long since, Follower follower, EventLoop loop) {
         this.keys = keys;
         this.since = since;
@@ -51,7 +51,7 @@ public final class Subscription implements Following {
         loop.execute(this::leave);
     }
 
-    /** Tells the follower that nothing more comes. */
+    /** Notifies the subscriber that the subscription has ended. */
     public void end(End why) {
         if (!isOver) {
             leave();
@@ -66,7 +66,7 @@ public final class Subscription implements Following {
         }
     }
 
-    /** Sets what to run when the follower leaves. */
+    /** Sets the task to run when the subscriber leaves. */
     void onLeaving(Runnable task) {
         leave = task;
     }
@@ -83,7 +83,7 @@ public final class Subscription implements Following {
         return isOver;
     }
 
-    /** From here on every change is told. */
+    /** From now on, every change is delivered. */
     void live() {
         if (!isOver) {
             isLive = true;
@@ -91,15 +91,15 @@ public final class Subscription implements Following {
         }
     }
 
-    /** All changes before are told, too: from here on this follower is where the others are. */
+    /** All earlier changes have been delivered too, so this subscriber is at the common position. */
     void caughtUp(Position reached) {
         common = reached;
         overtaken.clear();
     }
 
     /**
-     * Tells a change that happened just now. Returns false if the follower was where the others are, and falls behind
-     * with this change.
+     * Delivers a live change. Returns false if the subscriber was at the common position and falls behind with this
+     * change.
      */
     boolean tell(KeyChange change) {
         if (!isLive || isOver || isBehind) {
@@ -119,17 +119,17 @@ public final class Subscription implements Following {
         return true;
     }
 
-    /** Whether the follower takes a page of earlier changes. */
+    /** Whether the subscriber can take a page of earlier changes. */
     boolean isReady() {
         return follower.isReady();
     }
 
-    /** From here on changes are told live again, if the follower is ready. */
+    /** Resumes live delivery, if the subscriber is ready. */
     void catchUpBegins() {
         isBehind = false;
     }
 
-    /** All changes until a reading are told. Returns whether a later one is not, and has to be caught up with. */
+    /** All changes up to a timestamp are delivered. Returns whether a later one was skipped and needs a catch-up. */
     boolean isStillBehind(long reached) {
         if (isBehind) {
             since = Math.max(since, reached);
@@ -137,12 +137,12 @@ public final class Subscription implements Following {
         return isBehind;
     }
 
-    /** A page of earlier changes is asked for. */
+    /** A page of earlier changes has been requested. */
     void pageBegins() {
         overtaken.clear();
     }
 
-    /** Tells a change of a page, unless a later one of the same key was told since the page began. */
+    /** Delivers a change from a page, unless a later change of the same key was delivered since the page began. */
     void tellEarlier(KeyChange change) {
         if (!isOver && !overtaken.contains(change.key())) {
             follower.changed(change.at(position()));

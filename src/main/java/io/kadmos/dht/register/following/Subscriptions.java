@@ -13,7 +13,7 @@ import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.register.Followed;
 
-/** All followers of this node, found by the keys that they follow. Event loop only. */
+/** All subscribers of this node, indexed by the keys that they watch. Event loop only. */
 final class Subscriptions {
 
     private final Map<Key, Set<Subscription>> ofOneKey = new HashMap<>();
@@ -43,7 +43,7 @@ final class Subscriptions {
         return count;
     }
 
-    /** Who follows a key. */
+    /** The subscribers that watch a key. */
     List<Subscription> of(Key key) {
         List<Subscription> found = new ArrayList<>(ofOneKey.getOrDefault(key, Set.of()));
         if (!ofRanges.isEmpty()) {
@@ -64,7 +64,7 @@ final class Subscriptions {
         return all;
     }
 
-    /** Prefixes that cover whatever is followed. */
+    /** Prefixes that cover all watched keys. */
     KeyPrefixes prefixes() {
         List<Bytes> wanted = new ArrayList<>(ofOneKey.size());
         ofOneKey.keySet().forEach(key -> wanted.add(Bytes.wrap(key.utf8())));

@@ -1,6 +1,7 @@
 /**
- * The side that follows keys for clients: hears from all members what they have accepted, and tells what is chosen
- * (protocol.md R22). Event loop only, unless a class says otherwise.
+ * Watches keys for clients (protocol.md R22). {@code Feeds} polls all members for the records that they have accepted,
+ * {@code HeardChanges} determines which are chosen, {@code Followers} delivers them to subscribers, and
+ * {@code CatchUps} fills gaps. Event loop only, unless a class states otherwise.
  */
 @NullMarked
 package io.kadmos.dht.register.following;

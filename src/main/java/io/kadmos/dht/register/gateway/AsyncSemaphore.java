@@ -6,13 +6,13 @@ import java.util.Queue;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Bounds how many operations do something at a time. The others wait in a line, first come, first served, until their
- * deadlines. Above all this bounds the memory for values that are on their way to a gateway: a permit then stands for
- * the largest value, and there are as many as the memory holds. Event loop only.
+ * Limits the number of concurrent operations. Further operations wait in a FIFO queue until their deadlines. Its main
+ * use is to limit the memory for values in flight to a gateway: each permit then represents a value of the maximum
+ * size, and there are as many permits as fit in memory. Event loop only.
  */
 final class AsyncSemaphore {
 
-    /** The bound of the line; a waiting operation holds no value. */
+    /** Maximum queue length. A waiting operation holds no value. */
     static final int MAX_WAITING = 4_096;
 
     private final int most;
@@ -20,12 +20,12 @@ final class AsyncSemaphore {
     private int taken;
     private boolean isAdmitting;
 
-    /** So many permits, at least one. */
+    /** Creates the given number of permits, at least one. */
     AsyncSemaphore(int most) {
         this.most = Math.max(1, most);
     }
 
-    /** An operation that waits in the line. Its timer takes it out of the line at its deadline. */
+    /** A queued operation. Its timer removes it from the queue at its deadline. */
     private static final class Waiting {
 
         private final Runnable task;
@@ -37,8 +37,8 @@ final class AsyncSemaphore {
     }
 
     /**
-     * Acquires a permit and runs a task, at once or when a permit is free. If the line is full, or the deadline passes
-     * before, {@code refused} runs instead, and no permit is taken.
+     * Acquires a permit and runs a task, immediately or when a permit is free. If the queue is full or the deadline
+     * passes first, {@code refused} runs instead, and no permit is taken.
      */
     void acquire(Deadline deadline, Runnable task, Runnable refused) {
         if (taken < most && line.isEmpty()) {
@@ -53,13 +53,13 @@ final class AsyncSemaphore {
                 refused.run();
             });
             line.add(waiting);
-            admit(); // a task that threw has left the line standing
+            admit(); // a task that threw has left the queue stalled
         }
     }
 
     /**
-     * Acquires a permit that may turn out needless, unless more than half would be taken then: the rest is for those
-     * who know that they need one. Returns whether it did.
+     * Acquires a permit speculatively, unless more than half of the permits would then be taken. The rest is reserved
+     * for operations that are sure to need one. Returns whether a permit was acquired.
      */
     boolean tryAcquireSpare() {
         if (taken >= most / 2 || !line.isEmpty()) {
@@ -70,8 +70,8 @@ final class AsyncSemaphore {
     }
 
     /**
-     * Gives a permit back; the next in line takes it at once. Thousands in a row may end as soon as they begin, so they
-     * run in a loop, and not each on the stack of the one before.
+     * Releases a permit, which the next queued operation takes immediately. Thousands of operations in a row may finish
+     * as soon as they start, so they run in a loop instead of recursively.
      */
     void release() {
         taken--;

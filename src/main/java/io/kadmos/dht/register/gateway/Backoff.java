@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The waiting times of an operation that needs more than one round: between two rounds, so that rival gateways do not
- * outbid each other again, and within a round, for late answers. Event loop only.
+ * The delays of an operation that needs more than one round: between rounds, so that competing gateways do not preempt
+ * each other again, and within a round, for late responses. Event loop only.
  */
 final class Backoff {
 
@@ -25,9 +25,9 @@ final class Backoff {
     }
 
     /**
-     * The pause before the next round: 5 to 40 ms at first. The upper end doubles each time, up to 320 ms. The whole
-     * pause is random, because rivals that pause equally long collide again. It is never longer than the time that is
-     * left, so the operation ends at its deadline.
+     * The delay before the next round: 5 to 40 ms at first. The upper limit doubles each time, up to 320 ms. The whole
+     * delay is random, because competing proposers with equal delays collide again. It never exceeds the remaining
+     * time, so the operation ends at its deadline.
      */
     Duration next(Duration left) {
         int most = Math.min(MAX_MILLIS << Math.min(retries, MAX_DOUBLINGS), CAP_MILLIS);
@@ -36,8 +36,8 @@ final class Backoff {
     }
 
     /**
-     * The pause before a round that has to come before others write much: shorter than 1 ms at first, and up to 1 ms
-     * longer each time, up to 8 ms.
+     * The delay before a round that must run before many other writes happen: under 1 ms at first, with a limit that
+     * grows by 1 ms each time, up to 8 ms.
      */
     Duration brief(Duration left) {
         briefOnes = Math.min(briefOnes + 1, MAX_BRIEF_MILLIS);
@@ -45,9 +45,9 @@ final class Backoff {
     }
 
     /**
-     * How long a round waits for the other members after a member refused: the usual time of an answer at first, and
-     * twice as long after each retry. It is never longer than half of the time that is left, so that the next round can
-     * ask the member again.
+     * How long a round waits for the other members after one has rejected the request: the usual response time at
+     * first, doubled after each retry. It never exceeds half of the remaining time, so that the next round can ask that
+     * member again.
      */
     Duration patience(Duration usual, Duration left) {
         return atMost(left.dividedBy(2), usual.multipliedBy(1L << Math.min(retries, MAX_PATIENCE_DOUBLINGS)));

@@ -7,13 +7,12 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * Finds out whether a slot has another configuration by now, while a round waits for members whose answers are overdue.
- * These members may be gone for good. Each look-up costs other nodes a question, so the gateway looks every 250 ms
- * only. Event loop only.
+ * Polls for a newer configuration of a slot while a round waits for overdue responses, because those members may be
+ * permanently gone. Each lookup sends requests to other nodes, so the gateway polls only every 250 ms. Event loop only.
  */
 final class ConfigurationPoller {
 
-    /** About as long as a node waits for an answer of a node whose round trip it does not know. */
+    /** About as long as a node waits for a response from a peer whose round-trip time is unknown. */
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
     private final GatewayContext gateway;
@@ -28,7 +27,7 @@ final class ConfigurationPoller {
         this.moved = moved;
     }
 
-    /** Looks after the interval, and again after each further one, until the slot has moved or the round has ended. */
+    /** Polls once per interval, starting after the first, until the slot has moved or the round has ended. */
     void look() {
         timer = gateway.loop().schedule(INTERVAL, () -> {
             boolean hasMoved = gateway.table().configuration(where.slot())
@@ -42,7 +41,7 @@ final class ConfigurationPoller {
         });
     }
 
-    /** Stops looking, because the round has ended. */
+    /** Stops polling because the round has ended. */
     void cancel() {
         if (timer != null) {
             timer.cancel();

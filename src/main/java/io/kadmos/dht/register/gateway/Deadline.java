@@ -8,12 +8,12 @@ import io.kadmos.dht.call.RequestTrace;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * The deadline of an operation that is under way, on the clock of uptime, which never steps, and the trace that its
- * questions carry. Event loop only.
+ * The deadline of an operation in progress, on the monotonic clock, and the trace context that its requests carry.
+ * Event loop only.
  */
 record Deadline(EventLoop loop, Duration at, @Nullable RequestTrace trace) {
 
-    /** The deadline of a call that the gateway takes now. */
+    /** The deadline of a call that the gateway receives now. */
     static Deadline of(Call call, EventLoop loop) {
         return new Deadline(loop, loop.uptime().plus(call.timeout()), call.trace());
     }
@@ -24,17 +24,17 @@ record Deadline(EventLoop loop, Duration at, @Nullable RequestTrace trace) {
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    /** One of so many equal parts of the time that is left. */
+    /** The remaining time divided into equal parts. */
     Duration share(int parts) {
         return Duration.ofNanos(remaining().toNanos() / parts);
     }
 
-    /** The call for a question that may take all of the time that is left. */
+    /** The call for a request that may take all of the remaining time. */
     Call call() {
         return new Call(remaining(), trace);
     }
 
-    /** The call for a question that may take a share of the time that is left. */
+    /** The call for a request that may take a share of the remaining time. */
     Call call(Duration share) {
         return new Call(share, trace);
     }

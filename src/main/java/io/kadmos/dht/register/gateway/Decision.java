@@ -21,24 +21,18 @@ sealed interface Decision {
     /** The quorum agrees that the key is absent, so there is nothing to accept. */
     record Answer(Result result) implements Decision {}
 
-    /**
-     * A quorum has to accept the record again, but the promises left its body out: run another round that asks for
-     * it.
-     */
+    /** A quorum must accept the record again, but the promises omitted its body: run a round that requests it. */
     record NeedsBody() implements Decision {}
 
-    /** A disk is above its high-water mark, and the mutation would set a value. */
+    /** A disk is above its high watermark, and the mutation would set a value. */
     record Full() implements Decision {}
 
-    /**
-     * An earlier round may have applied the mutation, and the newest record can have forgotten it. Never apply it
-     * again.
-     */
+    /** An earlier round may have applied the mutation, and the history may have dropped it. Never apply it again. */
     record Untraceable() implements Decision {}
 
-    /** The newest record may have forgotten the mutation: find its receipt, then decide again. */
+    /** The history may have dropped the mutation: read its idempotency record, then decide again. */
     record FindReceipt(OpId op) implements Decision {}
 
-    /** The mutation would make the record forget this write: write a receipt of it, then decide again. */
+    /** The mutation would drop this write from the history: store its idempotency record, then decide again. */
     record WriteReceipt(AppliedOp applied) implements Decision {}
 }

@@ -13,21 +13,20 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
 
 /**
- * What the operations of a gateway share. Event loop only.
+ * The dependencies that the operations of a gateway share. Event loop only.
  *
- * @param locator looks for the present members of a slot when the members of the known configuration do not answer
+ * @param locator looks up the current members of a slot when those of the known configuration do not respond
  * @param members how the gateway reaches members
- * @param rounds follows the rounds of all operations
- * @param proposer a random number that this process drew at its start, part of its ballots and versions; see
- *     protocol.md R1
- * @param permits what operations acquire before they ask for values of any size
+ * @param rounds observes the rounds of all operations
+ * @param proposer a random number generated at process start, part of its ballots and versions (protocol.md R1)
+ * @param permits acquired by operations before they request values of any size
  * @param time the time by which this node decides what has expired
  */
 public record GatewayContext(SlotTable table, Consumer<Slot> locator, PreferredMembers members, HybridClock clock,
         EventLoop loop, RandomGenerator random, RoundTrace rounds, long proposer, AsyncSemaphore permits,
         Supplier<TrustedTime> time, Consumer<NodeEvent> events) {
 
-    /** The same gateway for an operation whose rounds another trace follows. */
+    /** The same context with a different observer of rounds. */
     GatewayContext tracedBy(RoundTrace trace) {
         return new GatewayContext(table, locator, members, clock, loop, random, trace, proposer, permits, time,
                 events);
@@ -38,14 +37,14 @@ public record GatewayContext(SlotTable table, Consumer<Slot> locator, PreferredM
         return time.get();
     }
 
-    /** The version of a write that this node takes now. */
+    /** The version for a write that this node receives now. */
     Version version() {
         return trustedTime().instant().isPresent()
                 ? new Version(tick(), proposer())
                 : Version.undated(tick(), proposer());
     }
 
-    /** A reading of the clock, which gives each reading once (protocol.md R1). */
+    /** A new HLC timestamp. The clock never returns the same timestamp twice (protocol.md R1). */
     long tick() {
         return clock.tick(loop.wallTime());
     }

@@ -13,15 +13,16 @@ import io.kadmos.dht.register.gateway.Operation.Result;
 import io.kadmos.dht.register.gateway.ProposalRun.Ending;
 
 /**
- * Receipts of keyed writes that a record is about to forget (protocol.md R19). A receipt is a register of its own, in
- * the slot of the key: a tombstone whose lineage remembers that one write. Like any tombstone it is kept for
- * {@code forget-after} at least (protocol.md G1). Event loop only.
+ * Reads and writes idempotency records, which remember idempotent writes that are about to drop out of a key's write
+ * history (protocol.md R19). An idempotency record is a separate register in the key's slot: a tombstone whose history
+ * contains that one write. Like any tombstone, it is kept for at least {@code forget-after} (protocol.md G1). Event
+ * loop only.
  */
 final class IdempotencyRecords {
 
     /**
-     * For how long a write is young: its retries are recognised for 10 minutes at least, and the version tells when a
-     * gateway took it, not when it was applied.
+     * The deduplication window, with a margin: retries must be recognised for at least 10 minutes, and a version shows
+     * when a gateway received the write, not when it was applied.
      */
     private static final Duration YOUTH = Duration.ofMinutes(15);
 
@@ -29,29 +30,29 @@ final class IdempotencyRecords {
     private final Key key;
     private final Deadline deadline;
 
-    /** The receipts of writes of a key. */
+    /** The idempotency records of one key. */
     IdempotencyRecords(GatewayContext gateway, Key key, Deadline deadline) {
         this.gateway = gateway;
         this.key = key;
         this.deadline = deadline;
     }
 
-    /** How a question about a receipt ended. */
+    /** The result of reading or writing an idempotency record. */
     sealed interface Answer {
 
-        /** A quorum holds this; whether it is a receipt, its lineage tells. */
+        /** A quorum holds this value. Its write history shows whether it is an idempotency record. */
         record Known(ReplicaValue held) implements Answer {}
 
-        /** There is no answer. */
+        /** The operation failed. */
         record Missing(NotApplied.Reason reason) implements Answer {}
     }
 
-    /** Whether a retry of a write may still come. Where the time of the write or the present one is unknown, it may. */
+    /** Whether a retry of the write may still arrive. True if the time of the write or the current time is unknown. */
     static boolean isYoung(AppliedOp applied, TrustedTime now) {
         return !applied.version().isDated() || !now.isPast(applied.version().time(), YOUTH);
     }
 
-    /** Reads the receipt of a write, as a quorum holds it. */
+    /** Reads the idempotency record of a write from a quorum. */
     void find(OpId op, Consumer<Answer> done) {
         Key receipt = receipt(op);
         new ReadRun(gateway, receipt, deadline, () -> {}, ending -> {
@@ -63,12 +64,12 @@ final class IdempotencyRecords {
         }).start();
     }
 
-    /** Writes the receipt of a write, unless there is one. */
+    /** Stores the idempotency record of a write, unless it exists. */
     void write(AppliedOp applied, Consumer<Answer> done) {
         run(receipt(applied.op()), new IdempotencyRecordWrite(applied), done);
     }
 
-    /** The key of a receipt: in the slot of the key, whose members are there for both. */
+    /** The key of an idempotency record. It is in the same slot as the client's key, so both have the same members. */
     private Key receipt(OpId op) {
         Slot slot = gateway.table().slotOf(key);
         return Key.receipt(op.hex(), id -> gateway.table().space().slotOf(id).equals(slot));

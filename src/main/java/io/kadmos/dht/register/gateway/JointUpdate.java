@@ -22,17 +22,17 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
 /**
- * Small updates of one key that came to this gateway while an earlier write of the key was under way. One round makes
- * them all, one after the other, and each gets the answer that it would have got alone: its own value, version and
- * fence (protocol.md R20). Others may join until the first round has looked at the value. Event loop only.
+ * A batch of small updates of one key that reached this gateway while an earlier write of the key was in progress. One
+ * round applies them all in order, and each gets the response that it would have got alone: its own value, version and
+ * fencing token (protocol.md R20). More updates may join until the first round has read the value. Event loop only.
  */
 final class JointUpdate implements Function {
 
     static final int MAX_UPDATES = 64;
-    /** All have the deadline of the first one. An update that would lose more time by joining is made alone. */
+    /** The batch has the deadline of its first update. An update that would lose more time than this runs alone. */
     private static final Duration MOST_GIVEN_UP = Duration.ofSeconds(1);
 
-    /** On the clock of uptime. */
+    /** On the monotonic clock. */
     private final Duration deadline;
     private final List<Part> parts = new ArrayList<>(1);
     private boolean isClosed;
@@ -43,9 +43,9 @@ final class JointUpdate implements Function {
     }
 
     /**
-     * One of the updates.
+     * One update of the batch.
      *
-     * @param version what the client is told if a later update of them replaced the value: no other value has it
+     * @param version a unique version, returned to the client if a later update of the batch replaced the value
      */
     record Part(Mutation mutation, Version version, Consumer<WriteOutcome> done) {
 
@@ -54,19 +54,19 @@ final class JointUpdate implements Function {
         }
     }
 
-    /** Whether a write may be made together with others: it has no condition, no end and is never tried again. */
+    /** Whether a write may be batched: it has no condition and no TTL, and is never retried. */
     static boolean suits(Mutation mutation) {
         return mutation.effect() instanceof Effect.Update update && update.function().isSmall()
                 && update.timeToLive() == null && update.keepsExpiry() && !mutation.op().isKeyed()
                 && mutation.conditions().equals(Conditions.NONE);
     }
 
-    /** The write that stands for all of them. */
+    /** The write that represents the whole batch. */
     Mutation mutation() {
         return new Mutation(parts.getFirst().mutation.op(), Conditions.NONE, new Effect.Update(this, null));
     }
 
-    /** Takes one more update; false if it is too late for that, or would be for the update. */
+    /** Adds an update. Returns false if the batch is closed or full, or its deadline does not suit the update. */
     boolean join(Part part, Duration itsDeadline) {
         Duration givenUp = itsDeadline.minus(deadline);
         return !isClosed && parts.size() < MAX_UPDATES && !givenUp.isNegative()
@@ -86,7 +86,7 @@ final class JointUpdate implements Function {
         return true;
     }
 
-    /** What each of them makes of the value that those before it left. */
+    /** The result of each update, applied to the value that its predecessors produced. */
     private List<Next> inTurn(@Nullable Body base) {
         List<Next> steps = new ArrayList<>(parts.size());
         Body value = base;
@@ -102,7 +102,7 @@ final class JointUpdate implements Function {
         return steps.stream().filter(Next.Value.class::isInstance).map(next -> ((Next.Value) next).body()).toList();
     }
 
-    /** Tells each client the outcome of its update, given that of all. */
+    /** Reports each update's outcome to its client, given the outcome of the batch. */
     void end(WriteOutcome all, Write operation) {
         if (parts.size() == 1) {
             parts.getFirst().done.accept(all);
@@ -120,7 +120,7 @@ final class JointUpdate implements Function {
         parts.forEach(part -> part.done.accept(new OutcomeUnknown(part.version, part.mutation.op())));
     }
 
-    /** Makes the updates once more, of the value that the chosen round made them of, to see what each of them did. */
+    /** Replays the updates on the base value of the chosen round, to obtain the result of each. */
     private void tellEach(@Nullable Written all, @Nullable Body base, Write operation) {
         List<Next> steps = inTurn(base);
         int count = made(steps).size();
@@ -135,7 +135,7 @@ final class JointUpdate implements Function {
         }
     }
 
-    /** What one of so many updates did, given what all of them did. */
+    /** The outcome of one update, derived from the outcome of the batch. */
     private static Written written(Written all, Part part, Body made, int number, int count, long fenceStep) {
         Applied applied = all.applied();
         long fence = applied.fence().orElseThrow() - (count - number) * fenceStep;

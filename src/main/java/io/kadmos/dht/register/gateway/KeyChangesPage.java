@@ -7,9 +7,9 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.register.KeyChange;
 
 /**
- * What has become of keys at the beginning of a range. Immutable.
+ * The current states of the changed keys at the start of a range. Immutable.
  *
- * @param changes in the order of keys, without a position
+ * @param changes in key order, without a position
  * @param left the rest of the range; null if there is none
  */
 public record KeyChangesPage(List<KeyChange> changes, @Nullable KeyRange left) {

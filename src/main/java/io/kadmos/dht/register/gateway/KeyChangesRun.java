@@ -17,12 +17,12 @@ import io.kadmos.dht.register.gateway.RangeResponses.Candidate;
 import io.kadmos.dht.register.gateway.RangeResponses.Merged;
 
 /**
- * Finds what has become of the keys at the beginning of a range that changed since a clock reading: a listing that has
- * deleted keys, too (protocol.md R21, R22). It calls its listener once. Event loop only.
+ * Finds the current states of the keys at the start of a range that changed since an HLC timestamp: a listing that
+ * includes deleted keys (protocol.md R21, R22). It calls its listener once. Event loop only.
  */
 final class KeyChangesRun {
 
-    /** So many keys of the range are looked at, changed or not. */
+    /** Number of keys examined per page, changed or not. */
     private static final int PAGE = Follower.PAGE;
 
     private final RangeContext context;
@@ -67,7 +67,7 @@ final class KeyChangesRun {
         done.accept(Optional.of(new KeyChangesPage(changes, left == null || left.isEmpty() ? null : left)));
     }
 
-    /** Whether the key has no value because its time was over. A value that is gone when it is read had expired. */
+    /** Whether the key has no value because it expired. A listed value that is gone when it is read has expired. */
     private static boolean isExpired(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Value _ -> true;

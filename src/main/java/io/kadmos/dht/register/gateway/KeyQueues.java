@@ -16,29 +16,29 @@ import io.kadmos.dht.register.gateway.ProposalRun.Seen;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Runs one proposal of this gateway per key at a time, so that the gateway does not outbid itself. The other proposals
- * of the key wait in a line, first come, first served. A line has a bound, and each proposal leaves it at its own
- * deadline, or when another one has shown that its condition does not hold (protocol.md R10). Event loop only.
+ * Runs at most one proposal per key at a time, so that the gateway does not preempt itself. Other proposals for the key
+ * wait in a FIFO queue of limited length. A proposal leaves the queue early at its deadline, or when another proposal
+ * has shown that its condition does not hold (protocol.md R10). Event loop only.
  */
 final class KeyQueues {
 
-    /** The bound of a line: about as many proposals as one key completes within the deadline of a request. */
+    /** Maximum queue length: about as many proposals as one key completes within a request deadline. */
     static final int MAX_WAITING = 256;
 
     private final Map<Key, Queue<Waiting>> queues = new HashMap<>();
 
     /**
-     * A proposal that wants its turn.
+     * A proposal that is ready to run.
      *
-     * @param done hears how it ended if it never had its turn
+     * @param done receives the result if the proposal never runs
      */
     record Turn(Operation operation, Runnable task, Consumer<Ending> done) {}
 
-    /** A proposal that waits in a line. Its timer takes it out of the line at its deadline. */
+    /** A queued proposal. Its timer removes it from the queue at its deadline. */
     private static final class Waiting {
 
         private final Turn turn;
-        /** The uptime at which it came. */
+        /** The uptime at which it arrived. */
         private final Duration since;
         private EventLoop.Timer patience = () -> {};
 
@@ -49,8 +49,8 @@ final class KeyQueues {
     }
 
     /**
-     * Runs a proposal at once if the key is idle, else puts it in line. Returns false if the line is full; then it
-     * never runs, and hears nothing. If the deadline passes while it waits, it leaves the line with nothing done.
+     * Runs a proposal immediately if the key is idle, and queues it otherwise. Returns false if the queue is full, in
+     * which case no callback is called. If the deadline passes in the queue, the proposal ends as not applied.
      */
     boolean enter(Key key, Deadline deadline, Turn turn) {
         Queue<Waiting> line = queues.get(key);
@@ -70,7 +70,7 @@ final class KeyQueues {
         return line.add(waiting);
     }
 
-    /** Tells that the running proposal of a key has ended. The next one in line runs at once. */
+    /** Signals that the running proposal of a key has ended. The next queued proposal runs immediately. */
     void leave(Key key, Ending ending) {
         Queue<Waiting> line = queues.get(key);
         if (line != null && ending instanceof Ending.Succeeded success && success.seen() != null) {
@@ -85,10 +85,7 @@ final class KeyQueues {
         }
     }
 
-    /**
-     * Of many that write one key under a condition, one succeeds. The others need no round of their own to hear that
-     * they did not.
-     */
+    /** Of many conditional writes to one key, one succeeds. The others can fail without a round of their own. */
     private static void refuse(Queue<Waiting> line, Seen seen, Ending.Succeeded success) {
         Ending refusal = new Ending.Succeeded(new Result.Failed(seen.version()), success.durable(), success.replicas(),
                 null);
@@ -101,7 +98,9 @@ final class KeyQueues {
         });
     }
 
-    /** Whether a proposal that came at an uptime was there when the key was seen: what it asks is of that moment. */
+    /**
+     * Whether a proposal was already waiting when the key was observed, so that it can be linearized at that moment.
+     */
     private static boolean hasWaited(Duration since, Seen seen) {
         return since.compareTo(seen.since()) < 0;
     }

@@ -14,12 +14,12 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 
 /**
- * Reads the keys about which a listing cannot tell, some at a time, and keeps of each value what the listing tells. It
- * calls its listener once. Event loop only.
+ * Reads the keys that a listing cannot decide, a few at a time, and keeps only the metadata that the listing returns.
+ * It calls its listener once. Event loop only.
  */
 final class KeysToRead {
 
-    /** Enough to share the synchronisations of the disks, few beside the requests of clients. */
+    /** Enough to share disk syncs, but few compared with client requests. */
     private static final int AT_ONCE = 32;
 
     private final RangeContext context;
@@ -28,13 +28,13 @@ final class KeysToRead {
     private final Map<Key, Answer> answers = new HashMap<>();
     private int open;
 
-    /** What a read told about a key. */
+    /** The result of reading a key. */
     sealed interface Answer {
 
         /** The key has a value, or none. */
         record Known(Optional<Found> value) implements Answer {}
 
-        /** There is no answer. */
+        /** The read failed. */
         record Unknown(NotApplied.Reason reason) implements Answer {}
     }
 
@@ -56,7 +56,7 @@ final class KeysToRead {
         }
     }
 
-    /** Each goes on in a turn of its own, since a read may end before its method returns. */
+    /** Each read continues in a new event loop task, since a read may complete before its method returns. */
     private void readNext(Iterator<Key> left) {
         if (left.hasNext()) {
             Key key = left.next();

@@ -7,12 +7,13 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.OpId;
 
 /**
- * What one operation has learned of receipts in its rounds so far (protocol.md R19). Immutable, safe on any thread.
+ * What one operation has learned about idempotency records in its rounds so far (protocol.md R19). Immutable and
+ * thread-safe.
  *
- * @param found the write of this operation, if an earlier try of it has a receipt
- * @param soughtIn the latest round that found no such receipt
- * @param chosen a write that a quorum remembers, and that may have a receipt
- * @param written a write of which a quorum holds the receipt
+ * @param found this operation's write, if an earlier attempt has an idempotency record
+ * @param soughtIn the latest round that found no such record
+ * @param chosen a write that is in a quorum's history, and so may be given an idempotency record
+ * @param written a write whose idempotency record is stored on a quorum
  */
 record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot soughtIn, @Nullable OpId chosen,
         @Nullable OpId written) {
@@ -20,14 +21,14 @@ record KnownIdempotencyRecords(@Nullable AppliedOp found, @Nullable Ballot sough
     static final KnownIdempotencyRecords NONE = new KnownIdempotencyRecords(null, null, null, null);
 
     /**
-     * Whether the round of this ballot has looked for the receipt. Another round has to look again, since others may
-     * have applied the write, and made the record forget it, in between.
+     * Whether the round with this ballot has read the idempotency record. A later round must read it again, since the
+     * write may have been applied and dropped from the history in between.
      */
     boolean isSoughtIn(Ballot ballot) {
         return ballot.equals(soughtIn);
     }
 
-    /** The register of the receipt was read after a quorum had promised this ballot. */
+    /** Records the idempotency record as read after a quorum had promised this ballot. */
     KnownIdempotencyRecords read(OpId op, ReplicaValue held, Ballot ballot) {
         AppliedOp applied = held.header() == null ? null : held.header().history().find(op).orElse(null);
         return new KnownIdempotencyRecords(applied, ballot, chosen, written);

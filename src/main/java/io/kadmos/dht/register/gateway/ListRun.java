@@ -52,7 +52,7 @@ final class ListRun {
         }
     }
 
-    /** One round: one question to a quorum. */
+    /** One round: one request to a quorum. */
     private final class Round {
 
         private final Configuration configuration;
@@ -92,7 +92,7 @@ final class ListRun {
             }
         }
 
-        /** Ends the round, maybe without a silent member: only another round can ask again one that refused. */
+        /** Ends the round, possibly without a silent member: only a new round can retry a member that rejected it. */
         private void end(Step step) {
             fanout.cancel();
             whereabouts.cancel();

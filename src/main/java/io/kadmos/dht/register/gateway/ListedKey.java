@@ -13,30 +13,30 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Summary;
 
 /**
- * What members of a slot list about one key, and whether that is what a read would find (protocol.md R21). Pure.
+ * Compares what the members of a slot list for one key, and determines whether a read would return the same
+ * (protocol.md R21). Pure.
  */
 final class ListedKey {
 
     private ListedKey() {}
 
-    /** What the members' words prove. */
+    /** What the members' responses prove. */
     sealed interface Verdict {
 
         /** The key has this value. */
         record Value(Summary summary) implements Verdict {}
 
-        /** The key has no value; maybe because its time was over. */
+        /** The key has no value, possibly because it expired. */
         record Nothing(boolean isExpired) implements Verdict {}
 
-        /** Only a read can tell. */
+        /** Only a read can decide. */
         record Open() implements Verdict {}
     }
 
     /**
-     * Judges a key.
+     * Evaluates a key.
      *
-     * @param told what each member holds that told it; empty if it holds no row. A member whose row is damaged tells
-     *     nothing
+     * @param told what each responding member holds; empty if it has no row. A member whose row is corrupt is omitted
      */
     static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> told) {
         Ballot floor = Ballot.absentIn(configuration.epoch());
@@ -53,7 +53,7 @@ final class ListedKey {
         return isOfThisEpoch || told.size() < configuration.members().size() ? new Verdict.Open() : unanimous(told);
     }
 
-    /** No member has a record of the present epoch. Where all hold the same value, or none, no quorum finds another. */
+    /** No member has a record of the current epoch. If all hold the same value, or none, every quorum finds that. */
     private static Verdict unanimous(Map<Member, Optional<Summary>> told) {
         Set<Optional<Object>> values = told.values().stream()
                 .map(row -> row.filter(Summary::hasValue).<Object>map(value -> value.header().version()))

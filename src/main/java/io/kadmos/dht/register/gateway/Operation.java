@@ -47,7 +47,7 @@ sealed interface Operation permits IdentityRound, DiscardCorruptRows, Write {
          */
         record Failed(Optional<Version> current) implements Result {}
 
-        /** The mutation is not applied yet, but this write is known to be chosen now: run another round. */
+        /** The mutation is not applied yet, but the given write is now known to be chosen: run another round. */
         record Chosen(OpId op) implements Result {}
     }
 }

@@ -2,7 +2,7 @@ package io.kadmos.dht.register.gateway;
 
 import java.util.function.Consumer;
 
-/** One of {@link AsyncSemaphore}, for one operation, which holds it at most once. Event loop only. */
+/** One operation's claim on an {@link AsyncSemaphore}. The operation holds at most one permit. Event loop only. */
 final class Permit {
 
     private final AsyncSemaphore permits;
@@ -12,7 +12,7 @@ final class Permit {
         this.permits = permits;
     }
 
-    /** Takes it if that keeps no other operation waiting. Returns whether it is held. */
+    /** Acquires the permit if that makes no other operation wait. Returns whether it is held. */
     boolean holdIfSpare() {
         isHeld = isHeld || permits.tryAcquireSpare();
         return isHeld;
@@ -30,7 +30,7 @@ final class Permit {
         }, refused);
     }
 
-    /** Gives it back if it is held. */
+    /** Releases the permit if it is held. */
     void release() {
         if (isHeld) {
             isHeld = false;
@@ -38,7 +38,7 @@ final class Permit {
         }
     }
 
-    /** Tells an ending, then gives it back: the caller takes over a value before another one is asked for. */
+    /** Reports the result, then releases the permit, so the caller owns this value before the next is requested. */
     <E> void end(Consumer<E> done, E ending) {
         try {
             done.accept(ending);

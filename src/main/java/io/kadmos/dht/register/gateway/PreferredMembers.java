@@ -19,12 +19,12 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Rpc;
 
 /**
- * How a gateway reaches the members of a slot at their present addresses, the quickest first. Liveness decides whom
- * the gateway asks first. It never decides who counts (protocol.md C1). Event loop only.
+ * Sends a gateway's requests to the members of a slot at their current addresses, fastest first. Liveness decides which
+ * member is asked first, never whose vote counts (protocol.md C1). Event loop only.
  */
 public final class PreferredMembers {
 
-    /** The share of the time that is left after which an answer is overdue in any case: one in so many. */
+    /** A response is always overdue after the remaining time divided by this number. */
     private static final int PATIENCE_DIVISOR = 4;
 
     private static final int OVERDUE = 2;
@@ -36,9 +36,9 @@ public final class PreferredMembers {
     private final Predicate<Id> suspected;
 
     /**
-     * Reaches members by {@code calls}.
+     * Reaches members through {@code calls}.
      *
-     * @param rpc knows the round trips of other nodes
+     * @param rpc provides the round-trip times of other nodes
      * @param suspected whether a node has been silent
      */
     public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Predicate<Id> suspected) {
@@ -49,8 +49,8 @@ public final class PreferredMembers {
     }
 
     /**
-     * All members: this node, then the others by their expected round trip, then those whose answers are overdue, then
-     * the suspected ones.
+     * All members in order: this node, the others by expected round-trip time, those with overdue responses, and
+     * finally the suspect ones.
      */
     List<Member> quickestFirst(Configuration configuration) {
         List<Member> ranked = new ArrayList<>(configuration.members());
@@ -59,22 +59,22 @@ public final class PreferredMembers {
         return ranked;
     }
 
-    /** Whether the node of a member is likely to answer. */
+    /** Whether a member is likely to respond. */
     public boolean isTrusted(Member member) {
         return rank(member.node()) < SUSPECTED;
     }
 
-    /** Asks a member. The result comes later, never before this method returns. */
+    /** Sends a request to a member. The result is never delivered before this method returns. */
     public void ask(Member member, Request request, Call call, Consumer<CallResult> done) {
         calls.ask(member, request, call, done);
     }
 
-    /** Whether a member has not answered for so long that it may be gone. */
+    /** Whether a member has been silent for so long that it may be gone. */
     boolean isSuspected(Member member) {
         return rank(member.node()) == SUSPECTED;
     }
 
-    /** Whether a member, or this node in its place, refused the question. The same question may succeed later. */
+    /** Whether the member, or this node on its behalf, rejected the request. The same request may succeed later. */
     static boolean isRefusal(CallResult result) {
         return switch (result) {
             case CallResult.Answered(var response, _) -> response instanceof Response.Refusal;
@@ -84,16 +84,16 @@ public final class PreferredMembers {
     }
 
     /**
-     * The time after which the answers of all these members are overdue. It follows from measured round trips, which
-     * may be long where a node had just started. So it is at most a quarter of the time that is left, and the gateway
-     * has time to ask the other members.
+     * The time after which the responses of all these members are overdue. It is derived from measured round trips,
+     * which may be long for a node that had just started. It is therefore capped at a quarter of the remaining time,
+     * which leaves time to ask the other members.
      */
     Duration hedgeDelay(List<Member> asked, Deadline deadline) {
         Duration latest = deadline.share(PATIENCE_DIVISOR);
         return slowest(asked).filter(overdue -> overdue.compareTo(latest) < 0).orElse(latest);
     }
 
-    /** The time after which the answers of all members of a configuration are overdue. */
+    /** The time after which the responses of all members of a configuration are overdue. */
     public Duration hedgeDelay(Configuration configuration) {
         return slowest(configuration.members()).orElseThrow();
     }

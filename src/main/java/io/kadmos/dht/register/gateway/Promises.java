@@ -8,7 +8,7 @@ import io.kadmos.dht.record.Ballot;
  * The promises of the quorum of a round.
  *
  * @param held what each member of the quorum holds
- * @param full whether the disk of a member of the quorum is above its high-water mark
+ * @param full whether the disk of a member of the quorum is above its high watermark
  */
 record Promises(List<ReplicaValue> held, boolean full) {
 

@@ -19,10 +19,10 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /**
- * The gateway side of CASPaxos (Rystsov 2018): one round of an operation at one ballot. A quorum promises, the
+ * The proposer side of CASPaxos (Rystsov 2018): one round of an operation at one ballot. A quorum promises, the
  * operation is applied to the newest record among the promises, and a quorum accepts (protocol.md R7, C1). Pure: it
- * takes the answers of members and returns what follows. It ignores an answer to PREPARE once a quorum has promised.
- * After the end of a round {@link ProposalRun} gives it no answers. Event loop only.
+ * takes the members' responses and returns the next step. It ignores PREPARE responses once a quorum has promised.
+ * {@link ProposalRun} passes it no responses after the round has ended. Event loop only.
  */
 final class Proposal {
 
@@ -30,12 +30,12 @@ final class Proposal {
     private final Configuration configuration;
     private final Ballot ballot;
     private final List<ReplicaValue> promised = new ArrayList<>();
-    /** The votes of the present phase. */
+    /** The votes of the current phase. */
     private Votes votes;
-    /** Whether a member has refused in the present phase. */
+    /** Whether a member has rejected the request of the current phase. */
     private boolean isRefused;
     private boolean full;
-    /** The highest ballot that a member told with a refusal. */
+    /** The highest ballot that a member returned with a rejection. */
     private @Nullable Ballot outbid;
     /** What the quorum of the first phase promised. */
     private @Nullable Promises promises;
@@ -50,16 +50,16 @@ final class Proposal {
                 : Votes.of(configuration);
     }
 
-    /** Every member is needed whose disk is not given up, and never less than a quorum (protocol.md R18). */
+    /** Requires every member whose disk is not force-removed, and at least a quorum (protocol.md R18). */
     private static Votes ofAllLeft(Predicate<Member> isLost, Configuration configuration) {
         List<Member> left = configuration.members().stream().filter(isLost.negate()).toList();
         return Votes.of(left, Math.max(left.size(), configuration.quorum()));
     }
 
-    /** What follows from the answers so far. */
+    /** The next step, given the responses so far. */
     sealed interface Step {
 
-        /** The round needs more answers. */
+        /** The round needs more responses. */
         record Wait() implements Step {}
 
         /** A quorum has promised: ask every member to accept this record. */
@@ -72,35 +72,32 @@ final class Proposal {
          */
         record Done(Result result, int durable) implements Step {}
 
-        /**
-         * No quorum can come together at this ballot, and the highest ballot that a member promised instead is this
-         * one.
-         */
+        /** The round was preempted: no quorum is possible at this ballot. Holds the highest ballot promised instead. */
         record Outbid(Ballot by) implements Step {}
 
-        /** No quorum can come together, and no member told a higher ballot. */
+        /** No quorum is possible, and no member returned a higher ballot. */
         record NoQuorum() implements Step {}
 
-        /** The gateway must run another round in which members answer with every body. */
+        /** The gateway must run another round in which members return bodies of any size. */
         record NeedsBody() implements Step {}
 
         /** The slot has a newer configuration. */
         record Moved(ConfigurationTransition newer) implements Step {}
 
-        /** The round proposed nothing, because a disk is above its high-water mark. */
+        /** The round proposed nothing, because a disk is above its high watermark. */
         record Full() implements Step {}
 
-        /** The newest record cannot tell whether the mutation was applied (protocol.md R12). */
+        /** The newest record does not show whether the mutation was applied (protocol.md R12). */
         record Untraceable() implements Step {}
 
-        /** Find the receipt of this write, then go on. */
+        /** Read the idempotency record of this write, then continue. */
         record FindReceipt(OpId op) implements Step {}
 
-        /** Write a receipt of this write, then go on. */
+        /** Store an idempotency record for this write, then continue. */
         record WriteReceipt(AppliedOp applied) implements Step {}
     }
 
-    /** Takes a member's answer to PREPARE. */
+    /** Processes a member's response to PREPARE. */
     Step promiseAnswered(Member member, Response response, TrustedTime now) {
         if (promises != null) {
             return new Step.Wait();
@@ -115,7 +112,7 @@ final class Proposal {
         };
     }
 
-    /** A row that is given up tells nothing: as an absent one it would outrank sound records of earlier epochs. */
+    /** A discarded row is ignored: counted as absent, it would outrank intact records of earlier epochs. */
     private Step promised(Member member, List<ReplicaValue> held, TrustedTime now) {
         if (!votes.grant(member)) {
             return new Step.Wait();
@@ -133,7 +130,7 @@ final class Proposal {
         return promises != null && promises.discardValue(ballot.epoch());
     }
 
-    /** Takes a member's answer to ACCEPT. */
+    /** Processes a member's response to ACCEPT. */
     Step acceptAnswered(Member member, Response response) {
         if (proposed == null) {
             return new Step.Wait();
@@ -147,27 +144,27 @@ final class Proposal {
         };
     }
 
-    /** Takes note that a member did not answer the question of the present phase. */
+    /** Records that a member did not respond in the current phase. */
     Step failed(Member member) {
         votes.deny(member);
         return again();
     }
 
-    /** Takes note that a member did not take the question of the present phase, but may take that of another round. */
+    /** Records that a member rejected the request of the current phase, but may serve another round. */
     Step refused(Member member) {
         isRefused |= votes.deny(member);
         return again();
     }
 
     /**
-     * Takes note that the missing answers are late. If a member has refused, the round is lost, because only another
-     * round can ask that member again.
+     * Records that the missing responses are overdue. If a member has rejected the request, the round fails, because
+     * only a new round can ask that member again.
      */
     Step overdue() {
         return isRefused ? lost() : new Step.Wait();
     }
 
-    /** Goes on when the operation has learned about a receipt. The promises still hold, or the members refuse. */
+    /** Continues after an idempotency record was read or stored. If the promises have lapsed, ACCEPT is rejected. */
     Step goOn(TrustedTime now) {
         return propose(Objects.requireNonNull(promises), now);
     }

@@ -34,8 +34,31 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.DiscardedValues;
 
 /**
- * Runs rounds of one operation until one succeeds or the deadline passes. It then tells its ending once, and tells
- * "nothing done" only if no ACCEPT of the mutation was decided on (protocol.md R13). Event loop only.
+ * Runs CASPaxos rounds for one operation until a round succeeds or the deadline passes, and reports the result once.
+ *
+ * <p>
+ * The work is split three ways. The {@link Operation} decides what to propose, and keeps what must be remembered
+ * between rounds. A {@link Proposal} counts the votes of one round and does no I/O. This class sends the requests, runs
+ * the timers and decides when to retry. Each round takes a new ballot and the latest known configuration. PREPARE goes
+ * to the fastest quorum first, and to the other members if needed. ACCEPT goes to all members.
+ *
+ * <p>
+ * What follows an unfinished round depends on the cause:
+ *
+ * <ul>
+ * <li>Preempted by a higher ballot: retry after a short delay, because the replicas queue competing rounds
+ * (protocol.md R23). Large values use exponential backoff instead. A write that has already sent an ACCEPT first reads
+ * the key, since the other proposer may have completed it.
+ * <li>No quorum: look up the slot, which may have moved, and retry with exponential backoff.
+ * <li>Newer configuration: retry immediately with the new members.
+ * <li>Large body needed: acquire a memory permit, and retry with bodies included in the promises.
+ * </ul>
+ *
+ * <p>
+ * The critical invariant concerns failure. Once an ACCEPT carries the mutation, a single replica may hold it, and any
+ * later proposer may complete it, even after this run has ended. So a run that fails reports {@link Ending.NothingDone}
+ * only if no round has decided to send such an ACCEPT, and {@link Ending.Uncertain} otherwise (protocol.md R13). Event
+ * loop only.
  */
 final class ProposalRun {
 
@@ -79,10 +102,10 @@ final class ProposalRun {
     }
 
     /**
-     * What a run that succeeded tells about the key.
+     * What a successful run observed about the key.
      *
-     * @param version what the key held at some moment of the run; empty for no value
-     * @param since this uptime lies before that moment
+     * @param version the key's version at some moment of the run; empty for no value
+     * @param since an uptime before that moment
      */
     record Seen(Optional<Version> version, Duration since) {}
 
@@ -121,10 +144,10 @@ final class ProposalRun {
     }
 
     /**
-     * Another gateway writes the key. This run gets in line behind it, at the members (protocol.md R23). Before that it
-     * finds out whether others have taken its write over, or have left it behind; later, the record may not tell any
-     * more (protocol.md R12). Rounds with a large value take longer than members keep a turn for them, so they leave
-     * each other more and more time.
+     * Handles preemption by another gateway. The next round queues after that gateway at the members (protocol.md R23).
+     * First, this run checks whether another proposer has completed or superseded its write, because later the history
+     * may no longer show that (protocol.md R12). Rounds with a large value take longer than members reserve for a turn,
+     * so they back off exponentially.
      */
     private void outbid(Configuration configuration, boolean isLarge) {
         Runnable next = isLarge ? this::again : this::soon;
@@ -156,7 +179,7 @@ final class ProposalRun {
         end(operation.isSent() ? new Ending.Uncertain() : new Ending.NothingDone(reason));
     }
 
-    /** One round: a proposal and the questions to members that it needs. */
+    /** One round: a proposal and its requests to the members. */
     private final class Round {
 
         private final SlotEpoch where;
@@ -168,9 +191,9 @@ final class ProposalRun {
         private final ConfigurationPoller whereabouts;
         private @Nullable Timer patience;
         private @Nullable Seen seen;
-        /** Whether the answers or questions of the present phase may carry a large value. */
+        /** Whether the requests or responses of the current phase may carry a large value. */
         private boolean isLarge = bodies == Bodies.ALWAYS;
-        /** The watch of the present phase. */
+        /** The observer of the current phase. */
         private RoundTrace.Watch watch;
 
         Round(Slot slot, Configuration configuration) {
@@ -201,7 +224,7 @@ final class ProposalRun {
             waitIfRefused(result);
         }
 
-        /** A busy member is worth another round only if it may be needed: rounds are what makes it busy. */
+        /** A busy member justifies another round only if it may be needed, because more rounds add to its load. */
         private Step unanswered(Member member, CallResult result) {
             boolean isNeeded = members.stream()
                     .anyMatch(other -> !other.equals(member) && gateway.members().isSuspected(other));
@@ -209,8 +232,8 @@ final class ProposalRun {
         }
 
         /**
-         * Takes a step that may apply a function to the bytes of a client. A bug there ends this run before it is
-         * reported: all other writes of the key wait for that end.
+         * Runs a step that may apply a function to client data. If the function throws, the run ends before the
+         * exception propagates, because all other writes of the key wait for this run.
          */
         private Step decide(Supplier<Step> step) {
             try {
@@ -223,8 +246,8 @@ final class ProposalRun {
         }
 
         /**
-         * After a refusal, gives the other members a limited time, since one of them may not answer at all. Each round
-         * gives them more: a large value or a slow disk takes longer than the usual answer.
+         * After a rejection, limits the wait for the other members, since one of them may never respond. The limit
+         * grows with each round, because a large value or a slow disk takes longer than a usual response.
          */
         private void waitIfRefused(CallResult result) {
             if (current == this && patience == null && PreferredMembers.isRefusal(result)) {
@@ -251,7 +274,7 @@ final class ProposalRun {
             isLarge = !Bodies.IF_SMALL.carries(record.body().value().length());
             ReplicaValue wanted = new ReplicaValue(record.header(), null);
             TrustedTime now = gateway.trustedTime();
-            // That a value has ended is told when its tombstone is accepted (protocol.md G5).
+            // An expiry is reported only after its tombstone is accepted (protocol.md G5).
             seen = wanted.isExpiredAt(now) ? null : new Seen(wanted.version(now), gateway.loop().uptime());
             Accept question = new Accept(where, key, record);
             new Gather<CallResult>(configuration.members(),
@@ -324,7 +347,7 @@ final class ProposalRun {
             return new IdempotencyRecords(gateway, key, deadline);
         }
 
-        /** Goes on at the same ballot when a receipt is known; without it, the mutation is not applied. */
+        /** Continues at the same ballot once the idempotency record is read or stored, and aborts if that failed. */
         private void goOn(IdempotencyRecords.Answer answer,
                 BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
             switch (answer) {

@@ -19,9 +19,9 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.KeyPage;
 
 /**
- * The union of the keys that a quorum of members lists. An acknowledged write is durable on a quorum, and every other
- * quorum shares a member with it, which lists the key (protocol.md R17). Pure: it takes the answers of members and
- * returns what follows. Event loop only.
+ * The union of the keys that a quorum of members lists. An acknowledged write is durable on a quorum, and any two
+ * quorums share a member, so the key is listed (protocol.md R17). Pure: it takes the members' responses and returns the
+ * next step. Event loop only.
  */
 final class QuorumListing {
 
@@ -36,16 +36,16 @@ final class QuorumListing {
         this.votes = Votes.of(configuration);
     }
 
-    /** What follows from the answers so far. */
+    /** The next step, given the responses so far. */
     sealed interface Step {
 
-        /** The listing needs more answers. */
+        /** The listing needs more responses. */
         record Wait() implements Step {}
 
         /** A quorum has listed its rows. */
         record Complete(KeyPage page) implements Step {}
 
-        /** No quorum can answer any more. */
+        /** A quorum is no longer possible. */
         record Impossible() implements Step {}
 
         /** The slot has a newer configuration. */
@@ -98,8 +98,8 @@ final class QuorumListing {
     }
 
     /**
-     * The union, cut at the first key behind which a member has more. A member with more rows has listed all of its
-     * rows up to its last listed key, so behind that key the union may lack keys.
+     * The union, truncated at the first key after which some member has more rows. That member has listed its rows only
+     * up to that key, so the union may be incomplete after it.
      */
     private KeyPage union() {
         TreeSet<Key> keys = new TreeSet<>(Key.BY_ID);

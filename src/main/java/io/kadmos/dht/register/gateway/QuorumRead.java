@@ -13,9 +13,9 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 
 /**
- * The one round trip of a read: whether a quorum holds the same. If a quorum holds the greatest accepted ballot of the
- * present epoch, or nothing, that is the answer. In every other case an identity round has to decide (protocol.md R8,
- * R9). Pure: it takes the answers of members and returns what follows. Event loop only.
+ * The single round trip of a read, which checks whether a quorum agrees. If a quorum holds the highest accepted ballot
+ * of the current epoch, or holds nothing, that is the result. Otherwise an identity round must decide (protocol.md R8,
+ * R9). Pure: it takes the members' responses and returns the next step. Event loop only.
  */
 final class QuorumRead {
 
@@ -28,10 +28,10 @@ final class QuorumRead {
         this.answers = Votes.of(configuration);
     }
 
-    /** What follows from the answers so far. */
+    /** The next step, given the responses so far. */
     sealed interface Step {
 
-        /** The read needs more answers. */
+        /** The read needs more responses. */
         record Wait() implements Step {}
 
         /**
@@ -42,7 +42,7 @@ final class QuorumRead {
          */
         record Agreed(ReplicaValue held, Set<Member> holders) implements Step {}
 
-        /** The answers of a quorum do not agree, or no quorum answers. */
+        /** The responses of a quorum differ, or no quorum responds. */
         record Disagreement() implements Step {}
 
         /** The slot has a newer configuration. */
@@ -67,7 +67,7 @@ final class QuorumRead {
         return step();
     }
 
-    /** Whether a quorum has answered, alike or not. */
+    /** Whether a quorum has responded, in agreement or not. */
     boolean hasQuorum() {
         return answers.isWon();
     }
@@ -87,9 +87,9 @@ final class QuorumRead {
     }
 
     /**
-     * The votes for the greatest ballot. A member that holds something else votes against it, and so does a member
-     * whose question failed. A member that has not answered yet has no vote. A ballot of an older epoch gets no vote,
-     * however many members hold it (protocol.md R9).
+     * The votes for the highest ballot. A member that holds something else, or whose request failed, votes against it.
+     * A member that has not responded yet has no vote. A ballot of an older epoch gets no vote, however many members
+     * hold it (protocol.md R9).
      */
     private Votes alike(Ballot greatest) {
         return answers.narrowed(member -> greatest.epoch() == configuration.epoch() && holds(member, greatest));

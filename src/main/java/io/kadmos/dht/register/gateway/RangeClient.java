@@ -13,12 +13,12 @@ import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.RegisterSettings;
 
 /**
- * Lists keys in their order for clients, whichever slots they lie in (protocol.md R21). Few listings run at once, since
- * each holds the answers of all nodes; some more wait until their deadlines. Event loop only.
+ * Lists keys in order for clients, across all slots (protocol.md R21). Only a few listings run at once, since each
+ * holds the responses of all nodes; a limited number wait until their deadlines. Event loop only.
  */
 public final class RangeClient {
 
-    /** The answers to a listing take some mebibytes of memory at most. */
+    /** The responses for one listing take at most a few MiB of memory. */
     private static final int VALUES_OF_A_LISTING = 4;
 
     private final RangeContext context;
@@ -32,8 +32,8 @@ public final class RangeClient {
     }
 
     /**
-     * Tells what has become of keys of a range that changed since a clock reading, and maybe of some others: the
-     * beginning of the range. Empty if no majority tells that in time.
+     * Returns the states of the first keys of a range that changed since an HLC timestamp, and possibly of some other
+     * keys. Empty if no majority responds in time.
      */
     public void changes(KeyRange range, long since, Call call, Consumer<Optional<KeyChangesPage>> done) {
         Deadline deadline = Deadline.of(call, context.gateway().loop());
@@ -43,7 +43,7 @@ public final class RangeClient {
         }).start(), () -> done.accept(Optional.empty()));
     }
 
-    /** Lists the beginning of some ranges, at most so many keys and folders. */
+    /** Lists the first keys and folders of some ranges, up to a limit. */
     public void list(KeyRanges ranges, int limit, Call call, Consumer<RangeOutcome> done) {
         if (context.gateway().table().roster().duties().isEmpty()) {
             done.accept(new NotApplied(Reason.NO_CONFIGURATION));

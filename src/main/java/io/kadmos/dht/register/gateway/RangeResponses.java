@@ -30,19 +30,19 @@ import io.kadmos.dht.slot.Roster.Duty;
 import io.kadmos.dht.slot.SlotTable;
 
 /**
- * What nodes answered about a range of keys. An answer counts for the slots that its node served meanwhile, in their
- * epochs; so while slots move, answers of different moments of one listing add up. Pure but for the configurations that
- * the table knows. Event loop only.
+ * Collects the responses of nodes for a key range. A response counts for the slots that its node served while producing
+ * it, in their epochs. So while slots move, responses from different moments of one listing can be combined. Pure,
+ * except that it reads configurations from the slot table. Event loop only.
  */
 final class RangeResponses {
 
-    /** A node that is asked again may speak for other slots than before. */
+    /** A node that is asked again may cover different slots than before. */
     private static final int KEPT_OF_A_NODE = 3;
 
     private final SlotTable table;
     private final KeyRange range;
     private final boolean tellsGone;
-    /** By node, the latest answer first. */
+    /** By node, latest response first. */
     private final Map<Id, Deque<Answer>> answers = new LinkedHashMap<>();
 
     private record Answer(Map<Slot, Integer> epochs, Map<Key, KeyEntry> rows, @Nullable Bytes until) {
@@ -54,10 +54,10 @@ final class RangeResponses {
     }
 
     /**
-     * A key that has a value, or may have one.
+     * A key that has or may have a value.
      *
-     * @param folder in which it is told; null if it is in none
-     * @param endsFolder whether a node left out what follows in the folder
+     * @param folder the folder under which it is listed; null if there is none
+     * @param endsFolder whether a node omitted the remaining keys of the folder
      */
     record Candidate(Key key, Verdict verdict, @Nullable Bytes folder, boolean endsFolder) {
 
@@ -72,7 +72,9 @@ final class RangeResponses {
     /** The beginning of a range, up to a point; to its end if that is null. */
     record Merged(List<Candidate> candidates, @Nullable Bytes until) {
 
-        /** A value whose time is over is for a read to bury before a client hears that it is gone (protocol.md G5). */
+        /**
+         * An expired value must be read, which writes its tombstone, before it is reported as gone (protocol.md G5).
+         */
         List<Key> toRead(TrustedTime now) {
             return candidates.stream().filter(candidate -> switch (candidate.verdict()) {
                 case Verdict.Open() -> true;
@@ -82,14 +84,16 @@ final class RangeResponses {
         }
     }
 
-    /** @param tellsGone whether keys that have no value any more are candidates, too */
+    /**
+     * @param tellsGone whether deleted and expired keys are candidates too
+     */
     RangeResponses(SlotTable table, KeyRange range, boolean tellsGone) {
         this.table = table;
         this.range = range;
         this.tellsGone = tellsGone;
     }
 
-    /** Takes an answer. Returns whether the node knows a slot in a later epoch than this one. */
+    /** Adds a response. Returns whether the node knows a later epoch of some slot than this node does. */
     boolean take(Duty asked, KeysListed listed) {
         List<SlotEpoch> told = listed.served();
         Map<Slot, Integer> epochs = told == null ? asked.epochs() : Roster.epochs(told);
@@ -108,7 +112,7 @@ final class RangeResponses {
                 .filter(known -> Integer.compareUnsigned(told.epoch(), known.epoch()) > 0).isPresent();
     }
 
-    /** The slots for which no majority of the members has spoken yet. */
+    /** The slots for which no majority of the members has responded yet. */
     List<Slot> missing() {
         if (table.roster().duties().stream().allMatch(this::isDone)) {
             return List.of();
@@ -116,7 +120,7 @@ final class RangeResponses {
         return IntStream.range(0, table.space().count()).mapToObj(Slot::new).filter(slot -> !isHeard(slot)).toList();
     }
 
-    /** Whether a member spoke for all of its slots, as it does when nothing moves. */
+    /** Whether a member's responses cover all of its slots, as they do when no slot is moving. */
     private boolean isDone(Duty duty) {
         Deque<Answer> ofNode = answers.get(duty.member().node());
         return ofNode != null && ofNode.getFirst().epochs().equals(duty.epochs());
@@ -137,7 +141,7 @@ final class RangeResponses {
         return null;
     }
 
-    /** The first keys of the range that may have a value, at most so many; folders count as one each. */
+    /** The first keys of the range that may have a value, up to a limit. A folder counts as one entry. */
     Merged merge(int most) {
         Bytes horizon = horizon();
         List<Candidate> found = new ArrayList<>();
@@ -148,7 +152,7 @@ final class RangeResponses {
                 break;
             }
             if (KeyRange.compare(point, next) < 0) {
-                continue; // judged already, or in a folder that is told
+                continue; // already evaluated, or in a folder that is already listed
             }
             Candidate candidate = judge(key);
             boolean isNothing = !tellsGone && candidate.verdict() instanceof Verdict.Nothing;
@@ -195,7 +199,7 @@ final class RangeResponses {
                 .anyMatch(row -> row != null && row.mayHaveValue());
     }
 
-    /** In order, some more than once. Each answer is in order already, so that sorting merges them. */
+    /** Sorted, with duplicates. Each response is already sorted, so sorting merges them. */
     private List<Key> keys() {
         List<Key> keys = new ArrayList<>();
         answers.values().forEach(ofNode -> ofNode.forEach(answer -> keys.addAll(answer.rows().keySet())));
@@ -203,7 +207,7 @@ final class RangeResponses {
         return keys;
     }
 
-    /** Behind this point one of the answers says nothing; null if all reach the end of the range. */
+    /** The point after which some response has no information; null if all reach the end of the range. */
     private @Nullable Bytes horizon() {
         return answers.values().stream().flatMap(Deque::stream).flatMap(answer -> Optional.ofNullable(answer.until())
                 .stream()).min(KeyRange::compare).orElse(null);

@@ -22,13 +22,13 @@ import io.kadmos.dht.register.gateway.RangeResponses.Candidate;
 import io.kadmos.dht.register.gateway.RangeResponses.Merged;
 
 /**
- * Lists the beginning of some ranges, one after the other: asks all nodes, reads the keys on which their answers do not
- * agree, and asks a second time if there is room on the page (protocol.md R21). It calls its listener once. Event loop
+ * Lists the first keys of some ranges, range by range. It queries all nodes, reads the keys on which their responses
+ * differ, and queries a second time if the page is not full (protocol.md R21). It calls its listener once. Event loop
  * only.
  */
 final class RangeRun {
 
-    /** A page that is not full then is told as it is; one without any entry is not, while there is time. */
+    /** After this many surveys, a partial page is returned. An empty page is not, while time remains. */
     private static final int SURVEYS_OF_A_PART = 2;
 
     private final RangeContext context;
@@ -69,7 +69,7 @@ final class RangeRun {
         for (Candidate candidate : merged.candidates()) {
             Bytes behind = KeyRange.behind(candidate.key());
             if (KeyRange.compare(behind, next) <= 0) {
-                continue; // in a folder that is told already
+                continue; // in a folder that is already listed
             }
             if (reads.get(candidate.key()) instanceof Answer.Unknown(var reason)) {
                 left = left.from(next);
@@ -81,14 +81,14 @@ final class RangeRun {
                     : candidate.found();
             next = found.map(value -> tell(value, candidate)).orElse(behind);
             if (found.isEmpty() && candidate.endsFolder()) {
-                goOn(next); // some nodes left out what follows in the folder
+                goOn(next); // some nodes omitted the remaining keys of the folder
                 return;
             }
         }
         goOn(KeyRange.max(next, merged.until() == null ? left.first().end() : merged.until()));
     }
 
-    /** Puts a key or its folder on the page, and returns the point behind it. */
+    /** Adds a key or its folder to the page, and returns the point after it. */
     private Bytes tell(Found found, Candidate candidate) {
         Bytes folder = candidate.folder();
         if (folder == null) {
@@ -112,7 +112,7 @@ final class RangeRun {
         }
     }
 
-    /** Tells how far the listing came; the reason only if it came nowhere. */
+    /** Returns the partial page, or the failure reason if the listing made no progress. */
     private void end(Reason reason) {
         if (left.isEmpty()) {
             done.accept(new RangePage(entries, null));
@@ -123,8 +123,8 @@ final class RangeRun {
     }
 
     /**
-     * The key or folder behind which the rest begins, if there is one. Behind a key that is named like its folder there
-     * is none: it would stand for the whole folder. The page goes on behind its last entry then.
+     * The key or folder after which the rest of the range starts, if any. A key with the same name as its folder cannot
+     * be used, because it would denote the whole folder. The listing then continues after the page's last entry.
      */
     private Optional<String> next() {
         if (left.equals(asked)) {

@@ -17,14 +17,16 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.slot.Roster.Duty;
 
 /**
- * Asks all nodes about a range, until a majority of the members of every slot has spoken (protocol.md R21). While slots
- * move or nodes start, some are asked again. It calls its listener once. Event loop only.
+ * Queries all nodes about a range until a majority of every slot's members has responded (protocol.md R21). While slots
+ * move or nodes start, some nodes are queried again. It calls its listener once. Event loop only.
  */
 final class RangeSurvey {
 
-    /** A node has more than so many standard deviations above its share of the keys once in some ten thousand pages. */
+    /**
+     * A node exceeds its share of the keys by this many standard deviations about once in tens of thousands of pages.
+     */
     private static final int DEVIATIONS = 4;
-    /** Each look-up costs other nodes some questions. */
+    /** Each lookup sends several requests to other nodes. */
     private static final int LOOKED_FOR_AT_ONCE = 16;
     private static final int PATIENCE_DIVISOR = 4;
 
@@ -39,10 +41,10 @@ final class RangeSurvey {
     private Reason obstacle = Reason.NO_QUORUM;
 
     /**
-     * Asks for the first keys of the range, so many, and whether there is another one.
+     * Requests a number of keys from the start of the range, and whether more exist.
      *
-     * @param since asks for keys that changed since this clock reading, deleted ones included; 0 for all that have a
-     *     value
+     * @param since selects keys that changed since this HLC timestamp, including deleted ones; 0 selects all keys with
+     *     a value
      */
     RangeSurvey(RangeContext context, KeyRange range, int most, long since, Deadline deadline) {
         this.context = context;
@@ -55,12 +57,12 @@ final class RangeSurvey {
         this.backoff = new Backoff(gateway.random());
     }
 
-    /** Tells the answers; nothing if the deadline passes before all slots are heard. */
+    /** Reports the responses, or empty if the deadline passes before all slots are covered. */
     void start(Consumer<Optional<RangeResponses>> heard) {
         new Round(gateway.table().roster().duties(), missing -> ended(missing, heard)).start();
     }
 
-    /** Why the answers of some nodes are missing, as far as this is known. */
+    /** Why the responses of some nodes are missing, as far as is known. */
     Reason obstacle() {
         return obstacle;
     }
@@ -90,7 +92,7 @@ final class RangeSurvey {
         new Round(asked, stillMissing -> ended(stillMissing, heard)).start();
     }
 
-    /** One question to each of some nodes; tells which slots are missing behind it. */
+    /** One request to each of some nodes. Reports which slots are still missing afterwards. */
     private final class Round {
 
         private final Collection<Duty> asked;
@@ -150,7 +152,7 @@ final class RangeSurvey {
         }
     }
 
-    /** A node knows about as large a part of the keys as of the slots; of folders it may know all. */
+    /** A node holds about the same share of the keys as of the slots, but may hold keys of every folder. */
     private ListKeys question(Duty duty) {
         int wanted = most + 1;
         double share = (double) wanted * duty.epochs().size() / gateway.table().space().count();

@@ -24,14 +24,15 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * Reads a key in one round trip where a quorum agrees; otherwise it asks its caller for an identity round (protocol.md
- * R8, G5). Members answer with small bodies only. A large one takes a permit: the gateway fetches it when a quorum has
- * agreed, so a read of a small value never waits for one. While permits are to spare, the quickest member sends
- * any body with its first answer, which saves that round trip. The run tells its ending once. Event loop only.
+ * Reads a key in one round trip if a quorum agrees, and otherwise asks its caller for an identity round
+ * (protocol.md R8, G5). Members return only small bodies. A large body needs a permit and is fetched after a quorum has
+ * agreed, so a read of a small value never waits for a permit. While permits are plentiful, the fastest member returns
+ * a body of any size with its first response, which saves that round trip. The run reports its result once. Event loop
+ * only.
  */
 final class ReadRun {
 
-    /** How often a quorum may disagree because a write is under way. An identity round would be in its way. */
+    /** How often a quorum may disagree because of a write in progress, which an identity round would preempt. */
     private static final int MAX_LOOKS = 3;
 
     private final GatewayContext gateway;
@@ -44,10 +45,12 @@ final class ReadRun {
     private final boolean wantsBody;
     private int looks = 1;
     private @Nullable EarlyBody early;
-    /** Only one round asks for the body before a quorum agrees, so that the others do not wait for a large one. */
+    /** Only one round requests the body before a quorum agrees, so later rounds do not wait for a large body. */
     private boolean hasAskedEarly;
 
-    /** @param makeWay called whenever an answer is overdue, and when a round has ended */
+    /**
+     * @param makeWay called whenever a response is overdue, and when a round has ended
+     */
     ReadRun(GatewayContext gateway, Key key, Deadline deadline, Runnable makeWay, Consumer<Ending> done) {
         this(true, gateway, key, deadline, makeWay, done);
     }
@@ -64,12 +67,12 @@ final class ReadRun {
         this.backoff = new Backoff(gateway.random());
     }
 
-    /** Reads what a quorum has accepted, whether its time is over or not; the body may be missing. */
+    /** Reads the record that a quorum has accepted, even if it has expired. The body may be missing. */
     static ReadRun ofHeader(GatewayContext gateway, Key key, Deadline deadline, Consumer<Ending> done) {
         return new ReadRun(false, gateway, key, deadline, () -> {}, done);
     }
 
-    /** The answer of the quickest member that was asked early, which has the body. It may come behind the round. */
+    /** The fastest member's response to the early request for the body. It may arrive after the round has ended. */
     private static final class EarlyBody {
 
         private final Member member;
@@ -100,10 +103,10 @@ final class ReadRun {
         /** With what a quorum holds, body included if it was asked for. */
         record Agreed(ReplicaValue held) implements Ending {}
 
-        /** A quorum has answered without agreement, or the value has expired: an identity round has to decide. */
+        /** A quorum responded without agreement, or the value has expired: an identity round must decide. */
         record NeedsIdentityRound() implements Ending {}
 
-        /** Without an answer. */
+        /** Without a result. */
         record Failed(NotApplied.Reason reason) implements Ending {}
     }
 
@@ -123,7 +126,7 @@ final class ReadRun {
         permit.end(done, ending);
     }
 
-    /** One round: one question to a quorum. */
+    /** One round: one request to a quorum. */
     private final class Round {
 
         private final SlotEpoch where;
@@ -188,8 +191,8 @@ final class ReadRun {
         }
 
         /**
-         * Ends the round without the members whose answers are overdue. An identity round can decide without them, and
-         * only another round can ask again a member that refused.
+         * Ends the round without the overdue members. An identity round can decide without them, and only a new round
+         * can retry a member that rejected the request.
          */
         private void end(Step step) {
             fanout.cancel();
@@ -246,9 +249,9 @@ final class ReadRun {
         }
 
         /**
-         * Asks the members that hold the agreed record for its body, one after the other. If none of them holds that
-         * record any more, the read begins anew. A holder that is sending the body already is not asked
-         * for it again: large ones would hold each other up.
+         * Requests the body from the members that hold the agreed record, one at a time. If none of them still holds
+         * that record, the read restarts. A member that is already sending the body is not asked again, because large
+         * transfers would delay each other.
          */
         private void fetchBody(ReplicaValue agreed, List<Member> holders) {
             EarlyBody sent = early;

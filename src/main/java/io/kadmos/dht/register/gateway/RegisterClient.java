@@ -45,19 +45,19 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotLocator;
 
 /**
- * Runs the operations of clients on registers: reads, writes and listings of any key, linearizably (protocol.md R1, R7,
- * R8). Every operation has an outcome by its deadline. A write whose outcome the gateway does not know ends as unknown;
- * the gateway never repeats it under another op id. At most one write or identity round of a key runs at a time, and
- * 256 wait. Event loop only.
+ * Runs client operations on registers: linearizable reads, writes and listings of any key (protocol.md R1, R7, R8).
+ * Every operation has an outcome by its deadline. If the gateway cannot determine the outcome of a write, it reports it
+ * as unknown, and never repeats the write under another operation ID. At most one write or identity round per key runs
+ * at a time, and 256 may wait. Event loop only.
  */
 public final class RegisterClient {
 
     /**
-     * So many reads await the answers of their first round at a time; one that takes longer makes way. A crowd waits
-     * more cheaply here than in the queues of the members, where each question would be repeated.
+     * Maximum number of reads waiting for first-round responses. A slow read releases its permit. Queueing here is
+     * cheaper than queueing at the replicas, where every request would be retransmitted.
      */
     private static final int MAX_ASKING = 32;
-    /** With those that have made way. Half of the questions that may be open to one node are left for other work. */
+    /** Includes slow reads. Leaves half of the limit on open requests to one node for other work. */
     private static final int MAX_READS = 128;
 
     private final GatewayContext gateway;
@@ -65,11 +65,11 @@ public final class RegisterClient {
     private final AsyncSemaphore asking = new AsyncSemaphore(MAX_ASKING);
     private final KeyQueues queues;
     private final BooleanSupplier isRestored;
-    /** The latest joint change of each key, until it ends. */
+    /** The latest batch of updates for each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
 
     /**
-     * The gateway of a node. It draws the random number of its ballots and versions here, once (protocol.md R1).
+     * Creates the gateway of a node, and generates the random number for its ballots and versions (protocol.md R1).
      *
      * @param isRestored whether the cluster has imported a backup of another cluster (protocol.md R24)
      */
@@ -89,14 +89,14 @@ public final class RegisterClient {
         read(gateway, key, Deadline.of(call, gateway.loop()), done);
     }
 
-    /** Reads a key as a quorum holds it, and tells its rounds. */
+    /** Reads a key from a quorum and reports the rounds. */
     public void explain(Key key, Call call, Consumer<Explanation> done) {
         RoundLog log = new RoundLog(gateway.rounds(), gateway.loop());
         read(gateway.tracedBy(log), key, Deadline.of(call, gateway.loop()),
                 outcome -> done.accept(log.explain(outcome)));
     }
 
-    /** Reads a key from one member, the quickest that answers. The value may be stale. */
+    /** Reads a key from the fastest member that responds. The value may be stale. */
     public void readLocal(Key key, Call call, Consumer<ReadOutcome> done) {
         Deadline deadline = Deadline.of(call, gateway.loop());
         Permit permit = new Permit(gateway.permits());
@@ -106,8 +106,8 @@ public final class RegisterClient {
     }
 
     /**
-     * Applies a mutation at most once (protocol.md R11, R12). A node that cannot tell the time refuses one that expires
-     * (protocol.md G6).
+     * Applies a mutation at most once (protocol.md R11, R12). A node without a trusted time rejects a mutation with a
+     * TTL (protocol.md G6).
      */
     public void write(Key key, Mutation mutation, Call call, Consumer<WriteOutcome> done) {
         Optional<Instant> end = mutation.timeToLive().flatMap(this::endOf);
@@ -123,7 +123,7 @@ public final class RegisterClient {
         }
     }
 
-    /** Makes a change together with those that wait for the same key. */
+    /** Batches an update with the others that wait for the same key. */
     private void writeJointly(Key key, JointUpdate.Part part, Deadline deadline) {
         JointUpdate waiting = joint.get(key);
         if (waiting != null && waiting.join(part, deadline.at())) {
@@ -153,7 +153,7 @@ public final class RegisterClient {
         }));
     }
 
-    /** When a value ends whose time to live begins now; empty while this node cannot tell the time. */
+    /** The expiry of a value whose TTL starts now; empty while this node has no trusted time. */
     private Optional<Instant> endOf(Duration timeToLive) {
         return gateway.trustedTime().instant().map(now -> now.plus(timeToLive));
     }
@@ -164,14 +164,14 @@ public final class RegisterClient {
     }
 
     /**
-     * Gives up the damaged rows of a key: the newest record that a member can still read is its value from now on, or
-     * it has none (protocol.md R18). Every member has to answer, but for those whose disks an operator gave up.
+     * Discards the corrupt rows of a key. The key then has the newest record that a member can still read, or no value
+     * (protocol.md R18). Every member must respond, except those whose disks were force-removed.
      */
     public void giveUpDamage(Key key, Predicate<Member> isGivenUp, Call call, Consumer<ReadOutcome> done) {
         keep(gateway, key, new DiscardCorruptRows(isGivenUp), Deadline.of(call, gateway.loop()), done);
     }
 
-    /** Lists keys of a slot from a quorum, behind a key or from the beginning (protocol.md R17). */
+    /** Lists the keys of a slot from a quorum, after a key or from the start (protocol.md R17). */
     public void list(Slot slot, @Nullable Key after, Call call, Consumer<ListOutcome> done) {
         new ListRun(gateway, slot, after, Deadline.of(call, gateway.loop()), done).start();
     }
@@ -228,8 +228,8 @@ public final class RegisterClient {
     }
 
     /**
-     * Asks every member which version of the key it holds. A member that does not answer before the deadline, or holds
-     * no value, gets an empty one.
+     * Asks every member which version of the key it holds. The version is empty for a member that has no value or does
+     * not respond before the deadline.
      */
     public void versions(Key key, Call call, Consumer<Map<Member, Optional<Version>>> done) {
         Slot slot = gateway.table().slotOf(key);

@@ -14,11 +14,10 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Read;
 
 /**
- * What a replica answers that it holds for a key: nothing, or a record, whose body the answer may leave out. Immutable,
- * safe on any thread.
+ * What one replica returned for a key: nothing, or a record whose body may be omitted. Immutable and thread-safe.
  *
  * @param header of the record; null if the replica holds nothing
- * @param body of the record; null if the replica holds nothing or left the body out
+ * @param body of the record; null if the replica holds nothing or omitted the body
  */
 public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
 
@@ -30,13 +29,13 @@ public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
         return header == null ? Ballot.absentIn(epoch) : header.accepted();
     }
 
-    /** Returns the answer with the greater ballot; of two with the same ballot, one with a body. */
+    /** Returns the value with the higher ballot; for equal ballots, one that has a body. */
     static ReplicaValue newer(ReplicaValue a, ReplicaValue b, int epoch) {
         int order = a.accepted(epoch).compareTo(b.accepted(epoch));
         return order > 0 || (order == 0 && a.hasBody()) ? a : b;
     }
 
-    /** Whether the answer has the body, or needs none. */
+    /** Whether the body is present or not needed. */
     boolean hasBody() {
         return header == null || header.tombstone() || body != null;
     }
@@ -80,13 +79,13 @@ public record ReplicaValue(@Nullable RecordHeader header, @Nullable Body body) {
         return header == null ? WriteHistory.beginningIn(epoch) : header.history();
     }
 
-    /** What a client is answered. Throws if the body was left out. */
+    /** The result for a client. Throws if the body was omitted. */
     Read read() {
         if (header == null || header.tombstone()) {
             return new Read(Optional.empty());
         }
         if (body == null) {
-            throw new IllegalStateException("a read cannot be answered without the body");
+            throw new IllegalStateException("a read result requires the body");
         }
         return new Read(Optional.of(new Read.Value(header.version(), body, expiry())));
     }

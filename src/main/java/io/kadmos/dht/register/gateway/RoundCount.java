@@ -8,7 +8,7 @@ import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
 
-/** Tells the end of every round as an event, and ignores the replies of members. Event loop only. */
+/** Emits an event for the end of every round, and ignores the replies of members. Event loop only. */
 record RoundCount(Consumer<NodeEvent> events) implements RoundTrace {
 
     @Override

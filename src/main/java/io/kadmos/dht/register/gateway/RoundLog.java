@@ -23,7 +23,7 @@ import io.kadmos.dht.runtime.EventLoop;
 /** Records the first rounds of one operation for an {@link Explanation}, and counts all of them. Event loop only. */
 final class RoundLog implements RoundTrace {
 
-    /** More rounds than an operator reads. Only an operation that is outbid again and again has so many. */
+    /** More rounds than an operator reads. Only a repeatedly preempted operation has this many. */
     static final int MAX_ROUNDS = 32;
 
     private final RoundTrace counting;
@@ -101,7 +101,7 @@ final class RoundLog implements RoundTrace {
             case Response.NotActive() -> "not-active";
             case Response.Damaged() -> "damaged";
             case Response.Busy() -> "busy";
-            default -> "unsupported"; // every other response answers another question
+            default -> "unsupported"; // all other responses belong to other requests
         };
     }
 
@@ -113,7 +113,7 @@ final class RoundLog implements RoundTrace {
         @Nullable RecordHeader header = switch (response) {
             case Response.Current(var held, _) -> held;
             case Response.Promised(var held, _, _) -> held;
-            default -> null; // no other response carries an outline
+            default -> null; // no other response carries a record header
         };
         return Optional.ofNullable(header).map(RecordHeader::version);
     }

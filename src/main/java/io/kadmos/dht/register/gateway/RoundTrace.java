@@ -5,17 +5,17 @@ import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
 
-/** Follows the rounds of operations: counts them, or records the replies of members. Called on the event loop. */
+/** Observes the rounds of operations, to count them or to record the members' replies. Called on the event loop. */
 @FunctionalInterface
 interface RoundTrace {
 
     /** A round begins a phase. */
     Watch begin(Phase phase);
 
-    /** Follows one phase of a round. */
+    /** Observes one phase of a round. */
     interface Watch {
 
-        /** The question to a member ended, with or without an answer, while the phase waited for it. */
+        /** The request to a member ended, with or without a response, while the phase was waiting for it. */
         void replied(Member member, CallResult result);
 
         /** The phase has ended; called once. */

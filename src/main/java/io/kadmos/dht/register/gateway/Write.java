@@ -56,19 +56,19 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private boolean needsTimedChain;
     /** The step between fences in the chain of the latest result. */
     private long fenceStep = 1;
-    /** What the latest round made a new value of; null if the key held none. */
+    /** The value to which the latest round applied the function; null if the key had none. */
     private @Nullable Body base;
-    /** What each round made of a small value. Any of them may be the chosen one, and be replaced before it is known. */
+    /** Each round's result for a small update. Any of them may be chosen, and overwritten before that is known. */
     private final Map<Version, Made> small = new HashMap<>();
 
-    /** What a function made of a value, which is null if there was none. */
+    /** The input of a function, which is null if there was no value, and its result. */
     private record Made(@Nullable Body base, Body value) {}
 
     /**
-     * The chains that the ACCEPTs of the mutation were built on.
+     * The chains on which the ACCEPTs of the mutation were built.
      *
      * @param epoch of the first ACCEPT
-     * @param base the number of writes in the shortest chain that the mutation was put in front of
+     * @param base the number of writes in the shortest chain that the mutation extended
      * @param latest the ballot of the latest ACCEPT
      */
     private record Sent(int epoch, long base, Ballot latest) {}
@@ -85,8 +85,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /**
-     * Whether a round has decided on an ACCEPT of the mutation or found the mutation in a lineage. Then the mutation
-     * may be applied although no round of this operation succeeded (protocol.md R13).
+     * Whether a round has decided to send an ACCEPT of the mutation, or found the mutation in a write history. The
+     * mutation may then be applied although no round of this operation succeeded (protocol.md R13).
      */
     @Override
     public boolean isSent() {
@@ -103,7 +103,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         return fenceStep;
     }
 
-    /** A round has learned something about a receipt. */
+    /** Records what a round has learned about an idempotency record. */
     void learn(UnaryOperator<KnownIdempotencyRecords> what) {
         receipts = what.apply(receipts);
     }
@@ -115,7 +115,10 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         }
     }
 
-    /** The result of a write that a chosen record remembers; empty if it does not, or only a round tells its value. */
+    /**
+     * The result of this write if a chosen record's history contains it; empty if not, or if only a round can determine
+     * its value.
+     */
     Optional<Result> resultIn(ReplicaValue chosen) {
         if (chosen.header() == null) {
             return Optional.empty();
@@ -136,8 +139,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /**
-     * Whether this is a write whose condition does not hold for a version that the key held while the write waited. One
-     * that a client may try again could have been applied before: only a round tells.
+     * Whether the condition fails for a version that the key had while the write waited. A write that a client may
+     * retry could have been applied earlier, so only a round can decide it.
      */
     @Override
     public boolean isRefusedBy(Optional<Version> seen) {
@@ -196,8 +199,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /**
-     * Applies the function to the newest value. What comes of it may differ from round to round, so each has a version
-     * of its own: a version never names two values (protocol.md R1, R20).
+     * Applies the function to the newest value. The result may differ between rounds, so each round uses its own
+     * version: a version never identifies two values (protocol.md R1, R20).
      */
     private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot) {
         if (!current.hasBody()) {
@@ -222,17 +225,17 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         };
     }
 
-    /** The entry of this write in a lineage, if the lineage has one. */
+    /** The entry of this write in a write history, if there is one. */
     Optional<AppliedOp> own(WriteHistory history, OpId op) {
         return history.find(op);
     }
 
-    /** The entry that a put or delete adds to the lineage. */
+    /** The entry that a put or delete adds to the write history. */
     AppliedOp entry(boolean created) {
         return new AppliedOp(mutation.op(), version, created);
     }
 
-    /** Whether the record has forgotten a write that may still be tried again (protocol.md R19). */
+    /** Whether the history has dropped a write that may still be retried (protocol.md R19). */
     private static boolean isForgetful(WriteHistory history, TrustedTime now) {
         AppliedOp oldest = history.leaving();
         return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isYoung(oldest, now);
@@ -244,8 +247,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /**
-     * Sees to the receipt of a write before the record forgets it. Only a write that is chosen may have one: a receipt
-     * of any other would tell a client that a write was applied which never was.
+     * Ensures that a write has an idempotency record before it drops out of the history. Only a chosen write may have
+     * one; otherwise a client could receive success for a write that was never applied.
      */
     private Decision secure(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
         return promises.areChosen(ballot.epoch()) || leaving.op().equals(receipts.chosen())
@@ -258,7 +261,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         return propose(entry(created), body, new RecordHeader(ballot, version, body == null, expiresAtMillis, history));
     }
 
-    /** Puts the mutation in front of the lineage of an outline. */
+    /** Proposes the mutation as the newest entry in the write history of a record header. */
     private Decision propose(AppliedOp write, @Nullable Body body, RecordHeader behind) {
         WriteHistory chain = needsTimedChain
                 ? behind.history().timedFrom(HybridClock.time(behind.accepted().hlc()))
@@ -275,8 +278,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /**
-     * Notes that an ACCEPT of the mutation is sent over a chain of {@code base} writes: in this round, or in an earlier
-     * one. From here on the gateway may not answer "not applied" (protocol.md R13).
+     * Records that an ACCEPT of the mutation was sent on a chain of {@code base} writes, in this round or an earlier
+     * one. From now on, the gateway must not return "not applied" (protocol.md R13).
      */
     private void markSent(Ballot ballot, long base) {
         sent = sent == null
@@ -285,9 +288,9 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /**
-     * Has a quorum accept the record again unchanged. Only then may the gateway tell a client about it (protocol.md R8,
-     * R10). Over nothing there is nothing to accept, unless an ACCEPT of the mutation was sent: a member that has not
-     * promised may hold it, and would hand it to the next proposer. A tombstone outranks it.
+     * Has a quorum accept the record again unchanged. Only then may the gateway reveal it to a client (protocol.md R8,
+     * R10). For an absent key there is nothing to accept, unless an ACCEPT of the mutation was sent: a member that has
+     * not promised may hold it and pass it to the next proposer. A tombstone outranks it.
      */
     private Decision keep(ReplicaValue current, Promises promises, Ballot ballot, Result result) {
         return isSent() || !promises.areAllAbsent(ballot.epoch())
@@ -295,7 +298,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
                 : new Decision.Answer(result);
     }
 
-    /** What a write has done that the record remembers. */
+    /** The effect of a write that is in the record's history. */
     private Applied applied(AppliedOp own, ReplicaValue current) {
         RecordHeader header = Objects.requireNonNull(current.header());
         boolean stillThere = header.version().equals(own.version());
@@ -308,7 +311,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
                 made == null ? there : made.value);
     }
 
-    /** Whether the record can have forgotten the mutation (protocol.md R12). */
+    /** Whether the mutation may have dropped out of the history (protocol.md R12). */
     private boolean isUntraceable(WriteHistory history) {
         return sent != null && (history.forgotten() > sent.base
                 || Integer.compareUnsigned(history.createdEpoch(), sent.epoch) > 0);

@@ -7,10 +7,10 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.storage.Row;
 
 /**
- * The replica side of CASPaxos for one register: which ballots a replica promises and which records it accepts
- * (protocol.md R2, R14, R15). Pure: it decides over a row, and {@link ReplicaServer} carries the verdict out. An equal
- * ballot always belongs to the same round of the same proposer (protocol.md R1), so the replica grants a repeated
- * request again.
+ * The CASPaxos acceptor for one register: which ballots a replica promises and which records it accepts
+ * (protocol.md R2, R14, R15). Pure: it returns a verdict for a row, and {@link ReplicaServer} applies it. An equal
+ * ballot always belongs to the same round of the same proposer (protocol.md R1), so a repeated request is granted
+ * again.
  */
 final class Acceptor {
 
@@ -19,7 +19,7 @@ final class Acceptor {
     /** What a replica does with a request. */
     sealed interface Verdict {
 
-        /** The replica refuses the request. */
+        /** The replica rejects the request. */
         record Refuse(Refusal refusal) implements Verdict {}
 
         /** The replica promises or accepts. */
@@ -29,10 +29,7 @@ final class Acceptor {
         record Repeat() implements Verdict {}
     }
 
-    /**
-     * Phase 1: whether to promise a ballot. A damaged row promises nothing, since the replica cannot tell what it
-     * accepted.
-     */
+    /** Phase 1: whether to promise a ballot. A corrupt row promises nothing, since its accepted record is unknown. */
     static Verdict prepare(Row row, Ballot ballot) {
         if (row.isDamaged()) {
             return new Verdict.Refuse(new Response.Damaged());
@@ -41,8 +38,9 @@ final class Acceptor {
     }
 
     /**
-     * Phase 2: whether to accept a record at its ballot. A damaged row accepts only above everything that the replica
-     * can have promised or accepted before. Such a ballot was promised by a quorum of other members (protocol.md R15).
+     * Phase 2: whether to accept a record at its ballot. A corrupt row accepts only a ballot above everything that the
+     * replica may have promised or accepted before. Such a ballot was promised by a quorum of other members
+     * (protocol.md R15).
      */
     static Verdict accept(Row row, StoredRecord record) {
         Ballot ballot = record.accepted();

@@ -27,16 +27,16 @@ import io.kadmos.dht.storage.KeyChangeLog;
 import io.kadmos.dht.storage.KeyChangeLog.Told;
 
 /**
- * Tells gateways what the replicas of this node accept, of all slots that it serves (protocol.md R22). A gateway asks
- * again and again, and each question waits here until there is something to tell. Event loop only.
+ * Reports to gateways the records that this node accepts, in all slots that it serves (protocol.md R22). Gateways use
+ * long polling: each request waits here until there is something to report. Event loop only.
  */
 public final class KeyChangeServer {
 
-    /** Changes within this time go out together. */
+    /** Changes within this time are sent together. */
     private static final Duration GATHERING = Duration.ofMillis(3);
-    /** How often an answer says up to when all is told. */
+    /** How often a response carries a closed timestamp. */
     private static final Duration STATEMENT = Duration.ofMillis(500);
-    /** A gateway that asks no more has no followers. */
+    /** A gateway that stops polling has no subscribers. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
     /** More gateways than a cluster has nodes. */
     private static final int MOST_GATEWAYS = 1_024;
@@ -50,9 +50,9 @@ public final class KeyChangeServer {
     private final Map<Id, Gateway> gateways = new HashMap<>();
 
     /**
-     * A server that answers nothing before {@link #register}.
+     * The server is idle until {@link #register}.
      *
-     * @param random names the log of this process
+     * @param random generates the ID of this process's change log
      */
     public KeyChangeServer(ReplicaContext replica, EventLoop loop, HybridClock clock, long random) {
         this.table = replica.table();
@@ -97,7 +97,7 @@ public final class KeyChangeServer {
         }
     }
 
-    /** A gateway and its open question, if it has one. */
+    /** A gateway and its pending request, if any. */
     private final class Gateway {
 
         private KeyPrefixes followed = KeyPrefixes.NONE;
@@ -126,7 +126,7 @@ public final class KeyChangeServer {
         }
     }
 
-    /** A question that waits for its answer. */
+    /** A pending request. */
     private final class Question {
 
         private final Gateway gateway;
@@ -164,13 +164,13 @@ public final class KeyChangeServer {
             state(rows, told.isPresent());
         }
 
-        /** Whether each row is that of a replica which answers for it, and did not come by a takeover. */
+        /** Whether each row belongs to a slot that this replica serves, and did not arrive by state transfer. */
         private boolean areAccepted(Told told) {
             return told.rows().stream().allMatch(row -> row.summary() != null && table.refusal(
                     new SlotEpoch(table.slotOf(row.key()), row.summary().header().accepted().epoch())).isEmpty());
         }
 
-        /** Says up to when all is told. From then on the replicas accept nothing much older (protocol.md R22). */
+        /** Issues a closed timestamp. From then on, the replicas accept nothing much older (protocol.md R22). */
         private void state(Told told, boolean continues) {
             clock.tick(loop.wallTime());
             long until = log.complete();

@@ -16,14 +16,14 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.storage.Row;
 
 /**
- * Has the rounds of several gateways on one key take turns (protocol.md R23). A replica that has promised a ballot lets
- * that round end before it promises a later one, so that gateways do not outbid each other again and again. It waits no
- * longer than an ACCEPT takes to come, since the gateway may have crashed. Safety needs none of this: a promise may
- * come at any time. Event loop only.
+ * Makes the rounds of competing gateways on one key take turns (protocol.md R23). A replica that has promised a ballot
+ * lets that round finish before it promises a later one, so that gateways do not keep preempting each other. It waits
+ * only as long as an ACCEPT normally takes to arrive, since the gateway may have crashed. Safety does not depend on
+ * this class: a promise may be made at any time. Event loop only.
  */
 final class PrepareQueue {
 
-    /** However slow the network is: a gateway has two seconds for an operation. */
+    /** The limit however slow the network is, because a gateway has two seconds for an operation. */
     private static final Duration LONGEST = Duration.ofMillis(100);
 
     private final EventLoop loop;
@@ -31,9 +31,9 @@ final class PrepareQueue {
     private final Map<Key, Line> lines = new HashMap<>();
 
     /**
-     * Turns of no key yet.
+     * Creates an empty queue.
      *
-     * @param patience the time in which nearly every answer of the members of a slot comes
+     * @param patience the time within which nearly all responses from a slot's members arrive
      */
     PrepareQueue(EventLoop loop, Function<Slot, Duration> patience) {
         this.loop = loop;
@@ -52,8 +52,8 @@ final class PrepareQueue {
     }
 
     /**
-     * Whether a round has to wait: for that of another gateway which has the promise, or because others have waited
-     * since this gateway was promised an earlier round, which it has given up.
+     * Whether a round must wait: because another gateway's round has the promise, or because other rounds have been
+     * waiting since this gateway got the promise for an earlier round that it has aborted.
      */
     boolean isTaken(Row row, Ballot ballot) {
         return isPromisedToSame(row, ballot)
@@ -61,7 +61,7 @@ final class PrepareQueue {
                 : left(row).isPositive();
     }
 
-    /** Puts a round in line. */
+    /** Queues a round. */
     void await(Row row, Ballot ballot, Runnable turn) {
         Key key = row.key();
         lines.computeIfAbsent(key, _ -> new Line(new ArrayList<>(), loop.schedule(left(row), () -> end(key)))).waiting

@@ -18,9 +18,10 @@ import io.kadmos.dht.storage.KeyListing;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * Lists the keys of a range for gateways, of all slots that this replica serves (protocol.md R21). It speaks for a slot
- * only if it served it in one epoch from the beginning of the listing to its end. A node without an index of its keys
- * refuses. Few listings run at once, since each may hold some mebibytes of rows; some more wait. Event loop only.
+ * Lists the keys of a range for gateways, across all slots that this replica serves (protocol.md R21). A response
+ * covers a slot only if the replica served it in one epoch for the whole listing. A node without a key index rejects
+ * the request. Only a few listings run at once, since each may hold several MiB of rows; a limited number wait. Event
+ * loop only.
  */
 public final class RangeServer {
 
@@ -34,7 +35,7 @@ public final class RangeServer {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
-    /** A server that answers nothing before {@link #register}. */
+    /** The server is idle until {@link #register}. */
     public RangeServer(ReplicaContext replica) {
         this.table = replica.table();
         this.rows = replica.rows();

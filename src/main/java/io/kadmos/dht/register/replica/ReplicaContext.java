@@ -7,8 +7,8 @@ import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * What this node is and holds as a member of slots. The classes of this room and of the upkeep room share it on the
- * event loop.
+ * This node's identity and state as a member of slots. Shared on the event loop by the classes of this package and of
+ * the upkeep package.
  */
 public record ReplicaContext(Member self, SlotTable table, Rows rows, PromiseCeiling ceiling,
         ClosedTimestamps closedTimestamps) {}

@@ -28,9 +28,9 @@ import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * Answers QUERY, PREPARE and ACCEPT of gateways for this replica. It decides on the row in memory at once, and answers
- * when everything that the answer reveals is durable (protocol.md R5). It checks the epoch in the turn in which it
- * decides (protocol.md C3). A refusal changes nothing. Event loop only.
+ * Serves the QUERY, PREPARE and ACCEPT requests of gateways. It decides immediately on the row in memory, and responds
+ * once everything that the response reveals is durable (protocol.md R5). It checks the epoch in the same event loop
+ * task in which it decides (protocol.md C3). A rejection changes nothing. Event loop only.
  */
 public final class ReplicaServer {
 
@@ -41,9 +41,9 @@ public final class ReplicaServer {
     private final PrepareQueue turns;
 
     /**
-     * A server that answers nothing before {@link #register}.
+     * The server is idle until {@link #register}.
      *
-     * @param patience the time in which nearly every answer of the members of a slot comes
+     * @param patience the time within which nearly all responses from a slot's members arrive
      */
     public ReplicaServer(ReplicaContext replica, EventLoop loop, Function<Slot, Duration> patience) {
         this.table = replica.table();
@@ -76,7 +76,8 @@ public final class ReplicaServer {
             switch (Acceptor.prepare(row, prepare.ballot())) {
                 case Verdict.Refuse(var refusal) -> {
                     if (row.isDamaged()) {
-                        // The round may count the row as lost (protocol.md R18): then no earlier one may follow it.
+                        // The round may count the row as lost (protocol.md R18), so no earlier round may succeed here
+                        // after it.
                         row.promiseAtLeast(prepare.ballot());
                     }
                     answer.accept(refusal);

@@ -1,5 +1,7 @@
 /**
- * The replica side of the registers: the CASPaxos acceptor (protocol.md R2, R5, R14, R15). Event loop only.
+ * The replica side of the registers (protocol.md R2, R5, R14, R15). {@code Acceptor} and {@code ReplicaServer}
+ * implement the CASPaxos acceptor, {@code RangeServer} lists keys, and {@code KeyChangeServer} reports changes. Event
+ * loop only.
  */
 @NullMarked
 package io.kadmos.dht.register.replica;

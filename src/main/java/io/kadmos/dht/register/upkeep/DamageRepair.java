@@ -13,13 +13,13 @@ import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Replaces damaged rows of this replica (protocol.md R15). An identity round above the promise ceiling gets the
- * promises of a quorum of the other members, and this replica then accepts the record on which they agree. A round that
- * fails is repeated after 10 s, until it succeeds. Event loop only; 1024 keys at most wait at a time.
+ * Replaces corrupt rows of this replica (protocol.md R15). An identity round above the promise ceiling gets promises
+ * from a quorum of the other members, and this replica then accepts the record on which they agree. A failed round is
+ * retried every 10 s until it succeeds. At most 1,024 keys wait at a time. Event loop only.
  */
 public final class DamageRepair {
 
-    /** The bound of the waiting keys. The next read of a row finds damage above the bound again. */
+    /** Maximum number of waiting keys. Corruption beyond the limit is detected again when the row is next read. */
     private static final int MAX_KEYS = 1024;
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
@@ -36,7 +36,7 @@ public final class DamageRepair {
         this.registers = registers;
     }
 
-    /** Takes note that the row of a key was found damaged. */
+    /** Records that the row of a key is corrupt. */
     public void found(Key key) {
         if (damaged.size() < MAX_KEYS && damaged.add(key)) {
             gateway.loop().execute(() -> identityRound(key));

@@ -19,10 +19,10 @@ import io.kadmos.dht.storage.Expiries.Expiry;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * Has tombstones accepted in place of expired values that no client has asked for since (protocol.md G5, G6). The
- * nearest member of a slot that is not suspected sweeps an expired value; each further member begins 30 s later than
- * the one before it. A sweep goes through all that has expired, page by page, and one runs at a time. A failed sweep of
- * a value is repeated by the next sweep. Event loop only.
+ * Replaces expired values with tombstones if no client has read them since they expired (protocol.md G5, G6). The
+ * nearest member of a slot that is not suspect sweeps an expired value; each further member starts 30 s later than the
+ * previous one. A sweep processes all expired values page by page, and only one sweep runs at a time. A value that
+ * fails is retried in the next sweep. Event loop only.
  */
 public final class ExpirySweeper {
 
@@ -30,7 +30,7 @@ public final class ExpirySweeper {
     private static final int PAGE = 64;
     /** How much later a member begins than the member before it. */
     private static final Duration TURN = Duration.ofSeconds(30);
-    /** While clients follow keys, each look is a sweep: they want to hear soon that a value, like a lock, has ended. */
+    /** The sweep interval while clients watch keys, so that they learn quickly that a value such as a lock expired. */
     private static final Duration LOOK = Duration.ofMillis(250);
     private static final Call CALL = Call.within(Duration.ofSeconds(2));
 
@@ -42,10 +42,10 @@ public final class ExpirySweeper {
     private final Duration interval;
     private Duration sweptAt = Duration.ZERO;
     private boolean isSweeping;
-    /** How many values the last sweep has left for want of a quorum. Each sweep reads them again. */
+    /** The number of values that the last sweep skipped for lack of a quorum. Each sweep reads them again. */
     private long stuck;
 
-    /** A sweeper that sweeps every {@code interval}, while this node can tell the time. */
+    /** Sweeps every {@code interval} while this node has a trusted time. */
     public ExpirySweeper(ReplicaContext replica, RegisterClient registers, EventLoop loop, Duration interval) {
         this.self = replica.self();
         this.table = replica.table();
@@ -55,7 +55,7 @@ public final class ExpirySweeper {
         this.interval = interval;
     }
 
-    /** Begins to sweep, until the loop ends. */
+    /** Starts sweeping, until the loop stops. */
     public void start() {
         sweptAt = loop.uptime();
         loop.schedule(LOOK, this::look);
@@ -117,7 +117,7 @@ public final class ExpirySweeper {
         return now.toEpochMilli() - expiry.atMillis() >= before * TURN.toMillis();
     }
 
-    /** Without one, the value would keep its page waiting until the call ends. */
+    /** Without a quorum, the value would block its page until the call times out. */
     private boolean hasQuorum(Expiry expiry) {
         return table.configuration(expiry.slot())
                 .map(members -> Votes.cast(members, registers.gateway().members()::isTrusted).isWon()).orElse(true);

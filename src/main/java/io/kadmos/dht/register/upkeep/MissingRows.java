@@ -61,7 +61,7 @@ final class MissingRows {
                 }).start();
     }
 
-    /** A record of the present epoch is undecided here: repair pulls it from the member that holds it. */
+    /** A record of the current epoch is undecided here: repair pulls it from the member that holds it. */
     private static Finding finding(SlotEpoch where, CallResult result) {
         if (!(result instanceof CallResult.Answered(Response.Current(var header, _), _))) {
             return Finding.UNDECIDED;
@@ -78,7 +78,7 @@ final class MissingRows {
             loggedSlots.set(where.slot().index());
             LOG.warn("this node has no row for a value that all other replicas hold: slot={} key-hash={}; either the"
                     + " write was never acknowledged or this disk has lost the row, and the next read or write of the"
-                    + " key may discard the value; see \"Missing rows\" in operations.md", where.slot().index(),
+                    + " key may discard the value; see \"Missing rows\" in recovery.md", where.slot().index(),
                     key.id());
         }
     }

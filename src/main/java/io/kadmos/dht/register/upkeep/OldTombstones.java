@@ -21,8 +21,8 @@ import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * The tombstones of this replica that it may drop, because they are of an older epoch than the one in which it is
- * active (protocol.md G1, G2). Event loop only.
+ * Drops this replica's tombstones from epochs older than the one in which it is active (protocol.md G1, G2). Event loop
+ * only.
  */
 final class OldTombstones {
 
@@ -37,8 +37,8 @@ final class OldTombstones {
     }
 
     /**
-     * Drops all of them in a slot, page by page, for as long as the replica is active in this epoch. Slots wait for
-     * each other: the time of thousands comes at once, and clients need the disk, too.
+     * Drops all old tombstones of a slot, page by page, while the replica is active in this epoch. Slots are processed
+     * one at a time, because thousands become due at once and clients need the disk too.
      */
     void forgetAll(SlotEpoch where) {
         if (where.epoch() != Formation.EPOCH && rows.tombstones(where.slot()) > 0) {
@@ -58,10 +58,11 @@ final class OldTombstones {
     }
 
     /**
-     * Drops those that another active member has dropped already, in the range of a page of its rows. So the first
-     * member whose time has come decides for all, and the members do not differ for long.
+     * Drops the tombstones that another active member has already dropped, within the range of one page of its rows.
+     * The first member that is due thus decides for all, and the members do not differ for long.
      *
-     * @param where the epoch for which the member answered: in a later one, what it lacked may have come since
+     * @param where the epoch for which the member responded; in a later epoch, a row that it lacked may have been
+     *     written since
      */
     void forgetLike(SlotEpoch where, @Nullable Key after, Response.Rows theirs) {
         boolean isPage = !theirs.more() || !theirs.rows().isEmpty();

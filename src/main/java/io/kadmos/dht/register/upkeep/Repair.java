@@ -28,15 +28,15 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Brings this replica up to what the other members of its slots hold (protocol.md R16). It asks one member after the
- * other which of their common slots differ, 512 digests a question. When 64 slots or more differ, or all were asked
- * about, it asks about those again, since a write that was on its way makes a slot differ for a moment. It pulls the
- * rest from that member. So a write that two of three members acknowledged reaches the third. Every member repairs
- * itself, so pulling is enough. Event loop only.
+ * Anti-entropy repair: brings this replica up to date with the other members of its slots (protocol.md R16). It asks
+ * each member in turn which of their common slots differ, with 512 digests per request. When 64 or more slots differ,
+ * or all have been compared, it compares the differing slots again, since an in-flight write makes a slot differ
+ * briefly. It then pulls the slots that still differ from that member. In this way, a write that two of three members
+ * acknowledged reaches the third. Every member repairs itself, so pulling is enough. Event loop only.
  */
 public final class Repair {
 
-    /** Digests in one question, so that the question stays small. */
+    /** Digests per request, so that the request stays small. */
     private static final int DIGESTS_PER_QUESTION = 512;
     /** How many differing slots are enough for one comparison; the next one finds the rest. */
     private static final int SLOTS_PER_ROUND = 64;
@@ -66,15 +66,15 @@ public final class Repair {
         this.missing = new MissingRows(registers.gateway());
     }
 
-    /** Begins to compare, until the loop ends. */
+    /** Starts comparing, until the loop stops. */
     public void start() {
         Duration pause = interval.dividedBy(Math.max(1, waiting.size()));
         loop.schedule(pause.dividedBy(2).plusMillis(random.nextLong(pause.toMillis() + 1)), this::next);
     }
 
     /**
-     * Another node entered a state. An active node may have come back and know what this node missed, so this replica
-     * compares itself with that node at once.
+     * Another node changed state. A node that became active may have data that this replica missed, so the two are
+     * compared immediately.
      */
     public void entered(Id node, NodeState state) {
         if (state == NodeState.ACTIVE) {
@@ -130,7 +130,7 @@ public final class Repair {
         });
     }
 
-    /** Tells nothing if there is nothing to ask, or the member does not answer. */
+    /** Does not call {@code found} if there is nothing to compare or the member does not respond. */
     private void whichDiffer(Member member, List<SlotEpoch> among, Consumer<List<SlotEpoch>> found) {
         if (among.isEmpty()) {
             return;

@@ -22,15 +22,15 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.storage.Listing;
 
 /**
- * Tells other members which of their slots differ from the rows of this replica, and which rows it holds
- * (protocol.md R16, R17). Where this replica does not serve a slot in the epoch of the question (protocol.md C3), it
- * leaves the slot out of a comparison and refuses a listing. Event loop only; 128 rows an answer.
+ * Reports to other members which of their slots differ from this replica, and which rows it holds (protocol.md R16,
+ * R17). If this replica does not serve a slot in the epoch of the request (protocol.md C3), it omits the slot from a
+ * comparison and rejects a listing. A response has at most 128 rows. Event loop only.
  */
 public final class RepairServer {
 
     private final ReplicaContext replica;
 
-    /** A server that answers nothing before {@link #register}. */
+    /** The server is idle until {@link #register}. */
     public RepairServer(ReplicaContext replica) {
         this.replica = replica;
     }

@@ -29,16 +29,16 @@ import io.kadmos.dht.runtime.EventLoop;
 
 /**
  * Pulls from one member the records of one slot that are newer there (protocol.md R16). This replica accepts a record
- * of the present epoch at the record's own ballot, as if its ACCEPT had only been late. An identity round decides about
- * a value of an older epoch, about a record that is outbid here, and about one that is damaged here. Of the tombstones
- * of older epochs, this replica drops those that the member has dropped, and pulls none. If the member does not answer,
- * the pull ends, and the next repair begins it anew. Event loop only.
+ * of the current epoch at the record's own ballot, as if its ACCEPT had merely been delayed. An identity round decides
+ * a value of an older epoch, a record below this replica's promise, and a row that is corrupt here. Tombstones of older
+ * epochs are never pulled, and this replica drops those that the member has dropped. If the member does not respond,
+ * the pull ends, and the next repair starts it again. Event loop only.
  */
 final class SlotPull {
 
-    /** The timeout of one question. */
+    /** The timeout of one request. */
     static final Call CALL = Call.within(Duration.ofSeconds(5));
-    /** Younger records are most likely still on their way to this replica, so the pull leaves them alone. */
+    /** More recent records are probably still in flight to this replica, so the pull skips them. */
     private static final Duration YOUTH = Duration.ofSeconds(2);
 
     private final ReplicaContext replica;
@@ -79,7 +79,7 @@ final class SlotPull {
         });
     }
 
-    /** One scan tells which rows are equal here. To load them all would push the rows of clients out of the memory. */
+    /** One scan finds the rows that are equal here. Loading them all would evict clients' rows from the cache. */
     private void pullDiffering(@Nullable Key after, List<RowDigest> theirs, @Nullable Key next) {
         replica.rows().list(where.slot(), after, Response.Rows.MAX_ROWS, ours -> {
             Queue<RowDigest> differing = new ArrayDeque<>(theirs);
@@ -120,7 +120,7 @@ final class SlotPull {
 
     /**
      * Whether this replica needs nothing from the other. Two different records of older epochs prove nothing about each
-     * other. So against a record of an older epoch, only an equal one or one of the present epoch is enough here.
+     * other. So against a record of an older epoch, only an equal one or one of the current epoch is enough here.
      */
     private boolean isUpToDate(@Nullable Ballot ours, Ballot theirs) {
         if (theirs.epoch() == where.epoch()) {
@@ -130,8 +130,8 @@ final class SlotPull {
     }
 
     /**
-     * Whether the clock reading of a ballot is near the present time, before or after it. A ballot of a clock that ran
-     * far ahead is not young: it would count as young until that time has come.
+     * Whether the timestamp of a ballot is close to the current time, in either direction. A ballot from a clock that
+     * ran far ahead does not count as recent, or it would be skipped until that time arrives.
      */
     private boolean isYoung(Ballot accepted) {
         Duration age = Duration.between(HybridClock.time(accepted.hlc()), loop.wallTime());
@@ -140,7 +140,7 @@ final class SlotPull {
 
     /**
      * Leaves alone a tombstone of an older epoch that this replica lacks: the source will drop it, too
-     * (protocol.md G2). An identity round would make a new one, in the present epoch, at all members.
+     * (protocol.md G2). An identity round would make a new one, in the current epoch, at all members.
      * {@link MissingRows} decides about a value.
      */
     private void unlessDeleted(Key key, Runnable round, Runnable goOn) {

@@ -10,12 +10,11 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.slot.SlotContext;
 
 /**
- * Drops tombstones of older epochs from a slot that this node has served for {@code forget-after} in its present epoch
- * (protocol.md G1 to G4). By then no retry of the delete is to be expected, and no follower comes back to a position
- * before it. The time has to pass on the clock of uptime, which no step of a wall clock shortens, and by the readings
- * of the hybrid clock, which tell how old a position is. An absent key counts as accepted at the floor of the epoch,
- * which beats every straggler, so a deleted value stays deleted. A tombstone of the present epoch is never dropped.
- * Event loop only.
+ * Drops tombstones of older epochs from a slot that this node has served for {@code forget-after} in its current epoch
+ * (protocol.md G1 to G4). By then, no retry of the delete is expected, and no subscriber resumes from a position before
+ * it. The time must pass both on the monotonic clock, which a wall clock step cannot shorten, and on the hybrid clock,
+ * which determines the age of a position. An absent key counts as accepted at the epoch floor, which outranks every
+ * delayed write, so a deleted value stays deleted. A tombstone of the current epoch is never dropped. Event loop only.
  */
 public final class TombstoneCollection {
 
@@ -60,7 +59,7 @@ public final class TombstoneCollection {
 
     private void whenOld(Moment moment, Runnable task) {
         context.loop().schedule(left(moment), () -> {
-            context.clock().tick(context.loop().wallTime()); // it stands still where nobody writes
+            context.clock().tick(context.loop().wallTime()); // the hybrid clock does not advance without writes
             if (left(moment).isPositive()) {
                 whenOld(moment, task);
             } else {

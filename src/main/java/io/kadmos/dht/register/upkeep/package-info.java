@@ -1,6 +1,7 @@
 /**
- * What replicas do for their rows without a request: repair, replacement of damaged records, expiry, and the
- * collection of tombstones (protocol.md R15, R16, G1 to G6). Event loop only.
+ * Background maintenance of a replica's rows (protocol.md R15, R16, G1 to G6): {@code Repair} for anti-entropy,
+ * {@code DamageRepair} for corrupt rows, {@code ExpirySweeper} for expired values and {@code TombstoneCollection}.
+ * Event loop only.
  */
 @NullMarked
 package io.kadmos.dht.register.upkeep;
