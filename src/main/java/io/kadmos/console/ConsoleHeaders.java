@@ -24,12 +24,12 @@ final class ConsoleHeaders implements Filter {
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        HttpServletResponse answer = (HttpServletResponse) response;
-        answer.setHeader("Content-Security-Policy", POLICY);
-        answer.setHeader("X-Content-Type-Options", "nosniff");
-        answer.setHeader("Referrer-Policy", "no-referrer");
+        HttpServletResponse headers = (HttpServletResponse) response;
+        headers.setHeader("Content-Security-Policy", POLICY);
+        headers.setHeader("X-Content-Type-Options", "nosniff");
+        headers.setHeader("Referrer-Policy", "no-referrer");
         // The pages change when the node is upgraded, and revalidation is cheap.
-        answer.setHeader("Cache-Control", "no-cache");
+        headers.setHeader("Cache-Control", "no-cache");
         chain.doFilter(request, response);
     }
 }

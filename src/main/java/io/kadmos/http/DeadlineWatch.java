@@ -36,9 +36,9 @@ final class DeadlineWatch implements AutoCloseable {
      * @throws TimeoutException if it does not complete within the limit
      * @throws ExecutionException if it fails
      */
-    <T> T await(CompletableFuture<T> answer, Duration limit)
+    <T> T await(CompletableFuture<T> result, Duration limit)
             throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture<T> end = answer.copy();
+        CompletableFuture<T> end = result.copy();
         Wait wait = new Wait(end, System.nanoTime() + limit.toNanos());
         underWay.add(wait);
         try {

@@ -104,12 +104,12 @@ public final class Operations implements AutoCloseable {
     public Underway<ReadOutcome> begin(Key key, Admission admission, CompletableFuture<?> turn,
             CompletableFuture<?> next) {
         Attempts attempts = new Attempts(admission);
-        CompletableFuture<ReadOutcome> answer = attempts
+        CompletableFuture<ReadOutcome> result = attempts
                 .begin(turn, () -> read(key, Consistency.LINEARIZABLE, admission.spare()))
                 .thenCompose(outcome -> outcome.equals(NO_MEMORY)
                         ? attempts.begin(next, () -> read(key, Consistency.LINEARIZABLE, admission))
                         : CompletableFuture.completedFuture(outcome));
-        return underway(attempts, answer, admission);
+        return underway(attempts, result, admission);
     }
 
     private CompletableFuture<ReadOutcome> read(Key key, Consistency consistency, MemoryBudget budget) {
@@ -117,9 +117,9 @@ public final class Operations implements AutoCloseable {
                 .thenApply(outcome -> budget.tryReserve(valueBytes(outcome)) ? outcome : NO_MEMORY);
     }
 
-    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> answer,
+    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> result,
             MemoryBudget budget) {
-        return new Underway<>(answer, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
+        return new Underway<>(result, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
                 outcome -> budget.release(valueBytes(outcome)), Operations::overloaded);
     }
 
@@ -175,14 +175,14 @@ public final class Operations implements AutoCloseable {
     /** A client operation that is running or waiting to start. Not thread-safe. */
     public final class Underway<T> {
 
-        private final CompletableFuture<T> answer;
+        private final CompletableFuture<T> result;
         private final Consumer<T> ended;
         private final Consumer<T> release;
         private final Supplier<Problem> late;
         private boolean isReleased;
 
-        private Underway(CompletableFuture<T> answer, Consumer<T> ended, Consumer<T> release, Supplier<Problem> late) {
-            this.answer = answer;
+        private Underway(CompletableFuture<T> result, Consumer<T> ended, Consumer<T> release, Supplier<Problem> late) {
+            this.result = result;
             this.ended = ended;
             this.release = release;
             this.late = late;
@@ -190,12 +190,12 @@ public final class Operations implements AutoCloseable {
 
         /** Completes normally when the operation has finished or cannot start. */
         public CompletableFuture<?> end() {
-            return answer.handle((_, _) -> true); // dependents must not keep the value in memory
+            return result.handle((_, _) -> true); // dependents must not keep the value in memory
         }
 
         /** Waits for the outcome, at most for the deadline. @throws Problem if it does not come */
         public T await() {
-            T outcome = Operations.this.await(answer, () -> {
+            T outcome = Operations.this.await(result, () -> {
                 release();
                 return late.get();
             });
@@ -207,7 +207,7 @@ public final class Operations implements AutoCloseable {
         public void release() {
             if (!isReleased) {
                 isReleased = true;
-                var _ = answer.thenAccept(release);
+                var _ = result.thenAccept(release);
             }
         }
     }
@@ -309,13 +309,13 @@ public final class Operations implements AutoCloseable {
     }
 
     /** Waits until the deadline, then throws the problem from {@code late}. */
-    <T> T await(CompletableFuture<T> answer, Supplier<Problem> late) {
-        return await(answer, deadline, late);
+    <T> T await(CompletableFuture<T> result, Supplier<Problem> late) {
+        return await(result, deadline, late);
     }
 
-    private <T> T await(CompletableFuture<T> answer, Duration limit, Supplier<Problem> late) {
+    private <T> T await(CompletableFuture<T> result, Duration limit, Supplier<Problem> late) {
         try {
-            return waits.await(answer, limit);
+            return waits.await(result, limit);
         } catch (TimeoutException e) {
             throw late.get();
         } catch (InterruptedException e) {

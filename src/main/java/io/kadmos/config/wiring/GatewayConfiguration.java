@@ -56,7 +56,7 @@ class GatewayConfiguration {
 
     @Bean
     Backups backups(GatewaySettings settings, HeapShares shares, Operations operations, JsonMapper json) {
-        return new Backups(operations, new BackupFormat(json, settings), new RetryPolicy(Backups.PATIENCE),
+        return new Backups(operations, new BackupFormat(json, settings), new RetryPolicy(Backups.RETRY_TIMEOUT),
                 shares.backupValues());
     }
 

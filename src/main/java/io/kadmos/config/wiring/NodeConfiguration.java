@@ -91,7 +91,7 @@ class NodeConfiguration {
         return new FollowListener() {
 
             @Override
-            public void told(KeyChange.Kind kind) {
+            public void sent(KeyChange.Kind kind) {
                 meters.changeTold(kind);
             }
 

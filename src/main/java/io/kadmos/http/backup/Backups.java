@@ -34,7 +34,7 @@ import io.kadmos.http.problem.Problem.Kind;
 public final class Backups {
 
     /** The retry timeout of one operation: longer than a node restart or a reconfiguration. */
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 

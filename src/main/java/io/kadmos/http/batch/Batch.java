@@ -21,7 +21,7 @@ final class Batch {
     private final Client client;
     /** Bounded by the number of lines. An empty element marks the end. */
     private final BlockingQueue<Optional<Reply>> replies = new LinkedBlockingQueue<>();
-    private int answered;
+    private int results;
     private boolean isFlushed = true;
 
     Batch(BatchOperationReader orders, Client client) {
@@ -43,8 +43,8 @@ final class Batch {
     }
 
     /** The number of results written. */
-    int answered() {
-        return answered;
+    int results() {
+        return results;
     }
 
     /**
@@ -57,7 +57,7 @@ final class Batch {
             boolean isComplete = false;
             try {
                 Future<?> reading = reader.submit(this::read);
-                answer(out);
+                writeInOrder(out);
                 reading.get();
                 isComplete = true;
             } catch (InterruptedException e) {
@@ -88,10 +88,10 @@ final class Batch {
         }
     }
 
-    private void answer(OutputStream out) throws IOException, InterruptedException {
+    private void writeInOrder(OutputStream out) throws IOException, InterruptedException {
         for (Optional<Reply> next = next(out); next.isPresent(); next = next(out)) {
-            answer(next.get(), out);
-            answered++;
+            writeResult(next.get(), out);
+            results++;
             client.renew();
         }
     }
@@ -105,7 +105,7 @@ final class Batch {
         return replies.take();
     }
 
-    private void answer(Reply reply, OutputStream out) throws IOException {
+    private void writeResult(Reply reply, OutputStream out) throws IOException {
         try {
             if (!reply.outcome().isDone()) {
                 flush(out);

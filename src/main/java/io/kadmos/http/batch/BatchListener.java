@@ -8,7 +8,7 @@ public interface BatchListener {
      * Reports a finished batch.
      *
      * @param isComplete whether all results were sent
-     * @param answers the number of results written
+     * @param results the number of results written
      */
-    void ended(boolean isComplete, int answers);
+    void ended(boolean isComplete, int results);
 }

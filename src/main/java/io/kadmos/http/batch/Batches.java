@@ -49,7 +49,7 @@ final class Batches implements KeyHandlers.Handler {
     }
 
     @Override
-    public void answer(HttpServletRequest request, HttpServletResponse response, Operations traced)
+    public void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         check(request);
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), parts.admission(),
@@ -76,7 +76,7 @@ final class Batches implements KeyHandlers.Handler {
             LOG.debug("closing the connection of a batch that exceeded the time limit", e);
             ServedConnection.close(request);
         } finally {
-            listener.ended(isComplete, batch.answered());
+            listener.ended(isComplete, batch.results());
         }
     }
 

@@ -6,7 +6,7 @@ import io.kadmos.dht.register.KeyChange;
 public interface FollowListener {
 
     /** A client has been sent a change. */
-    void told(KeyChange.Kind kind);
+    void sent(KeyChange.Kind kind);
 
     /** A pending change for a slow subscriber was replaced by a newer state of its key. */
     void folded();

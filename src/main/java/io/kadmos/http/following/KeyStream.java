@@ -119,7 +119,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         }
         buffer.sent(changes.getLast());
         if (isSent) {
-            changes.forEach(change -> parts.listener().told(change.kind()));
+            changes.forEach(change -> parts.listener().sent(change.kind()));
         } else {
             parts.listener().folded();
         }

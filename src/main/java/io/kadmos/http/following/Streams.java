@@ -40,7 +40,7 @@ final class Streams implements KeyHandlers.Handler {
     }
 
     @Override
-    public void answer(HttpServletRequest request, HttpServletResponse response, Operations traced)
+    public void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         if (request.getMethod().equals("HEAD")) {
             throw new Problem(Kind.METHOD_NOT_ALLOWED, "a change stream must be requested with GET")

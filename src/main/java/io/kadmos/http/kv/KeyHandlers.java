@@ -24,7 +24,7 @@ public record KeyHandlers(Handler listings, Handler batches, Handler streams, Wa
     public interface Handler {
 
         /** Writes the response. @throws io.kadmos.http.problem.Problem if the request is invalid or fails */
-        void answer(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException;
+        void handle(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException;
     }
 
     /** Long polling. Blocks the request thread. */

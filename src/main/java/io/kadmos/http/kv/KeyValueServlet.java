@@ -74,14 +74,14 @@ public final class KeyValueServlet extends HttpServlet {
         RequestTracing.Followed followed = tracing.begin(request);
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
         try {
-            answer(request, response, operations.under(followed.trace()));
+            handle(request, response, operations.under(followed.trace()));
             status = response.getStatus();
         } finally {
             followed.answered().accept(status);
         }
     }
 
-    private void answer(HttpServletRequest request, HttpServletResponse response, Operations traced)
+    private void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         try {
             switch (request.getMethod()) {
@@ -106,9 +106,9 @@ public final class KeyValueServlet extends HttpServlet {
     /** Changes, many keys, or the value of one. */
     private void get(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
         if (new Query(request.getQueryString()).once("follow").isPresent()) {
-            handlers.streams().answer(request, response, traced);
+            handlers.streams().handle(request, response, traced);
         } else if (request.getRequestURI().equals(KeyPath.PREFIX)) {
-            handlers.listings().answer(request, response, traced);
+            handlers.listings().handle(request, response, traced);
         } else {
             read(request, response, traced);
         }
@@ -125,10 +125,10 @@ public final class KeyValueServlet extends HttpServlet {
         ReadOutcome outcome = query.once("wait").isPresent()
                 ? handlers.waits().read(request, key, conditions, traced)
                 : traced.get(key, consistency, admission);
-        answer(Results.found(outcome, consistency), conditions, request, response);
+        respond(Results.found(outcome, consistency), conditions, request, response);
     }
 
-    private void answer(Read.Value value, Conditions conditions, HttpServletRequest request,
+    private void respond(Read.Value value, Conditions conditions, HttpServletRequest request,
             HttpServletResponse response) throws IOException {
         try {
             new ValueResponse(value, request, response, Instant.now()).write(conditions);
@@ -161,7 +161,7 @@ public final class KeyValueServlet extends HttpServlet {
     /** Many operations, or one of the functions that the query names. */
     private void post(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
         if (request.getRequestURI().equals(KeyPath.PREFIX)) {
-            handlers.batches().answer(request, response, traced);
+            handlers.batches().handle(request, response, traced);
         } else {
             change(request, response, traced);
         }

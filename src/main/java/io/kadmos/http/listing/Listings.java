@@ -60,7 +60,7 @@ public final class Listings implements KeyHandlers.Handler {
     }
 
     @Override
-    public void answer(HttpServletRequest request, HttpServletResponse response, Operations traced)
+    public void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         Query parameters = new Query(request.getQueryString());
         ListingQuery query = ListingQuery.parse(parameters, maxPageKeys);
@@ -127,20 +127,20 @@ public final class Listings implements KeyHandlers.Handler {
 
     /** Sends a page while its bytes are admitted. */
     @FunctionalInterface
-    private interface Answer {
+    private interface PageWriter {
 
         void send(RangePage page) throws IOException;
     }
 
     /** Sends a page and returns it. */
-    private RangePage list(ListingQuery query, HttpServletRequest request, Operations traced, Answer answer)
+    private RangePage list(ListingQuery query, HttpServletRequest request, Operations traced, PageWriter writer)
             throws IOException {
         KeyRanges ranges = KeyRanges.of(query.range(), readable.apply(request));
         return switch (traced.list(ranges, query.limit(), admission)) {
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
             case RangePage page -> {
                 try {
-                    answer.send(page);
+                    writer.send(page);
                 } finally {
                     admission.release(page.footprintBytes());
                 }

@@ -63,7 +63,7 @@ final class BrowserValve extends ValveBase {
             problems.write(new Problem(Kind.FORBIDDEN, "cross-origin requests are not allowed from this origin; add the"
                     + " origin to kadmos.http.allowed-origins"), request, response);
         } else if (allowed != null && isPreflight(request)) {
-            answerPreflight(request, response);
+            handlePreflight(request, response);
         } else {
             getNext().invoke(request, response);
         }
@@ -86,7 +86,7 @@ final class BrowserValve extends ValveBase {
         return "OPTIONS".equals(request.getMethod()) && request.getHeader("Access-Control-Request-Method") != null;
     }
 
-    private static void answerPreflight(Request request, Response response) {
+    private static void handlePreflight(Request request, Response response) {
         response.setStatus(Response.SC_NO_CONTENT);
         response.setHeader("Access-Control-Allow-Methods", METHODS);
         String wanted = request.getHeader("Access-Control-Request-Headers");

@@ -8,7 +8,7 @@ import io.kadmos.http.problem.ProblemWriter;
 
 /**
  * HTTP/1.1 and HTTP/1.0 over connections that are limited in number by {@link ClientEndpoint} and in time by
- * {@link ConnectionWatch}. Tomcat instantiates this class by name; {@link #answerWith} must be called before it starts.
+ * {@link ConnectionWatch}. Tomcat instantiates this class by name; {@link #setProblemWriter} must be called before it starts.
  */
 public final class ClientProtocol extends Http11NioProtocol {
 
@@ -28,7 +28,7 @@ public final class ClientProtocol extends Http11NioProtocol {
     }
 
     /** Sets the writer of responses to requests that cannot be parsed. */
-    void answerWith(ProblemWriter writer) {
+    void setProblemWriter(ProblemWriter writer) {
         problems = writer;
     }
 
@@ -40,7 +40,7 @@ public final class ClientProtocol extends Http11NioProtocol {
     @Override
     protected Processor createProcessor() {
         if (problems == null) {
-            throw new IllegalStateException("answerWith must be called before the connector starts");
+            throw new IllegalStateException("setProblemWriter must be called before the connector starts");
         }
         return new StrictHttp11Processor(this, getAdapter(), watch, problems);
     }

@@ -63,7 +63,7 @@ final class StrictHttp11Processor extends WatchedConnection {
     private void refuse(Problem problem) {
         response.setStatus(problem.status());
         try {
-            answer(problem);
+            reject(problem);
         } catch (IOException e) {
             LOG.debug("client disconnected before the error response was sent", e);
         }
@@ -71,7 +71,7 @@ final class StrictHttp11Processor extends WatchedConnection {
         setErrorState(ErrorState.CLOSE_NOW, null);
     }
 
-    private void answer(Problem problem) throws IOException {
+    private void reject(Problem problem) throws IOException {
         String path = request.requestURI().toStringType();
         byte[] body = problems.body(problem, request.getMethod(), path);
         String head = "HTTP/1.1 " + problem.status() + " \r\nContent-Type: " + ProblemWriter.CONTENT_TYPE
@@ -102,43 +102,43 @@ final class StrictHttp11Processor extends WatchedConnection {
     }
 
     /** A paused Tomcat does not finish reading headers; {@link EdgeValve} handles that case. */
-    private boolean isUnreadable(Request head, Response answer) {
+    private boolean isUnreadable(Request head, Response reply) {
         return !protocol.isPaused() && (head.getAttribute(RequestDispatcher.ERROR_EXCEPTION) != null
                 || head.protocol().equals("")
-                || answer.getStatus() == HttpServletResponse.SC_HTTP_VERSION_NOT_SUPPORTED);
+                || reply.getStatus() == HttpServletResponse.SC_HTTP_VERSION_NOT_SUPPORTED);
     }
 
     /** Passes on the requests whose heads could be read. */
     private final class Heads implements Adapter {
 
         @Override
-        public void service(Request head, Response answer) throws Exception {
-            if (isUnreadable(head, answer)) {
+        public void service(Request head, Response reply) throws Exception {
+            if (isUnreadable(head, reply)) {
                 refuse(HeadRefusal.of(head, protocol));
             } else {
                 began(head);
-                adapter.service(head, answer);
+                adapter.service(head, reply);
             }
         }
 
         @Override
-        public boolean prepare(Request head, Response answer) throws Exception {
-            return adapter.prepare(head, answer);
+        public boolean prepare(Request head, Response reply) throws Exception {
+            return adapter.prepare(head, reply);
         }
 
         @Override
-        public boolean asyncDispatch(Request head, Response answer, SocketEvent event) throws Exception {
-            return adapter.asyncDispatch(head, answer, event);
+        public boolean asyncDispatch(Request head, Response reply, SocketEvent event) throws Exception {
+            return adapter.asyncDispatch(head, reply, event);
         }
 
         @Override
-        public void log(Request head, Response answer, long millis) {
-            adapter.log(head, answer, millis);
+        public void log(Request head, Response reply, long millis) {
+            adapter.log(head, reply, millis);
         }
 
         @Override
-        public void checkRecycled(Request head, Response answer) {
-            adapter.checkRecycled(head, answer);
+        public void checkRecycled(Request head, Response reply) {
+            adapter.checkRecycled(head, reply);
         }
 
         @Override

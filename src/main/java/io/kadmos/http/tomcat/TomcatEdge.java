@@ -67,7 +67,7 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
     static void guard(TomcatServletWebServerFactory factory, ProblemWriter problems) {
         factory.setProtocol(ClientProtocol.class.getName());
         factory.addConnectorCustomizers(
-                connector -> ((ClientProtocol) connector.getProtocolHandler()).answerWith(problems),
+                connector -> ((ClientProtocol) connector.getProtocolHandler()).setProblemWriter(problems),
                 TomcatEdge::limitTimes);
         factory.addContextCustomizers(TomcatEdge::reportNothing);
     }

@@ -29,7 +29,7 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
     private static final Logger LOG = LoggerFactory.getLogger(WatchedConnection.class);
     private static final long NEVER = -1;
     private static final int NO_TIMEOUT = -1;
-    private static final long TO_TAKE_ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long RESPONSE_GRACE_NANOS = Duration.ofSeconds(1).toNanos();
     /** The write timeout of an event stream: a client that reads nothing for this long is disconnected. */
     private static final Duration EVENT_WRITE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -140,10 +140,10 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
     boolean isBodyOlderThan(long nowNanos, long nanos) {
         long start = request.getStartTimeNanos();
         return start != NEVER && nowNanos - start > nanos && nowNanos - servingSinceNanos > nanos
-                && !isAnsweredWithin(nowNanos, TO_TAKE_ANSWER_NANOS) && !isRequestBodyFullyRead() && !streams;
+                && !hasRespondedWithin(nowNanos, RESPONSE_GRACE_NANOS) && !isRequestBodyFullyRead() && !streams;
     }
 
-    private boolean isAnsweredWithin(long nowNanos, long nanos) {
+    private boolean hasRespondedWithin(long nowNanos, long nanos) {
         return response.isCommitted() && nowNanos - response.getCommitTimeNanos() <= nanos;
     }
 
