@@ -8,7 +8,7 @@ import io.kadmos.http.problem.ProblemWriter;
 
 /**
  * HTTP/1.1 and HTTP/1.0 over connections that are limited in number by {@link ClientEndpoint} and in time by
- * {@link ConnectionWatch}. Tomcat instantiates this class by name; {@link #setProblemWriter} must be called before it starts.
+ * {@link ConnectionWatch}. Tomcat instantiates this class by name; call {@link #setProblemWriter} before it starts.
  */
 public final class ClientProtocol extends Http11NioProtocol {
 
