@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApiServer {
 
-    /** A second attempt, because another API server may answer while one is being replaced. */
+    /** A second attempt may reach another API server while one is being replaced. */
     private static final int ATTEMPTS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
@@ -33,9 +33,9 @@ public final class ApiServer {
     private final Duration timeout;
 
     /**
-     * The API server at an address, which is asked with a service account.
+     * Creates a client that authenticates with a service account.
      *
-     * @param timeout bounds one attempt
+     * @param timeout the timeout of one attempt
      */
     public ApiServer(URI address, ServiceAccount account, Duration timeout) {
         this.address = address;
@@ -47,7 +47,7 @@ public final class ApiServer {
     public PodTerminationKind fateOf(Pod pod) {
         PodTerminationKind termination = attempt(pod);
         for (int i = 1; i < ATTEMPTS && termination instanceof PodTerminationKind.Unknown; i++) {
-            LOG.debug("asking the API server once more: {}", termination.reason());
+            LOG.debug("retrying the API server request: {}", termination.reason());
             termination = attempt(pod);
         }
         return termination;
@@ -65,10 +65,10 @@ public final class ApiServer {
         } catch (ExecutionException e) {
             return unknown(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            return new PodTerminationKind.Unknown("the API server at " + address + " does not answer");
+            return new PodTerminationKind.Unknown("the API server at " + address + " did not respond");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new PodTerminationKind.Unknown("the question was interrupted");
+            return new PodTerminationKind.Unknown("the API server request was interrupted");
         } finally {
             if (client != null) {
                 client.shutdownNow();
@@ -77,7 +77,7 @@ public final class ApiServer {
     }
 
     private PodTerminationKind unknown(Throwable failure) {
-        return new PodTerminationKind.Unknown("the API server at " + address + " cannot be asked: " + failure);
+        return new PodTerminationKind.Unknown("the API server at " + address + " cannot be queried: " + failure);
     }
 
     private HttpRequest request(Pod pod) throws IOException {
@@ -93,12 +93,12 @@ public final class ApiServer {
             case 404 -> new PodTerminationKind.Kept("the StatefulSet is deleted");
             case 401 ->
                 new PodTerminationKind.Unknown(
-                        "the API server answers 401: it does not take the token of the service account,"
-                                + " because the account is deleted (as by helm uninstall) or the token is too old");
+                        "the API server returned 401: it rejected the service account token,"
+                                + " because the account was deleted (e.g. by helm uninstall) or the token has expired");
             case 403 -> new PodTerminationKind.Unknown(
-                    "the API server answers 403: the service account needs the verb get on the"
+                    "the API server returned 403: the service account needs the get permission on the"
                             + " StatefulSet " + pod.statefulSet());
-            default -> new PodTerminationKind.Unknown("the API server answers " + response.statusCode());
+            default -> new PodTerminationKind.Unknown("the API server returned " + response.statusCode());
         };
     }
 
@@ -106,7 +106,7 @@ public final class ApiServer {
         try {
             return StatefulSet.parse(body).fateOf(pod);
         } catch (IllegalArgumentException e) {
-            return new PodTerminationKind.Unknown("the API server's answer is not understood: " + e.getMessage());
+            return new PodTerminationKind.Unknown("the API server sent an invalid response: " + e.getMessage());
         }
     }
 }

@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A pod of a StatefulSet, whose name is that of the set and its ordinal. */
+/** A pod of a StatefulSet. Its name is the StatefulSet's name followed by an ordinal. */
 public record Pod(String statefulSet, int ordinal) {
 
-    /** Both are labels of DNS; an ordinal of more digits would not be one of Kubernetes. */
+    /** The names are DNS labels. Kubernetes never assigns an ordinal with more digits. */
     private static final Pattern NAME = Pattern.compile("([a-z0-9](?:[-a-z0-9.]{0,250}[a-z0-9])?)-(0|[1-9][0-9]{0,8})");
 
-    /** The pod with a name, if a pod of a StatefulSet can have it. */
+    /** Parses a pod name; empty if it cannot belong to a StatefulSet. */
     public static Optional<Pod> named(String name) {
         Matcher matcher = NAME.matcher(name);
         return matcher.matches()

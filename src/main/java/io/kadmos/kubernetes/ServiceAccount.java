@@ -22,12 +22,12 @@ public record ServiceAccount(Path directory) {
         return text("namespace");
     }
 
-    /** The token by which the API server knows the pod. */
+    /** The token that authenticates the pod to the API server. */
     String token() throws IOException {
         return text("token");
     }
 
-    /** Trusts the authority of the cluster alone. */
+    /** A TLS context that trusts only the cluster's certificate authority. */
     SSLContext trust() throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);

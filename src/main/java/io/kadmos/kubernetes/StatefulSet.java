@@ -5,16 +5,20 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The pods that a StatefulSet wants.
+ * The desired pods of a StatefulSet.
  *
  * @param replicas the number of pods
- * @param firstOrdinal the ordinal of the first of them
+ * @param firstOrdinal the ordinal of the first pod
  */
 record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** Reads the answer of the API server. @throws IllegalArgumentException if it is no StatefulSet */
+    /**
+     * Parses the API server's response.
+     *
+     * @throws IllegalArgumentException if it is not a StatefulSet
+     */
     static StatefulSet parse(String json) {
         JsonNode set = tree(json);
         if (!set.path("kind").asString("").equals("StatefulSet") || !set.path("spec").isObject()) {
@@ -24,7 +28,7 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
                 set.at("/metadata/deletionTimestamp").isString());
     }
 
-    /** What becomes of one of its pods. */
+    /** Determines whether one of its pods will return. */
     PodTerminationKind fateOf(Pod pod) {
         if (isBeingDeleted) {
             return new PodTerminationKind.Kept(
@@ -35,7 +39,7 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
                     "the StatefulSet is scaled to 0, so no node is left to take over the slots");
         }
         long lastOrdinal = (long) firstOrdinal + replicas - 1;
-        String wanted = "the StatefulSet wants the ordinals " + firstOrdinal + " to " + lastOrdinal;
+        String wanted = "the StatefulSet specifies ordinals " + firstOrdinal + " to " + lastOrdinal;
         return pod.ordinal() < firstOrdinal || pod.ordinal() > lastOrdinal
                 ? new PodTerminationKind.Gone(wanted)
                 : new PodTerminationKind.Kept(wanted);
@@ -54,7 +58,7 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
             return ifMissing;
         }
         if (!value.canConvertToInt() || !value.isIntegralNumber() || value.intValue() < 0) {
-            throw new IllegalArgumentException("a number of replicas or an ordinal is not valid");
+            throw new IllegalArgumentException("invalid replica count or start ordinal");
         }
         return value.intValue();
     }

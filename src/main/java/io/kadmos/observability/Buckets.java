@@ -3,7 +3,7 @@ package io.kadmos.observability;
 import java.time.Duration;
 import java.util.stream.LongStream;
 
-/** The bounds of histograms. There are few, because each of them is one more series. */
+/** Histogram bucket boundaries. There are few, because each one adds a time series. */
 final class Buckets {
 
     /** From one round trip within a rack to the deadline of requests. */

@@ -8,8 +8,8 @@ import java.util.Map;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 
 /**
- * Timers of the requests between nodes, by type. A type has its timers from its first request on; there are at most as
- * many types as types of messages. Event loop only.
+ * Timers for requests between nodes, by request type. A type's timers are created on its first request, so their number
+ * is limited by the number of message types. Event loop only.
  */
 final class CallTimers {
 

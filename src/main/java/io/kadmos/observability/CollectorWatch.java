@@ -43,17 +43,17 @@ final class CollectorWatch implements SpanExporter {
     private void ended(CompletableResultCode result) {
         if (isLost.getAndSet(!result.isSuccess()) == result.isSuccess()) {
             if (result.isSuccess()) {
-                LOG.info("spans arrive again at {}", endpoint);
+                LOG.info("span export has recovered: {}", endpoint);
             } else {
-                LOG.warn("spans do not arrive, and are dropped from now on: {} reason={}",
+                LOG.warn("span export is failing, so spans are being dropped: {} reason={}",
                         endpoint, reason(result.getFailureThrowable()));
             }
         }
     }
 
-    /** The cause in the exporter's exception; there is none if the collector answered. */
+    /** The cause of the exporter's exception. There is no cause if the collector responded. */
     private static String reason(@Nullable Throwable failure) {
         Throwable cause = failure == null ? null : failure.getCause();
-        return cause == null ? "the collector refuses them" : cause.toString();
+        return cause == null ? "rejected by the collector" : cause.toString();
     }
 }

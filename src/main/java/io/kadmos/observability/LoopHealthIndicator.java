@@ -37,7 +37,7 @@ final class LoopHealthIndicator implements HealthIndicator {
         Duration open = Duration.ofNanos(now - submittedNanos);
         return open.compareTo(TIMEOUT) < 0
                 ? Health.up().build()
-                : Health.down().withDetail("message", "the event loop is stuck since " + open.toSeconds() + " s")
+                : Health.down().withDetail("message", "the event loop has been blocked for " + open.toSeconds() + " s")
                         .build();
     }
 }

@@ -55,12 +55,12 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     private final Timer pauses;
     private final Timer diskWrites;
 
-    /** How the change of a slot ended. */
+    /** The outcome of a slot reconfiguration. */
     private enum ChangeEnd {
         DECIDED, FAILED
     }
 
-    /** How a request with many operations ended. */
+    /** The outcome of a batch request. */
     private enum BatchEnd {
         COMPLETE, CUT_OFF
     }
@@ -151,17 +151,17 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         operations.of(operation, outcome).record(elapsed);
     }
 
-    /** Counts a request with many operations, whose client has taken all answers or not. Callable from any thread. */
+    /** Counts a batch request, and whether its client read all results. Callable from any thread. */
     public void batchEnded(boolean isComplete, int answers) {
         batches.of(isComplete ? BatchEnd.COMPLETE : BatchEnd.CUT_OFF).record(answers);
     }
 
-    /** Counts a change that a follower was sent. Callable from any thread. */
+    /** Counts a change sent to a subscriber. Callable from any thread. */
     public void changeTold(KeyChange.Kind kind) {
         changesTold.of(kind).increment();
     }
 
-    /** Counts a change that a follower was not sent, because a newer one came. Callable from any thread. */
+    /** Counts a change that was superseded before it was sent to a subscriber. Callable from any thread. */
     public void changeFolded() {
         changesFolded.increment();
     }
@@ -176,20 +176,20 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         diskWrites.record(elapsed);
     }
 
-    /** Shows how many bytes the disk takes. */
+    /** Registers the gauge for the storage size. */
     public void storageBytes(LongSupplier bytes) {
         Gauge.builder("kadmos.storage", bytes::getAsLong).baseUnit("bytes")
                 .description("Approximate size of this node's data on disk")
                 .strongReference(true).register(registry);
     }
 
-    /** Shows how many requests are worked on. */
+    /** Registers the gauge for requests in flight. */
     public void inFlightRequests(IntSupplier count) {
         Gauge.builder("kadmos.in.flight.requests", count::getAsInt).description("Client requests in progress")
                 .strongReference(true).register(registry);
     }
 
-    /** Shows how many clients follow keys in one way. */
+    /** Registers the gauge for one kind of subscriber. */
     public void followers(String kind, IntSupplier count) {
         Gauge.builder("kadmos.followers", count::getAsInt).description("Clients that watch keys").tag("kind", kind)
                 .strongReference(true).register(registry);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Timers of what clients do with keys. Callable from any thread. */
+/** Timers for client operations on keys. Callable from any thread. */
 final class OperationTimers {
 
     private static final List<String> WRITE_OUTCOMES = List.of("written", "precondition-failed", "not-applied",

@@ -42,7 +42,7 @@ public final class RequestSpan implements RequestTrace {
         return parent == null ? null : new RequestTrace.Passing(parent);
     }
 
-    /** Ends the span with the status of the answer. */
+    /** Ends the span with the response status. */
     public void answered(int status) {
         span.setAttribute(SpanAttributes.STATUS, status);
         if (status >= FIRST_SERVER_ERROR) {
@@ -56,7 +56,7 @@ public final class RequestSpan implements RequestTrace {
         return SpanContexts.of(span);
     }
 
-    /** A question of a node to itself is a span of kind {@code INTERNAL}, because it does not leave the node. */
+    /** A node's request to itself gets a span of kind {@code INTERNAL}, because it does not leave the node. */
     @Override
     public Question asking(Contact to, String type) {
         SpanKind kind = to.id().equals(self) ? SpanKind.INTERNAL : SpanKind.CLIENT;

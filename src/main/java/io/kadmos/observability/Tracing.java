@@ -28,8 +28,8 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
     /** How long shutdown waits for the last spans to be exported. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
     /**
-     * The methods that may stand in the names of spans. Any other method becomes {@code _OTHER}, so that a client
-     * cannot create names.
+     * The methods allowed in span names. Any other method becomes {@code _OTHER}, so that a client cannot create new
+     * names.
      */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "DELETE", "POST", "PATCH", "OPTIONS");
     private static final String ROUTE = "/kv/{key}";

@@ -2,7 +2,7 @@ package io.kadmos.observability;
 
 import java.util.Locale;
 
-/** Turns constants into words for labels. */
+/** Converts enum constants into metric label values. */
 final class Words {
 
     private Words() {}

@@ -17,7 +17,7 @@ final class DamagedTables {
 
     private final Path file;
 
-    /** The mark of the database in this directory, whether it is there or not. */
+    /** Refers to the marker of the database in this directory, whether or not the marker exists. */
     DamagedTables(Path database) {
         file = database.resolve("DAMAGED");
     }
@@ -26,7 +26,7 @@ final class DamagedTables {
     boolean check() {
         boolean isMarked = Files.exists(file);
         if (isMarked) {
-            LOG.error("the database has a damaged block, so compaction is disabled: deletes free no disk space, and"
+            LOG.error("the database has a corrupt block, so compaction is disabled: deletes free no disk space, and"
                     + " reads get slower; replace the data directory soon (see docs/recovery.md#corrupt-blocks), or,"
                     + " if the volume was repaired, delete {} and restart the node", file);
         }
@@ -37,9 +37,9 @@ final class DamagedTables {
     void mark() {
         try {
             Files.write(file, new byte[0]);
-            LOG.error("the database has a damaged block; restart the node to serve the remaining data");
+            LOG.error("the database has a corrupt block; restart the node to serve the remaining data");
         } catch (IOException e) {
-            LOG.error("the database has a damaged block; create the empty file {} and restart the node to serve the"
+            LOG.error("the database has a corrupt block; create the empty file {} and restart the node to serve the"
                     + " remaining data (the node could not create it: {})", file, e.toString());
         }
     }

@@ -13,15 +13,16 @@ import io.vertx.core.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The NIO transport of Vert.x with another receiving side of datagram sockets.
+ * Vert.x's NIO transport with different receive settings for datagram sockets.
  *
- * <p>Vert.x uses one number for the kernel's queue and for the buffer of every datagram, and reads one datagram per
- * wake-up. A node needs a deep queue, because all its peers may answer while the loop is busy for a moment; buffers
- * that are small enough to be pooled; and one wake-up for all that has arrived.
+ * <p>
+ * Vert.x uses one value for both the kernel's receive queue and the per-datagram buffer, and reads one datagram per
+ * wake-up. A node needs a deep queue, because all its peers may respond while the loop is briefly busy. It also needs
+ * buffers small enough to be pooled, and should read many datagrams per wake-up.
  */
 final class DeepQueueTransport implements io.vertx.core.transport.Transport, Transport {
 
-    /** Asked of the kernel, which may grant less (net.core.rmem_max): some 3 000 full datagrams. */
+    /** About 3,000 full datagrams. The kernel may grant less (net.core.rmem_max). */
     private static final int QUEUE_BYTES = 4 << 20;
     /** Enough to drain a burst, few enough to let timers and tasks run in between. */
     private static final int DATAGRAMS_PER_WAKE_UP = 32;
@@ -54,7 +55,7 @@ final class DeepQueueTransport implements io.vertx.core.transport.Transport, Tra
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the type stands in the method that Vert.x calls
+    @SuppressWarnings("deprecation") // the type is in the signature of the method that Vert.x calls
     public DatagramChannel datagramChannel(InternetProtocolFamily family) {
         return nio.datagramChannel(family);
     }

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 import io.kadmos.dht.record.DiskId;
 
 /**
- * The owner of a data directory, as a file of text that an operator can read. Format 1:
+ * Identifies the owner of a data directory, in a human-readable text file. Format 1:
  *
  * <pre>
  * # Identity of a Kadmos data directory. Never edit or copy it: a copy would be the same disk twice.
@@ -35,15 +35,15 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk) {
         List<String> lines = Arrays.asList(text.split("\n", -1));
         String format = lines.size() < 2 ? "" : field(lines, 0);
         if (!format.equals(String.valueOf(FORMAT))) {
-            throw new IllegalArgumentException("format " + format + " is not known, this release reads format "
+            throw new IllegalArgumentException("format " + format + " is unknown; this version reads format "
                     + FORMAT);
         }
         if (lines.size() != FIELDS.size() + 2 || !lines.getLast().isEmpty()) {
-            throw new IllegalArgumentException("it has " + (lines.size() - 1) + " lines");
+            throw new IllegalArgumentException("unexpected number of lines: " + (lines.size() - 1));
         }
         String covered = text.substring(0, text.lastIndexOf("crc32c="));
         if (!field(lines, 4).equals(checksum(covered))) {
-            throw new IllegalArgumentException("its checksum is wrong");
+            throw new IllegalArgumentException("checksum mismatch");
         }
         return new DiskIdentity(field(lines, 1), field(lines, 2), DiskId.parse(field(lines, 3)));
     }
@@ -59,7 +59,7 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk) {
         String prefix = FIELDS.get(index) + "=";
         String line = lines.get(index + 1);
         if (!line.startsWith(prefix)) {
-            throw new IllegalArgumentException("line " + (index + 2) + " should begin with \"" + prefix + "\"");
+            throw new IllegalArgumentException("line " + (index + 2) + " must begin with \"" + prefix + "\"");
         }
         return line.substring(prefix.length());
     }

@@ -8,9 +8,9 @@ import io.kadmos.dht.storage.StorageException;
 @FunctionalInterface
 public interface DiskListener {
 
-    /** A write failed: what is durable is unknown from then on, and the process must end. */
+    /** Called when a write fails. The durable state is unknown from then on, so the process must exit. */
     void failed(StorageException failure);
 
-    /** A group of batches was written, and synchronised if the settings ask for it. */
+    /** Called when a group of batches has been written, and fsynced if the settings require it. */
     default void written(Duration elapsed) {}
 }

@@ -23,12 +23,12 @@ import io.kadmos.dht.storage.StorageException;
 final class DiskWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWriter.class);
-    /** The most batches in a group: bounds the length of the task that reports to the loop. */
+    /** Maximum number of batches per group, which limits the length of the task that reports to the loop. */
     private static final int MAX_JOBS = 512;
-    /** A group that has this many bytes takes no more: bounds the memory of its copy outside the heap. */
+    /** A group is closed at this size, which limits the memory of its off-heap copy. */
     private static final int MAX_GROUP_BYTES = 4 << 20;
 
-    /** RocksDB looks for space every few seconds. */
+    /** RocksDB checks for free space every few seconds. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private final RocksStore store;
@@ -83,14 +83,14 @@ final class DiskWriter {
             }
         } catch (RocksDBException e) {
             listener.failed(new StorageException("a write failed: " + RocksStore.describe(e)));
-        } catch (Exception | Error e) { // the edge of the thread: without it, nothing would ever be durable again
+        } catch (Exception | Error e) { // top-level handler: without this thread, no write becomes durable
             FatalErrorHandler.check(e); // an exhausted heap says nothing about the disk
-            LOG.error("the writing thread of the disk threw", e);
-            listener.failed(new StorageException("the writing thread ended: " + e));
+            LOG.error("unexpected exception in the disk writer thread", e);
+            listener.failed(new StorageException("the disk writer thread failed: " + e));
         }
     }
 
-    /** Runs jobs in their order, neighbouring batches as one group. Returns whether there may be more to run. */
+    /** Runs jobs in order, grouping consecutive batches. Returns whether more jobs may follow. */
     private boolean doAll(List<Job> jobs) throws RocksDBException {
         Group group = new Group();
         for (Job job : jobs) {
@@ -110,8 +110,8 @@ final class DiskWriter {
     }
 
     /**
-     * Makes a group durable and reports it to the loop. Returns the next group, which is empty. Batches without edits
-     * only ask whether those before them are durable, which they are by now: they cost no synchronisation.
+     * Makes a group durable and reports it to the loop. Returns the next, empty group. An empty batch is only a barrier
+     * that waits for earlier batches, so it needs no fsync.
      */
     private Group commit(Group group) throws RocksDBException {
         if (!group.writes.isEmpty()) {
@@ -141,7 +141,8 @@ final class DiskWriter {
                     throw e;
                 }
                 if (!outOfSpace) {
-                    LOG.error("the volume has no space left: writes wait until there is, reads go on ({})",
+                    LOG.error(
+                            "the volume has no space left: writes are paused until space is freed, reads continue ({})",
                             RocksStore.describe(e));
                 }
                 outOfSpace = true;
@@ -149,7 +150,7 @@ final class DiskWriter {
             }
         }
         if (outOfSpace) {
-            LOG.warn("the volume has space again, and writes go on");
+            LOG.warn("the volume has free space again; writes have resumed");
             outOfSpace = false;
         }
     }
@@ -188,7 +189,7 @@ final class DiskWriter {
         record Stop() implements Job {}
     }
 
-    /** Batches that share a synchronisation. */
+    /** Batches that share one fsync. */
     private static final class Group {
 
         private final List<Job.Write> writes = new ArrayList<>();

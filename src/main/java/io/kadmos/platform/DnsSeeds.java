@@ -58,7 +58,7 @@ public final class DnsSeeds implements Seeds {
                     endpoints.add(Endpoint.of(address.getAddress(), each.port()));
                 }
             } catch (UnknownHostException e) {
-                LOG.debug("seed {} has no address now: {}", each, e.getMessage());
+                LOG.debug("cannot resolve seed {}: {}", each, e.getMessage());
             }
         }
         return List.copyOf(endpoints);

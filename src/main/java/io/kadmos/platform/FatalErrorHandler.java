@@ -20,19 +20,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler {
 
-    /** The status with which Java itself exits under {@code -XX:+ExitOnOutOfMemoryError}. */
+    /** The JVM's own exit status under {@code -XX:+ExitOnOutOfMemoryError}. */
     public static final int EXIT_STATUS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(FatalErrorHandler.class);
-    /** Bounds the search through causes, which may form a circle. */
+    /** Limits the search through causes, which may form a cycle. */
     private static final int MAX_CAUSES = 32;
-    /** Instead of a line: nothing is written, and nothing ends. */
+    /** A placeholder message for the dry run, which neither writes nor exits. */
     private static final byte[] REHEARSAL = {};
 
-    private final byte[] noMemory = line("Java has no memory left, this process ends at once: give it a larger heap"
-            + " (-Xmx) or more memory, see docs/deploying.md#memory");
-    private final byte[] noStack = line("Java has no stack left in a thread, this process ends at once");
-    private final byte[] broken = line("Java itself failed, this process ends at once");
+    private final byte[] noMemory = line("the JVM is out of memory, exiting immediately; increase the heap"
+            + " (-Xmx) or the available memory, see docs/deploying.md#memory");
+    private final byte[] noStack = line("stack overflow in a JVM thread, exiting immediately");
+    private final byte[] broken = line("internal JVM error, exiting immediately");
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.err);
     private final Thread end = Thread.ofPlatform().name("last-resort").daemon().unstarted(this::end);
     private volatile byte @Nullable [] last;
@@ -60,11 +60,11 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
         }
     }
 
-    /** The end of a thread: what it threw is logged, unless it ends the process. */
+    /** Logs an uncaught exception, unless it is fatal and halts the process. */
     @Override
     public void uncaughtException(Thread thread, Throwable thrown) {
         check(thrown);
-        LOG.error("the thread {} ended by an exception", thread.getName(), thrown);
+        LOG.error("uncaught exception in thread {}", thread.getName(), thrown);
     }
 
     /** Runs the exit path except for the halt, because Java cannot load or link classes once the heap is exhausted. */
@@ -78,7 +78,7 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
         endWith(REHEARSAL);
     }
 
-    /** The line with which to end, null without a reason. Plain tests: Java links a switch over types at run time. */
+    /** The exit message, or null if nothing is fatal. Avoids a type switch, which Java links at run time. */
     private byte @Nullable [] lineOf(@Nullable Throwable thrown) {
         Throwable each = thrown;
         for (int i = 0; i < MAX_CAUSES && each != null; i++) {
@@ -100,7 +100,7 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
         last = line;
         LockSupport.unpark(end);
         while (last != null) {
-            Thread.onSpinWait(); // to park may take memory, and the process lives for less than a millisecond
+            Thread.onSpinWait(); // parking may allocate, and the process exits within a millisecond
         }
     }
 
@@ -119,7 +119,7 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
         }
     }
 
-    /** A standard error that is closed keeps the process from saying why it ends, not from ending. */
+    /** Writes the message. A closed standard error must not prevent the exit. */
     private void write(byte[] line) {
         try {
             out.write(line);

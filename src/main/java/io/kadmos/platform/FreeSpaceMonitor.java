@@ -21,10 +21,10 @@ final class FreeSpaceMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpaceMonitor.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    /** What is written goes to the log, and later to a table. */
+    /** Data is written twice: to the log, and later to a table. */
     private static final int COPIES = 2;
 
-    /** How many times as long as it took the next reclaiming waits: a full volume must not keep the disk busy. */
+    /** The next reclaim waits this many times the last one's duration, so a full volume does not keep the disk busy. */
     private static final int RECLAIM_REST = 20;
 
     private final Path path;
@@ -33,7 +33,7 @@ final class FreeSpaceMonitor {
     private final Executor executor;
     private long checkedNanos;
     private long writtenBytes;
-    /** When deleted values may be looked for again; of the executor's thread. */
+    /** The earliest time of the next reclaim. Executor thread only. */
     private long reclaimAtNanos = System.nanoTime();
     private volatile Check latest = new Check(0, Long.MAX_VALUE);
 
@@ -54,7 +54,7 @@ final class FreeSpaceMonitor {
         this.checkedNanos = System.nanoTime() - INTERVAL.toNanos();
     }
 
-    /** Takes note of what is on its way to the disk. */
+    /** Records bytes that are queued for the disk. */
     void written(int bytes) {
         writtenBytes += bytes;
     }

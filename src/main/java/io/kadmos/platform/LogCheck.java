@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks before a database is opened that its recovery will not drop acknowledged writes.
+ * Checks, before a database is opened, that its recovery will not drop acknowledged writes.
  *
  * <p>
- * RocksDB replays its write-ahead log up to the first unreadable record. That is correct for a write that a crash tore,
- * which was never acknowledged, but a flipped bit in an older record looks the same. Two kinds of evidence tell them
- * apart. The {@link SyncedPosition} gives the number of acknowledged edits. And an intact batch later in the log proves
- * that all edits before it were durable, because batches are written one at a time.
+ * RocksDB replays its write-ahead log up to the first unreadable record. That is correct for a write torn by a crash,
+ * which was never acknowledged, but a flipped bit in an older record looks the same. Two kinds of evidence distinguish
+ * the cases. {@link SyncedPosition} gives the last acknowledged write sequence number. And an intact batch later in the
+ * log proves that all earlier entries were durable, because batches are written one at a time.
  *
  * <p>
- * RocksDB also ignores an unreadable end of its manifest. If that end named a table, the edits in the table are lost,
+ * RocksDB also ignores an unreadable end of its manifest. If that end named a table, the table's entries are lost,
  * which shows as a gap between the known tables and the write-ahead log.
  *
  * <p>

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * record: masked CRC-32C of type and payload u32 | payload length u16 | type u8 | payload
  * </pre>
  *
- * In the write-ahead log, the payload of a record that begins a batch starts with the number of its first edit.
+ * In the write-ahead log, the payload of a record that begins a batch starts with its first sequence number.
  */
 final class LogScan {
 
@@ -59,12 +59,12 @@ final class LogScan {
         return unreadableBytes;
     }
 
-    /** The number of edits before the first batch of a write-ahead log; 0 if it has none. */
+    /** The write sequence number before the first batch of a write-ahead log; 0 if it has none. */
     long editsBeforeFirstBatch() {
         return batchStarts.getCount() == 0 ? 0 : batchStarts.getMin() - 1;
     }
 
-    /** The number of edits before the last batch of a write-ahead log; 0 if it has none. */
+    /** The write sequence number before the last batch of a write-ahead log; 0 if it has none. */
     long editsBeforeLastBatch() {
         return batchStarts.getCount() == 0 ? 0 : batchStarts.getMax() - 1;
     }

@@ -18,7 +18,7 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class MemoryDisk implements Disk {
 
     private final NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
-    /** What an entry takes besides its key and its value: two arrays' heads, and its place in the tree. */
+    /** The overhead of an entry: two array headers and a tree node. */
     private static final int ENTRY_BYTES = 96;
 
     private final EventLoop loop;
@@ -27,7 +27,7 @@ public final class MemoryDisk implements Disk {
     /** Written on the loop alone. */
     private volatile long bytes;
 
-    /** An empty disk that is full at so many bytes. */
+    /** Creates an empty disk with this size limit. */
     public MemoryDisk(EventLoop loop, long maxBytes) {
         this.loop = loop;
         this.maxBytes = maxBytes;
@@ -74,7 +74,7 @@ public final class MemoryDisk implements Disk {
         return edits;
     }
 
-    /** How many bytes it keeps; callable from any thread. */
+    /** The number of bytes stored. Callable from any thread. */
     public long bytes() {
         return bytes;
     }

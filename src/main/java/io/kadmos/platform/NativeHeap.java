@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Configures the heap of the C library, which Java's compilers and RocksDB use. By default glibc gives each thread an
- * arena of its own, and keeps in them what the compilers free after a start: tens of megabytes that are never used
- * again.
+ * Configures the C library's heap, which the JIT compilers and RocksDB use. By default, glibc gives each thread its own
+ * arena, and the arenas retain what the JIT frees after startup: tens of megabytes that are never reused.
  */
 public final class NativeHeap {
 
@@ -20,7 +19,7 @@ public final class NativeHeap {
     private static final int ARENA_MAX = -8;
 
     private static final int LARGE_BYTES = 128 << 10;
-    /** Few threads allocate there at the same time: the compilers, and the one that writes to the disk. */
+    /** Few threads allocate native memory concurrently: the JIT compilers and the disk writer. */
     private static final int ARENAS = 2;
 
     private static final Map<Integer, Integer> PARAMETERS = Map.of(ARENA_MAX, ARENAS, MMAP_THRESHOLD, LARGE_BYTES,

@@ -43,7 +43,7 @@ public final class OwnSecret {
             }
             return read(file);
         } catch (IOException e) {
-            throw new StorageException("the secret of this node in " + file.toAbsolutePath().normalize()
+            throw new StorageException("the generated cluster secret in " + file.toAbsolutePath().normalize()
                     + " cannot be used: " + e.getClass().getSimpleName() + ": " + e.getMessage());
         }
     }
@@ -66,8 +66,8 @@ public final class OwnSecret {
         }
         String text = Files.size(file) > 4 * BYTES ? "" : Files.readString(file, StandardCharsets.ISO_8859_1).strip();
         if (!TEXT.matcher(text).matches()) {
-            throw new StorageException("the secret of this node in " + file.toAbsolutePath().normalize()
-                    + " is damaged: remove the file, and the node generates a new secret");
+            throw new StorageException("the generated cluster secret in " + file.toAbsolutePath().normalize()
+                    + " is corrupt: remove the file, and the node generates a new secret");
         }
         return text;
     }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that only the user of this process can read. Where a file system knows no such permissions, as on Windows,
- * nothing happens. Blocks.
+ * Restricts files to the user of this process. Does nothing on file systems without POSIX permissions, such as on
+ * Windows. Blocks.
  */
 public final class PrivateFiles {
 
@@ -34,8 +34,8 @@ public final class PrivateFiles {
     private PrivateFiles() {}
 
     /**
-     * From now on every file that this process makes is private, those of native libraries as well: RocksDB has no
-     * setting for it. Returns whether the C library here supports that.
+     * Sets the umask so that every file this process creates is private, including those of RocksDB, which has no
+     * setting for this. Returns whether the C library supports it.
      */
     @SuppressWarnings("restricted")
     public static boolean byDefault() {
@@ -55,7 +55,7 @@ public final class PrivateFiles {
         }
     }
 
-    /** Makes a directory, and those above it as they usually are, where they are missing. */
+    /** Creates a private directory if it is missing. Missing parents get the default permissions. */
     static void makeDirectory(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -72,8 +72,8 @@ public final class PrivateFiles {
     }
 
     /**
-     * Takes from all other users what they may do with these directories and files, and says so. Where this user may
-     * not do that, as on some volumes that containers share, it says so once and leaves them.
+     * Removes other users' permissions from these directories and files, and logs the change. If that is not permitted,
+     * as on some shared container volumes, logs one line and leaves the permissions unchanged.
      */
     static void close(Path directory, Stream<Path> within) throws IOException {
         if (!isPosix(directory)) {
@@ -90,12 +90,12 @@ public final class PrivateFiles {
                 }
             }
         } catch (FileSystemException e) {
-            LOG.info("the permissions of {} stay as they are, {}: {}", directory,
+            LOG.info("cannot restrict the permissions of {}, which remain {}: {}", directory,
                     PosixFilePermissions.toString(before), e.getMessage());
             return;
         }
         if (!DIRECTORY.containsAll(before)) {
-            LOG.info("{} is closed to other users now; before it was {}", directory,
+            LOG.info("removed other users' access to {}; the permissions were {}", directory,
                     PosixFilePermissions.toString(before));
         }
     }

@@ -73,13 +73,13 @@ public final class RocksDisk implements Disk, AutoCloseable {
     }
 
     /**
-     * How a node uses a disk.
+     * Disk settings.
      *
-     * @param sync whether a batch is synchronised before it is reported durable; otherwise the operating system writes
-     *        it later
-     * @param highWatermark the share of the volume, 0 to 1, above which it counts as full
-     * @param queueBytes how many bytes may wait for the disk before it counts as behind
-     * @param cacheBytes of memory, beside Java's heap, for what was read lately
+     * @param sync whether a batch is fsynced before it is reported durable; otherwise the operating system writes it
+     *     later
+     * @param highWatermark the used fraction of the volume, 0 to 1, above which it counts as full
+     * @param queueBytes how many bytes may be queued before the disk applies backpressure
+     * @param cacheBytes the size of the off-heap read cache
      */
     public record Settings(boolean sync, double highWatermark, long queueBytes, long cacheBytes) {}
 
@@ -186,7 +186,8 @@ public final class RocksDisk implements Disk, AutoCloseable {
         if (writer.close(CLOSE_TIMEOUT)) {
             store.close();
         } else {
-            LOG.warn("the disk is still writing after {}: the database is left as after a crash", CLOSE_TIMEOUT);
+            LOG.warn("the disk is still writing after {}; the database is not closed and will recover as after a crash",
+                    CLOSE_TIMEOUT);
         }
     }
 
@@ -198,7 +199,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
         return bytes;
     }
 
-    /** Drops an edit that is in the database now; a newer one of the same key stays, even if it sets the same value. */
+    /** Removes a committed entry from the overlay. A newer entry for the same key stays, even with the same value. */
     @SuppressWarnings("ReferenceEquality")
     private void forget(Edit edit) {
         pending.computeIfPresent(edit.key(), (_, newest) -> newest == edit ? null : newest);

@@ -7,8 +7,8 @@ import org.rocksdb.RocksIterator;
 import io.kadmos.dht.runtime.Disk.Entry;
 
 /**
- * The entries of the database from where an iterator stands up to its upper bound. It ends early where the database
- * cannot be read: the iterator's status tells. One thread at a time.
+ * Iterates over the database from an iterator's current position to its upper bound. Stops early at unreadable data,
+ * which the iterator's status reports. Not thread-safe.
  */
 final class RocksRange implements Iterator<Entry> {
 

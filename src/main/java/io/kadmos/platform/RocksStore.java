@@ -45,28 +45,28 @@ import io.kadmos.dht.storage.StorageException;
 final class RocksStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
-    /** One table in memory that takes writes, one on its way to the disk. */
+    /** One memtable accepts writes while another is being flushed. */
     private static final long MEMTABLE_BYTES = 8 << 20;
     private static final int MEMTABLES = 2;
-    /** Of a table in memory, for a filter that spares most reads the search in it. */
+    /** The fraction of a memtable used for a Bloom filter, which lets most reads skip searching it. */
     private static final double MEMTABLE_FILTER_SHARE = 0.01;
     /** About one needless read of a table in a hundred lookups of absent keys. */
     private static final double FILTER_BITS_PER_KEY = 10;
-    /** Bounds the memory for open tables; far above what the sizes above lead to before tables are merged. */
+    /** Limits the memory for open tables. Far above the number of tables that accumulate before compaction. */
     private static final int MAX_OPEN_FILES = 256;
     private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int LOG_FILES = 2;
-    /** The log of the tables in memory, and one of them on its way to the disk. */
+    /** The write-ahead log of the memtables, plus one memtable being flushed. */
     private static final long LOG_BYTES = (MEMTABLES + 1) * MEMTABLE_BYTES;
-    /** A small volume has small tables, so that little place is enough to merge them. */
+    /** A small volume gets small tables, so that compaction needs little free space. */
     private static final long TABLES_OF_A_VOLUME = 64;
     private static final long MIN_TABLE_BYTES = 2 << 20;
     private static final long MAX_TABLE_BYTES = 64 << 20;
     /** A table and what it overlaps in the next level, which is ten times as large. */
     private static final long MERGED_TABLES = 12;
     private static final long MAX_RECLAIMED_BYTES = 1 << 30;
-    private static final String TROUBLE = "; the data may be sound: see that the volume works, is writable and has"
-            + " room, then start the node again";
+    private static final String TROUBLE = "; the data may be intact: check that the volume works, is writable and has"
+            + " free space, then restart the node";
     /** An operator creates this file to start once with a log that has lost acknowledged writes. */
     private static final String LOSS_CONSENT = "ACCEPT-DATA-LOSS";
     private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(5);
@@ -80,11 +80,11 @@ final class RocksStore implements AutoCloseable {
     private final ReadOptions fromDisk = new ReadOptions();
     private final RocksDB database;
     private final SyncedPosition synced;
-    /** RocksDB gives every edit a number, and keeps the last one. */
+    /** RocksDB's latest sequence number, which counts batch entries. */
     private volatile long durableEdits;
     private volatile long bytes;
     private long measuredNanos;
-    /** The size of a table that was merged. */
+    /** The target size of a compacted table. */
     private final long tableBytes;
     private final DamagedTables damage;
 
@@ -131,12 +131,12 @@ final class RocksStore implements AutoCloseable {
         return "the database in " + path.toAbsolutePath().normalize() + " cannot be opened: " + why;
     }
 
-    /** Whether the files are wrong, and not the volume that they are on. */
+    /** Whether the error is file corruption rather than a problem with the volume. */
     private static boolean isDamage(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     }
 
-    /** Whether a write failed only because the volume has no space. RocksDB goes on by itself when there is some. */
+    /** Whether a write failed only because the volume is full. RocksDB resumes automatically when space is freed. */
     static boolean isOutOfSpace(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
     }
@@ -165,7 +165,7 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** How many edits were made since the database was empty. */
+    /** The write sequence number: the total number of batch entries written. */
     long durableEdits() {
         return durableEdits;
     }
@@ -231,8 +231,8 @@ final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * Reads some values, which the caller may replace in the list. RocksDB's multiGet for Java takes a damaged block
-     * for absence, so what it does not find is read again by itself.
+     * Reads several values into a mutable list. RocksDB's Java multiGet reports a corrupt block as an absent key, so
+     * every key that it does not find is read again individually.
      */
     List<Reading> readAll(List<byte[]> keys) {
         List<byte[]> values = multiGet(keys);
@@ -253,7 +253,7 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** Reads the entries of a range in order. Without its end, RocksDB would step over all deleted keys behind it. */
+    /** Reads the entries of a range in order. Without the upper bound, RocksDB would scan all later deleted keys. */
     Scanned scan(byte[] from, byte[] to, Bounds bounds) {
         try (Slice end = new Slice(to);
                 ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end);
@@ -267,7 +267,7 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** Reads what can still be read of a range with damaged blocks; see {@link SalvagedRange}. */
+    /** Reads what is still readable in a range with corrupt blocks; see {@link SalvagedRange}. */
     Scanned salvage(byte[] from, byte[] to, Bounds bounds) {
         try (SalvagedRange range = new SalvagedRange(database, from, to)) {
             return Scanned.Entries.within(bounds, range);
@@ -293,8 +293,8 @@ final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * The index and the filter of a table are cut into blocks as the table is. In one piece each, those of a table with
-     * some hundred thousand rows exceed a shard of the cache, which then never holds them: every read would read them.
+     * Partitions each table's index and filter into blocks. Unpartitioned, those of a table with a few hundred thousand
+     * rows would exceed a cache shard and never be cached, so every read would load them again.
      */
     private Options options() {
         var tables = new BlockBasedTableConfig()

@@ -25,11 +25,11 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
     private static final int WIDTH = 23;
 
     private final RocksDB database;
-    /** Without the cache: a read that checks would take a damaged block from there unchecked. */
+    /** Bypasses the cache: otherwise a verifying read could get an unverified corrupt block from it. */
     private final ReadOptions unverified = new ReadOptions().setVerifyChecksums(false).setFillCache(false);
     private final byte[] to;
     private RocksIterator names;
-    /** The range goes on behind this key. */
+    /** The scan resumes after this key. */
     private byte[] last;
     private @Nullable Entry next;
 
@@ -70,7 +70,7 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
     private Optional<Entry> read(byte[] key) {
         try {
             return Optional.ofNullable(database.get(key)).map(value -> new Entry(key, value));
-        } catch (RocksDBException _) { // told by the empty value
+        } catch (RocksDBException _) { // reported as an empty value
             return Optional.of(new Entry(key, DAMAGED));
         }
     }
@@ -79,7 +79,7 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
         if (!isNameWithin()) {
             byte[] after = Arrays.copyOf(last, last.length + 1);
             byte[] intact = isReadableAt(after) ? after : nextIntact();
-            // An iterator that has met damage may not find what is sound any more.
+            // An iterator that has hit corruption may no longer find intact data.
             names.close();
             names = database.newIterator(unverified);
             names.seek(intact);
@@ -87,7 +87,7 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
         return isNameWithin();
     }
 
-    /** A damaged key may seem to lie behind the range. */
+    /** A corrupt key may appear to be past the end of the range. */
     private boolean isNameWithin() {
         return names.isValid() && Arrays.compareUnsigned(names.key(), to) < 0;
     }
@@ -112,7 +112,7 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
         return key(intact);
     }
 
-    /** The key of a number; the end of the range for all behind it. */
+    /** The key for a number, clamped to the end of the range. */
     private byte[] key(BigInteger number) {
         byte[] digits = number.toByteArray();
         byte[] key = new byte[WIDTH];
@@ -130,7 +130,7 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
             intact.seek(key);
             intact.status();
             return true;
-        } catch (RocksDBException _) { // a damaged block, which the caller skips
+        } catch (RocksDBException _) { // a corrupt block, which the caller skips
             return false;
         }
     }

@@ -12,11 +12,11 @@ public record SeedAddress(String host, int port) {
     public static SeedAddress parse(String text) {
         Matcher matcher = SYNTAX.matcher(text.strip());
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("not host:port");
+            throw new IllegalArgumentException("seed address must be host:port");
         }
         int port = Integer.parseInt(matcher.group(3));
         if (port < 1 || port > 0xffff) {
-            throw new IllegalArgumentException("port not in 1..65535");
+            throw new IllegalArgumentException("port must be between 1 and 65535");
         }
         return new SeedAddress(matcher.group(1) != null ? matcher.group(1) : matcher.group(2), port);
     }

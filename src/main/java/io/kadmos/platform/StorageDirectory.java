@@ -22,9 +22,9 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * The data directory of one node, locked by one process at a time. A small text file in it names its owner, a
- * {@link DiskIdentity}; the rest belongs to the database. Other users can read none of it. Every failure is a
- * {@link StorageException} of one line. Blocks; not for the event loop.
+ * A node's data directory, locked by one process at a time. A small text file identifies its owner
+ * ({@link DiskIdentity}); the rest belongs to the database. Other users cannot read any of it. Every failure is a
+ * one-line {@link StorageException}. Blocks; not for the event loop.
  */
 public final class StorageDirectory implements AutoCloseable {
 
@@ -33,10 +33,10 @@ public final class StorageDirectory implements AutoCloseable {
     /** RocksDB's file that names its newest state; without it there is no database. */
     private static final String NEWEST_STATE = "CURRENT";
     private static final String IDENTITY = "identity";
-    /** The identity of a disk whose database may not be there yet. No node has used it. */
+    /** The provisional identity of a disk whose database may not exist yet. No node has used it. */
     private static final String DRAWN = "identity.new";
     private static final String DATABASE = "db";
-    /** What a directory that no program has used may hold: the file system's own, and the lock of a failed start. */
+    /** The entries allowed in an unused directory: the file system's own, and the lock file of a failed start. */
     private static final Set<String> UNUSED = Set.of(LOCK, "lost+found");
 
     private final Path path;
@@ -74,8 +74,8 @@ public final class StorageDirectory implements AutoCloseable {
     }
 
     /**
-     * The id of this disk. For a new directory this method draws the id; the caller then creates the database, and
-     * calls {@link #confirm} before it uses it.
+     * Returns the disk ID, generating it for a new directory. The caller then creates the database, and must call
+     * {@link #confirm} before using it.
      */
     public DiskId claim(String clusterName, String nodeName, RandomGenerator random) {
         if (stored == null) {
@@ -94,8 +94,9 @@ public final class StorageDirectory implements AutoCloseable {
     }
 
     /**
-     * The database is there: from now on the directory is refused without it, for the node forgets with it what it has
-     * promised. A start that ended before has promised nothing, and the next one begins anew.
+     * Records that the database exists. From now on the directory is refused without its database, because the node
+     * would have forgotten its promises. A start that stopped before this point has promised nothing, so the next start
+     * begins from scratch.
      */
     public void confirm() {
         if (stored != null) {
@@ -127,12 +128,12 @@ public final class StorageDirectory implements AutoCloseable {
                 return;
             }
         } catch (OverlappingFileLockException _) {
-            // held by another node of this process: the same answer
+            // locked by another node in this process: same result
         }
         throw refusal(path, "is in use by another node");
     }
 
-    /** Whether a node has used the directory before, or no program has. */
+    /** Whether the directory was used by a node before, or is unused. */
     private static boolean isOurs(Path path) throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             return Files.exists(path.resolve(IDENTITY)) || Files.exists(path.resolve(DRAWN))
@@ -141,12 +142,12 @@ public final class StorageDirectory implements AutoCloseable {
     }
 
     /**
-     * Only a directory that is a node's is closed, and what the node has in it: settings may name one that other
-     * programs need, like /tmp.
+     * Restricts the permissions of the node's own files, and of the directory only if it is the node's. The settings
+     * may name a directory that other programs need, such as /tmp.
      */
     private static void close(Path path, boolean isOurs) throws IOException {
         if (!isOurs) {
-            LOG.info("data directory {} has files of other programs: its permissions stay as they are", path);
+            LOG.info("data directory {} contains files of other programs; its permissions are left unchanged", path);
             return;
         }
         try (Stream<Path> database = Files.exists(path.resolve(DATABASE))
@@ -160,7 +161,7 @@ public final class StorageDirectory implements AutoCloseable {
         Path file = path.resolve(IDENTITY);
         if (!Files.exists(file)) {
             if (Files.exists(path.resolve(DATABASE)) && !Files.exists(path.resolve(DRAWN))) {
-                throw refusal(path, "is damaged: there is a database, but the file \"" + IDENTITY + "\" is missing");
+                throw refusal(path, "is corrupt: it contains a database, but the file \"" + IDENTITY + "\" is missing");
             }
             return Optional.empty();
         }
@@ -168,12 +169,13 @@ public final class StorageDirectory implements AutoCloseable {
         try {
             found = DiskIdentity.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
         } catch (IllegalArgumentException e) {
-            throw refusal(path, "is damaged or too new: file \"" + IDENTITY + "\": " + e.getMessage());
+            throw refusal(path, "is corrupt or from a newer version: file \"" + IDENTITY + "\": " + e.getMessage());
         }
         if (!Files.exists(path.resolve(DATABASE).resolve(NEWEST_STATE))) {
-            throw refusal(path, "is damaged: there is the file \"" + IDENTITY + "\", but no database in \"" + DATABASE
-                    + "\": bring it back (is its volume mounted?), or empty the directory: the node then joins as a"
-                    + " new one or, if it was the only one, begins empty and needs an import of your backup");
+            throw refusal(path, "is corrupt: it contains the file \"" + IDENTITY + "\", but no database in \""
+                    + DATABASE
+                    + "\"; restore the database (check that its volume is mounted), or empty the directory: the node"
+                    + " then joins as a new node or, if it was the only node, starts empty and needs a backup import");
         }
         return Optional.of(found);
     }

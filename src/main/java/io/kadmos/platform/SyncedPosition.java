@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The number of edits that the database has made durable, kept in a file outside its write-ahead log. It lets the next
- * start tell a log that lost acknowledged writes from one that ends with a torn write.
+ * The database's durable write sequence number, kept in a file outside its write-ahead log. It lets the next start
+ * distinguish a log that lost acknowledged writes from one that ends with a torn write.
  *
  * <pre>
  * format u8 (1) | edits u64 | CRC-32C u32
@@ -54,7 +54,7 @@ final class SyncedPosition implements AutoCloseable {
         return 0;
     }
 
-    /** Opens the file of a database, and durably sets it to the number of edits that the database has recovered. */
+    /** Opens a database's position file, and durably sets it to the recovered write sequence number. */
     static SyncedPosition open(Path database, long edits) throws IOException {
         SyncedPosition position = new SyncedPosition(database.resolve(FILE));
         try {

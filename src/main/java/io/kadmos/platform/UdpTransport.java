@@ -14,9 +14,7 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
 
-/**
- * A UDP socket on the event loop of its node. A datagram that the socket cannot send is lost, as it may be on the way.
- */
+/** A UDP socket on its node's event loop. A datagram that cannot be sent is dropped, as the network might drop it. */
 public final class UdpTransport implements Transport, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UdpTransport.class);
@@ -51,7 +49,7 @@ public final class UdpTransport implements Transport, AutoCloseable {
                     .listen(port, host.getHostAddress())).await(BIND_TIMEOUT);
             return new UdpTransport(loop, socket);
         } catch (TimeoutException e) {
-            throw new PortUnavailableException(host, port, "no answer within " + BIND_TIMEOUT, e);
+            throw new PortUnavailableException(host, port, "bind timed out after " + BIND_TIMEOUT, e);
         } catch (Exception e) { // Vert.x throws the reason of its failure, undeclared
             throw new PortUnavailableException(host, port, String.valueOf(e.getMessage()), e);
         }
@@ -62,7 +60,7 @@ public final class UdpTransport implements Transport, AutoCloseable {
         socket.send(BufferInternal.buffer(Unpooled.wrappedBuffer(datagram)), to.port(), to.host())
                 .onFailure(reason -> {
                     FatalErrorHandler.check(reason);
-                    LOG.trace("a datagram to {} was not sent: {}", to, reason.toString());
+                    LOG.trace("cannot send a datagram to {}: {}", to, reason.toString());
                 });
     }
 

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * The one thread of a node: an event loop of Vert.x with one context, captured at the start, on which everything runs.
- * A handler that is set from another thread would get a context, and maybe a thread, of its own; that is why sockets
- * are opened through {@link #open} only.
+ * A node's single thread: a Vert.x event loop with one context, captured at startup, on which everything runs. A
+ * handler registered from another thread would get its own context and possibly its own thread, so sockets must be
+ * opened through {@link #open}.
  */
 public final class VertxEventLoop implements EventLoop, AutoCloseable {
 
@@ -42,11 +42,11 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
     /**
      * Starts the thread.
      *
-     * @param bugs receives, on the loop, whatever a task throws; the loop goes on, but for {@link FatalErrorHandler}
+     * @param bugs receives, on the loop, whatever a task throws; the loop continues unless {@link FatalErrorHandler}
+     *     halts the process
      */
     public static VertxEventLoop start(Consumer<Throwable> bugs) {
-        // Else Vert.x opens a UDP socket on all addresses, to ask DNS servers. Here it sends to addresses, not to
-        // names.
+        // Otherwise Vert.x opens a UDP socket on all addresses for DNS queries. It is given only numeric addresses.
         System.setProperty("vertx.disableDnsResolver", "true");
         var options = new VertxOptions()
                 .setEventLoopPoolSize(1)
@@ -95,7 +95,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
             task.run();
         } catch (RuntimeException | Error e) {
             FatalErrorHandler.check(e);
-            LOG.error("a task of the event loop threw: its operation ended, the node goes on", e);
+            LOG.error("unexpected exception in an event loop task; its operation was aborted, the node continues", e);
             bugs.accept(e);
         }
     }

@@ -52,11 +52,11 @@ final class ApiServerIT {
     @Test
     void asksForItsOwnStatefulSetAndNothingElse() {
         server.replicas(3);
-        assertThat(fate()).isEqualTo(new PodTerminationKind.Gone("the StatefulSet wants the ordinals 0 to 2"));
+        assertThat(fate()).isEqualTo(new PodTerminationKind.Gone("the StatefulSet specifies ordinals 0 to 2"));
         assertThat(server.requests())
                 .containsExactly("GET /apis/apps/v1/namespaces/stores/statefulsets/kadmos Bearer first-token");
         server.replicas(4);
-        assertThat(fate()).isEqualTo(new PodTerminationKind.Kept("the StatefulSet wants the ordinals 0 to 3"));
+        assertThat(fate()).isEqualTo(new PodTerminationKind.Kept("the StatefulSet specifies ordinals 0 to 3"));
     }
 
     @Test
@@ -75,9 +75,10 @@ final class ApiServerIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"401 | {} | does not take the token", "403 | {} | needs the verb get",
-            "500 | {} | answers 500", "200 | {} | not understood: not a StatefulSet",
-            "200 | <html> | not understood: not JSON", "302 | {} | answers 302"})
+    @CsvSource(delimiter = '|', value = {"401 | {} | rejected the service account token",
+            "403 | {} | needs the get permission",
+            "500 | {} | returned 500", "200 | {} | invalid response: not a StatefulSet",
+            "200 | <html> | invalid response: not JSON", "302 | {} | returned 302"})
     void doesNotKnowWhatIsNotSaid(int status, String body, String reason) {
         server.answer(status, body);
         assertThat(fate()).isInstanceOf(PodTerminationKind.Unknown.class);
@@ -100,7 +101,7 @@ final class ApiServerIT {
             exchange.getResponseBody().write('{');
             exchange.getResponseBody().flush();
         });
-        assertUnknownSoon("does not answer");
+        assertUnknownSoon("did not respond");
     }
 
     @Test
@@ -110,13 +111,13 @@ final class ApiServerIT {
             exchange.getResponseBody().write(new byte[4 << 20]);
             exchange.close();
         });
-        assertUnknownSoon("cannot be asked");
+        assertUnknownSoon("cannot be queried");
     }
 
     @Test
     void doesNotKnowWithoutAServer() throws Exception {
         server.close();
-        assertUnknownSoon("cannot be asked");
+        assertUnknownSoon("cannot be queried");
     }
 
     @Test
@@ -124,7 +125,7 @@ final class ApiServerIT {
         server.replicas(3);
         Files.writeString(server.account().resolve("ca.crt"),
                 TestAuthority.create(directory.resolve("others")).pem());
-        assertUnknownSoon("cannot be asked");
+        assertUnknownSoon("cannot be queried");
         assertThat(server.requests()).isEmpty();
     }
 
@@ -135,7 +136,7 @@ final class ApiServerIT {
         Files.writeString(server.account().resolve("token"), "\n");
         assertUnknownSoon("is empty");
         Files.writeString(server.account().resolve("ca.crt"), "nonsense");
-        assertUnknownSoon("cannot be asked");
+        assertUnknownSoon("cannot be queried");
     }
 
     @Test

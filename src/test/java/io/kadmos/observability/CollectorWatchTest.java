@@ -46,9 +46,9 @@ final class CollectorWatchTest {
         export();
 
         assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage).satisfiesExactly(
-                lost -> assertThat(lost).contains("spans do not arrive", "http://collector:4318", "broken"),
-                found -> assertThat(found).isEqualTo("spans arrive again at http://collector:4318/v1/traces"),
-                lostAgain -> assertThat(lostAgain).contains("spans do not arrive"));
+                lost -> assertThat(lost).contains("span export is failing", "http://collector:4318", "broken"),
+                found -> assertThat(found).isEqualTo("span export has recovered: http://collector:4318/v1/traces"),
+                lostAgain -> assertThat(lostAgain).contains("span export is failing"));
     }
 
     private void export() {

@@ -62,7 +62,7 @@ final class OwnSecretTest {
     void refusesADamagedFileWithoutShowingIt(String content) throws IOException {
         Files.writeString(path.resolve("peer-secret"), content);
         assertThatThrownBy(() -> OwnSecret.of(path, random)).isInstanceOf(StorageException.class)
-                .hasMessageContaining("peer-secret is damaged: remove the file")
+                .hasMessageContaining("peer-secret is corrupt: remove the file")
                 .hasMessageNotContainingAny("short", "0123456789abcdef", "\n");
     }
 

@@ -105,18 +105,18 @@ final class StorageDirectoryTest {
     void refusesANewerFormat() throws IOException {
         claimed("kadmos", "alice");
         edit(text -> text.replace("format=1", "format=2"));
-        assertRefused("format 2 is not known");
+        assertRefused("format 2 is unknown");
     }
 
     @Test
     void refusesADamagedIdentity() throws IOException {
         claimed("kadmos", "alice");
         edit(text -> text.replace("node=alice", "node=alicf"));
-        assertRefused("checksum is wrong");
+        assertRefused("checksum mismatch");
         edit(text -> "");
-        assertRefused("damaged");
+        assertRefused("corrupt");
         edit(text -> "\n\n\n\n\n\n");
-        assertRefused("damaged");
+        assertRefused("corrupt");
     }
 
     @Test

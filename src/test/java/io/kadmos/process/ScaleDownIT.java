@@ -82,7 +82,7 @@ final class ScaleDownIT {
 
     private static void restart(ProcessNode node) throws Exception {
         node.terminate();
-        assertThat(node.output()).contains("without a drain: the StatefulSet wants the ordinals 0 to 3")
+        assertThat(node.output()).contains("without a drain: the StatefulSet specifies ordinals 0 to 3")
                 .doesNotContain("drain state=");
         node.start();
         node.awaitReady();

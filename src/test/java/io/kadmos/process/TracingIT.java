@@ -63,7 +63,7 @@ final class TracingIT {
                 SpanCollector collector = new SpanCollector()) {
             servesAsEver("http://127.0.0.1:" + FreePorts.draw() + "/v1/traces", "java.net.ConnectException");
             servesAsEver("http://127.0.0.1:" + silent.getLocalPort() + "/v1/traces", "java.net.http.Http");
-            servesAsEver(collector.endpoint().replace("traces", "elsewhere"), "the collector refuses them");
+            servesAsEver(collector.endpoint().replace("traces", "elsewhere"), "rejected by the collector");
         }
     }
 
@@ -87,13 +87,13 @@ final class TracingIT {
             for (int i = 0; i < REQUESTS; i++) {
                 assertThat(alone.put(KEY, "value " + i)).isIn(201, 204);
             }
-            alone.awaitOutput("spans do not arrive");
+            alone.awaitOutput("span export is failing");
             assertThat(alone.put(KEY, "the last")).isEqualTo(204);
 
             long asked = System.nanoTime();
             assertThat(alone.terminate()).isEqualTo(143);
             assertThat(Duration.ofNanos(System.nanoTime() - asked)).isLessThan(GRACE);
-            assertThat(alone.output().lines().filter(line -> line.contains("spans do not arrive"))).singleElement()
+            assertThat(alone.output().lines().filter(line -> line.contains("span export is failing"))).singleElement()
                     .asString().contains("kadmos.tracing.endpoint=" + endpoint + " reason=" + reason);
             assertThat(alone.output()).doesNotContain("opentelemetry");
         } finally {

@@ -5,13 +5,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller adds to a request to another node: how long it waits for the answer, and the trace that follows the
- * request. The time begins when the request is sent on the event loop.
+ * Per-request options for a call to another node. The timeout starts when the request is sent on the event loop.
  *
- * @param timeout the caller has an outcome when this time has passed, whatever happens (protocol.md W8)
- * @param trace of the client's request to which this request belongs; null if no trace follows it
- * @param isReaction whether a message of that node is the only reason to ask it, so that an address that has not proven
- *     itself is asked no more than came from it allows (protocol.md W15)
+ * @param timeout the call always completes within this time (protocol.md W8)
+ * @param trace the trace of the client request that caused this call; null if it is not traced
+ * @param isReaction whether the call was triggered only by a message from that node, in which case the
+ *     anti-amplification limit for unvalidated addresses applies (protocol.md W15)
  */
 public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isReaction) {
 
@@ -20,17 +19,17 @@ public record Call(Duration timeout, @Nullable RequestTrace trace, boolean isRea
         Objects.requireNonNull(timeout);
     }
 
-    /** A call of this node's own accord, which a trace may follow. */
+    /** A call that this node initiates, with an optional trace. */
     public Call(Duration timeout, @Nullable RequestTrace trace) {
         this(timeout, trace, false);
     }
 
-    /** A call of this node's own accord that no trace follows. */
+    /** An untraced call that this node initiates. */
     public static Call within(Duration timeout) {
         return new Call(timeout, null, false);
     }
 
-    /** A call that only a message of that node gave reason for. */
+    /** A call that was triggered only by a message from the peer. */
     public static Call inReaction(Duration timeout) {
         return new Call(timeout, null, true);
     }

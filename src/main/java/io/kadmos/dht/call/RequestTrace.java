@@ -5,9 +5,9 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.record.TraceContext;
 
 /**
- * Follows one request of a client. It is told of every request to a node that the client's request causes, and supplies
- * the trace context of each. It is told on the event loop, must be quick and must not throw. The core behaves the same
- * with and without it.
+ * Traces one client request. It is notified of every RPC that the request causes, and supplies each RPC's trace
+ * context. Notifications run on the event loop, so they must be fast and must not throw. Tracing does not affect the
+ * behavior of the core.
  */
 public interface RequestTrace {
 
@@ -15,9 +15,9 @@ public interface RequestTrace {
     TraceContext context();
 
     /**
-     * A request to a node is about to be sent.
+     * Called before an RPC is sent.
      *
-     * @param type the type of the request, one of a few fixed words
+     * @param type the request type, from a small fixed set
      */
     Question asking(Contact to, String type);
 
@@ -27,11 +27,11 @@ public interface RequestTrace {
         /** The trace context that the request carries to the node. */
         TraceContext context();
 
-        /** The request has ended; told once. */
+        /** Called once, when the request completes. */
         void ended(CallEnd end);
     }
 
-    /** Records nothing: it only passes the client's trace context on to every node that is asked. */
+    /** Records nothing, and only propagates the client's trace context to the nodes that are called. */
     record Passing(TraceContext context) implements RequestTrace, Question {
 
         @Override

@@ -1,6 +1,6 @@
 /**
- * What a caller adds to a request, whichever node answers it: how long the caller waits, and the trace that follows
- * the request. The types are used on the event loop.
+ * Per-request options that callers pass to the RPC layer: {@code Call} holds the timeout, and {@code RequestTrace}
+ * traces a client request across nodes. Used on the event loop.
  */
 @NullMarked
 package io.kadmos.dht.call;

@@ -5,21 +5,23 @@ import java.util.Map;
 import io.kadmos.dht.id.Endpoint;
 
 /**
- * Which addresses have proven themselves since this node started (protocol.md W15). A datagram that was recorded before
- * opens again after a start, wherever it comes from. So an address counts as a peer's only when something came from
- * there that nothing recorded can be: the answer to a question that this node sent there. Until then this node replies
- * with at most {@value #FACTOR} times the bytes that came from it. What this node sends of its own accord is neither
- * bounded nor counted: no datagram made it send, and two nodes between which much was lost would else have nothing left
- * to say. Event loop only.
+ * Tracks which addresses have been validated since this node started (protocol.md W15). After a restart, a previously
+ * captured datagram decrypts again, whatever its source address. An address therefore counts as a peer's only once it
+ * has sent something that cannot be a replay: the response to a request that this node sent to that address.
+ *
+ * <p>
+ * Until then, this node replies with at most {@value #FACTOR} times the bytes received from the address. Messages that
+ * this node initiates are neither limited nor counted: no datagram triggered them, and two nodes with heavy loss
+ * between them would otherwise exhaust their allowance and fall silent. Event loop only.
  */
 final class AddressProofs {
 
-    /** As in QUIC (RFC 9000 §8): an answer may be longer than its question, but makes no attack larger. */
+    /** The anti-amplification factor of QUIC (RFC 9000 §8): a response may be somewhat larger than its request. */
     static final int FACTOR = 3;
-    /** As many as there are sessions, in either table; the address heard least recently is dropped first. */
+    /** The size of each table, equal to the session limit. The least recently seen address is evicted first. */
     static final int MAX_ADDRESSES = DatagramCipher.MAX_SESSIONS;
 
-    /** Apart from the strangers, so that any number of these displaces no peer. */
+    /** Kept separate from unvalidated addresses, so that no number of those can evict a peer. */
     private final Map<Endpoint, Boolean> proven = new LruMap<>(MAX_ADDRESSES);
     private final Map<Endpoint, Account> strangers = new LruMap<>(MAX_ADDRESSES);
 
@@ -28,17 +30,17 @@ final class AddressProofs {
         private long credit;
     }
 
-    /** Whether something came from an address since the start, and nothing that proves it. */
+    /** Whether the address has sent datagrams since startup but has not been validated. */
     boolean isStranger(Endpoint address) {
         return strangers.containsKey(address);
     }
 
-    /** Whether an address has answered a question since the start. */
+    /** Whether the address has responded to a request since startup. */
     boolean isProven(Endpoint address) {
         return proven.containsKey(address);
     }
 
-    /** Notes an authentic datagram. Returns whether its address has proven itself. */
+    /** Records an authentic datagram. Returns whether its source address is validated. */
     boolean received(Endpoint from, int bytes) {
         if (proven.get(from) != null) {
             return true;
@@ -47,7 +49,7 @@ final class AddressProofs {
         return false;
     }
 
-    /** Whether this node may reply to an address with so many bytes; if so, they count as sent. */
+    /** Whether a reply of this size is within the address's allowance. If it is, the bytes are deducted. */
     boolean allow(Endpoint to, int bytes) {
         Account account = strangers.get(to);
         if (account == null) {
@@ -60,7 +62,7 @@ final class AddressProofs {
         return true;
     }
 
-    /** An address has answered a question that was sent there. */
+    /** Marks an address as validated because it responded to a request sent to it. */
     void prove(Endpoint address) {
         strangers.remove(address);
         proven.put(address, true);

@@ -1,12 +1,12 @@
 package io.kadmos.dht.channel;
 
-/** Whether the sender of a datagram knew the id of the node to which it wrote (protocol.md W6). */
+/** Whether the sender of a datagram knew the recipient's node ID (protocol.md W6). */
 public enum Addressing {
-    /** The sender sealed the datagram for this node: no other node can open it. */
+    /** The datagram was encrypted for this node and fails authentication at any other node. */
     ADDRESSED,
     /**
-     * The sender sealed the datagram for the node at an endpoint, without knowing the id of that node. An attacker can
-     * repeat it at any other node, so only a first greeting may come so.
+     * The datagram was encrypted for whichever node is at the endpoint, because the sender did not know the node ID. An
+     * attacker can replay it to any other node, so only the first handshake message may be unaddressed.
      */
     UNADDRESSED
 }

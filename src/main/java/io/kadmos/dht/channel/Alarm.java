@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * One timer of the event loop for the earliest of many due times. The alarm may ring although nothing is due any more:
- * its owner looks at what is due and sets the alarm again. Event loop only.
+ * Multiplexes many due times onto one event loop timer, set to the earliest. The alarm may fire when nothing is due any
+ * more: its owner checks what is due and sets the alarm again. Event loop only.
  */
 public final class Alarm {
 
@@ -16,13 +16,13 @@ public final class Alarm {
     private EventLoop.@Nullable Timer timer;
     private long dueNanos;
 
-    /** An alarm that is not set. It runs {@code wake} each time it rings. */
+    /** Creates an unset alarm that runs {@code wake} each time it fires. */
     public Alarm(EventLoop loop, Runnable wake) {
         this.loop = loop;
         this.wake = wake;
     }
 
-    /** Sets the alarm to ring at this uptime, unless it is set to ring earlier. */
+    /** Sets the alarm to fire at this uptime, unless it is already set to fire earlier. */
     public void ringBy(long uptimeNanos, long nowNanos) {
         if (timer != null && dueNanos <= uptimeNanos) {
             return;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 import io.kadmos.dht.channel.Frame.Ack;
 
-/** What the channel does after a part of a large message arrived (protocol.md W7). */
+/** The action that the channel takes after receiving a part of a large message (protocol.md W7). */
 sealed interface Arrival {
 
     /** Does nothing yet. */
@@ -13,19 +13,19 @@ sealed interface Arrival {
         static final Kept INSTANCE = new Kept();
     }
 
-    /** Tells the sender which parts arrived. */
+    /** Acknowledges the parts received so far. */
     record Acknowledged(Ack ack) implements Arrival {}
 
-    /** Tells the sender that all parts arrived, and delivers the message. */
+    /** Acknowledges all parts and delivers the message. */
     record Completed(Ack ack, ByteBuffer message) implements Arrival {}
 
-    /** Drops the part, because there is no room for one more message. The sender will try again. */
+    /** Drops the part because the reassembly limits are reached. The sender will retransmit it. */
     record NoRoom() implements Arrival {
 
         static final NoRoom INSTANCE = new NoRoom();
     }
 
-    /** Drops the part, because it contradicts the parts before it. */
+    /** Drops the part because it is inconsistent with earlier parts. */
     record Contradictory() implements Arrival {
 
         static final Contradictory INSTANCE = new Contradictory();

@@ -15,10 +15,29 @@ import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.Transport;
 
 /**
- * Carries messages between the nodes of one cluster over sealed datagrams. A message may be lost, repeated or reordered
- * on the way, but an altered or forged one is never delivered (protocol.md W1). A large message arrives whole or not at
- * all (protocol.md W7). The channel drops every datagram that is not authentic and reports
- * {@link NodeEvent.DatagramDropped}. It responds to none of them, except with {@link WrongKeyNotices}. Event loop only.
+ * Carries messages between the nodes of a cluster in encrypted, authenticated datagrams. Event loop only.
+ *
+ * <p>
+ * Kademlia exchanges short messages with many peers, which suits UDP, but a value can be far larger than a datagram.
+ * The channel hides this difference without connections, by handling two kinds of message:
+ * <ul>
+ * <li>A small message fits into one datagram and is sent once. It may be lost, duplicated or reordered; the RPC layer
+ * retransmits requests. Small messages for the same peer share datagrams ({@link Outboxes}).
+ * <li>A large message is split into parts, because resending all of it after one lost datagram might never succeed. The
+ * receiver acknowledges parts, and the sender retransmits only the lost ones, under a congestion window. The message is
+ * delivered whole or not at all (protocol.md W7, W16).
+ * </ul>
+ *
+ * <p>
+ * An altered or forged message is never delivered (protocol.md W1). The channel drops every datagram that fails
+ * authentication and reports {@link NodeEvent.DatagramDropped}. It never responds to such a datagram, except with
+ * {@link WrongKeyNotices}.
+ *
+ * <p>
+ * Authentication does not prove the source address, because a captured datagram can be replayed from a forged address.
+ * Until an address has responded to a request, the channel therefore limits the replies sent to it and exchanges no
+ * large messages with it ({@link AddressProofs}, protocol.md W15). This is why {@link #send} and {@link #reply} are
+ * separate methods.
  */
 public final class Channel {
 
@@ -48,8 +67,8 @@ public final class Channel {
     private boolean closed;
 
     /**
-     * A channel that neither sends nor receives before it is started. The caller must never give equal randomness to
-     * two channels that share a key (protocol.md W2).
+     * Creates a channel that neither sends nor receives until it is started. Two channels that share a key must never
+     * be given the same random sequence (protocol.md W2).
      */
     public Channel(ChannelSettings settings, Credentials credentials, EventLoop loop, Transport transport,
             RandomGenerator random, Consumer<NodeEvent> events) {
@@ -65,44 +84,41 @@ public final class Channel {
         this.alarm = new Alarm(loop, this::wake);
     }
 
-    /** Begins to receive. Called once. */
+    /** Starts receiving. Called once. */
     public void start(Receiver messages) {
         receiver = messages;
         transport.onReceive(this::receive);
     }
 
-    /** Sets the listener for datagrams that are well formed, but sealed under another key. */
+    /** Sets the listener for datagrams that are well formed but encrypted under a different key. */
     public void onWrongKey(Consumer<WrongKey> listener) {
         wrongKeys = listener;
     }
 
     /**
-     * Sets what hears of each datagram from an address that has not proven itself since this node started. It should
-     * ask the node there a question; see {@link #prove}.
+     * Sets the listener for datagrams from addresses that have not been validated since this node started. The listener
+     * should send a request to the address; see {@link #prove}.
      */
     public void onStranger(Consumer<Contact> listener) {
         strangers = listener;
     }
 
-    /** Whether something came from an address, and no proof that it is a peer's (protocol.md W15). */
+    /** Whether the address has sent datagrams but has not been validated as a peer's (protocol.md W15). */
     public boolean isStranger(Endpoint address) {
         return proofs.isStranger(address);
     }
 
-    /** An address has answered a question that this node sent there: from now on it counts as a peer's. */
+    /** Marks an address as validated because it responded to a request that this node sent to it. */
     public void prove(Endpoint address) {
         proofs.prove(address);
     }
 
-    /**
-     * Seals and opens with another keyring from now on (protocol.md W4). Datagrams that were sealed before stay as they
-     * are.
-     */
+    /** Switches to another keyring (protocol.md W4). Datagrams that are already encrypted are not affected. */
     public void replace(Keyring keyring) {
         seal.replace(keyring);
     }
 
-    /** The id under which this node sends. */
+    /** This node's ID. */
     public Id self() {
         return credentials.self();
     }
@@ -113,16 +129,16 @@ public final class Channel {
     }
 
     /**
-     * Sends a message of this node's own accord. The caller must not change the array afterwards. A message to the id
-     * zero goes unaddressed (protocol.md W6), which fails for a large one. A large one to an address that has not
-     * proven itself fails, too (protocol.md W15).
+     * Sends a message that this node initiates. The caller must not change the array afterwards. A message to the zero
+     * ID is sent unaddressed (protocol.md W6), which fails for a large message. A large message also fails if the
+     * address has sent datagrams but is not validated (protocol.md W15).
      *
      * @throws IllegalArgumentException if the message is longer than {@link #MAX_MESSAGE_BYTES}
      */
     public Sending send(Contact to, byte[] message) {
         if (message.length > MAX_MESSAGE_BYTES) {
             throw new IllegalArgumentException(
-                    "a message has at most " + MAX_MESSAGE_BYTES + " bytes, not " + message.length);
+                    "message must be at most " + MAX_MESSAGE_BYTES + " bytes, not " + message.length);
         }
         if (closed) {
             return Sending.FAILED;
@@ -144,8 +160,8 @@ public final class Channel {
     }
 
     /**
-     * Sends a message for which only a datagram from there gives reason: an answer, or a greeting. Fails where an
-     * address that has not proven itself has had as much as came from it allows (protocol.md W15). See {@link #send}.
+     * Sends a message that was triggered only by a datagram from the recipient: a response or a handshake. Fails if the
+     * address is not validated and its anti-amplification allowance is used up (protocol.md W15). See {@link #send}.
      */
     public Sending reply(Contact to, byte[] message) {
         if (!proofs.allow(to.endpoint(), DatagramCipher.OVERHEAD_BYTES + Frame.MESSAGE_OVERHEAD + message.length)) {
@@ -155,7 +171,7 @@ public final class Channel {
         return send(to, message);
     }
 
-    /** Sends what the outboxes hold, and gives up every large message. Neither sends nor receives afterwards. */
+    /** Flushes the outboxes and aborts all large messages. The channel neither sends nor receives afterwards. */
     public void close() {
         outbound.close();
         inbound.close();
@@ -267,11 +283,11 @@ public final class Channel {
         return loop.uptime().toNanos();
     }
 
-    /** Takes arriving messages, on the event loop. */
+    /** Receives incoming messages on the event loop. */
     @FunctionalInterface
     public interface Receiver {
 
-        /** A message of an authentic node. The buffer is valid only during the call. */
+        /** Handles a message from an authenticated node. The buffer is valid only during the call. */
         void received(Contact from, ByteBuffer message, Addressing addressing);
     }
 }

@@ -3,31 +3,31 @@ package io.kadmos.dht.channel;
 import java.time.Duration;
 
 /**
- * The settings of a channel.
+ * Channel settings.
  *
- * @param maxDatagramBytes the largest UDP payload, seal included; the nodes of one cluster may differ in it
- * @param reassemblyBytes the most memory that the unfinished large messages of all peers take together
- * @param sendingBytes the most memory that the large messages take which this node is sending or will send
- * @param largeMessageIdle how long a large message may make no progress before the node gives it up
- * @param wireVersions the wire versions that this node speaks; in production {@link WireVersions#CURRENT}
+ * @param maxDatagramBytes the maximum UDP payload, including the encryption overhead; may differ between nodes
+ * @param reassemblyBytes the memory budget for partly received large messages, across all peers
+ * @param sendingBytes the memory budget for outgoing large messages, in flight or queued
+ * @param largeMessageIdle how long a large message may make no progress before it is aborted
+ * @param wireVersions the wire versions that this node supports; in production {@link WireVersions#CURRENT}
  */
 public record ChannelSettings(int maxDatagramBytes, int reassemblyBytes, int sendingBytes,
         Duration largeMessageIdle,
         WireVersions wireVersions) {
 
-    /** Every IPv4 path carries a datagram of this size. A smaller one leaves too little room beside the seal. */
+    /** Every IPv4 path carries a datagram of this size. A smaller datagram leaves too little space for payload. */
     public static final int MIN_DATAGRAM_BYTES = 576;
     /** The largest payload that UDP over IPv4 can carry. */
     public static final int MAX_DATAGRAM_BYTES = 65_507;
 
     /**
-     * 1 200 bytes pass every path without fragmentation (RFC 9000 §14.1). 64 MiB hold sixty of the largest values at
-     * once. 10 s give a peer that only paused the time to come back.
+     * 1,200 bytes cross every path without fragmentation (RFC 9000 §14.1). 64 MiB hold 60 values of the maximum size.
+     * 10 s give a paused peer time to resume.
      */
     public static final ChannelSettings DEFAULT = new ChannelSettings(1_200, 64 << 20, 64 << 20, Duration.ofSeconds(10),
             WireVersions.CURRENT);
 
-    /** The same settings for a node that speaks other wire versions. */
+    /** Returns these settings with different wire versions. */
     public ChannelSettings speaking(WireVersions versions) {
         return new ChannelSettings(maxDatagramBytes, reassemblyBytes, sendingBytes, largeMessageIdle, versions);
     }
@@ -39,8 +39,8 @@ public record ChannelSettings(int maxDatagramBytes, int reassemblyBytes, int sen
                     + " bytes: " + maxDatagramBytes);
         }
         if (reassemblyBytes < Channel.MAX_MESSAGE_BYTES || sendingBytes < Channel.MAX_MESSAGE_BYTES) {
-            throw new IllegalArgumentException("a memory of " + Math.min(reassemblyBytes, sendingBytes)
-                    + " bytes holds no message");
+            throw new IllegalArgumentException("a memory budget of " + Math.min(reassemblyBytes, sendingBytes)
+                    + " bytes is too small for the largest message");
         }
         if (largeMessageIdle.isNegative() || largeMessageIdle.isZero()) {
             throw new IllegalArgumentException(

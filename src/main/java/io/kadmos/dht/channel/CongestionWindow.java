@@ -1,15 +1,15 @@
 package io.kadmos.dht.channel;
 
 /**
- * How many parts of large messages may be under way to one peer: NewReno as QUIC uses it (RFC 9002 §7), counted in
- * parts. The window doubles with each round trip until parts are lost. From then on it grows by one part per round trip
- * and is halved by losses (protocol.md W16).
+ * Limits how many parts of large messages are in flight to one peer: NewReno as used by QUIC (RFC 9002 §7), counted in
+ * parts. The window doubles every round trip until the first loss. After that, it grows by one part per round trip and
+ * is halved on loss (protocol.md W16).
  */
 final class CongestionWindow {
 
-    /** The window towards a peer about which nothing is known (RFC 9002 §7.2). */
+    /** The initial window (RFC 9002 §7.2). */
     static final int FIRST_PARTS = 10;
-    /** The smallest window: what a peer acknowledges together. */
+    /** The minimum window, which must cover the parts that a peer acknowledges together. */
     static final int LEAST_PARTS = 2 * InboundMessage.PARTS_PER_ACK;
 
     private int parts = FIRST_PARTS;
@@ -21,7 +21,7 @@ final class CongestionWindow {
         return parts;
     }
 
-    /** A part arrived that was sent within a full window. */
+    /** Called when a part that was sent with a full window is acknowledged. */
     void grow() {
         arrived++;
         if (parts < slowStartEnd || arrived >= parts) {
@@ -30,7 +30,7 @@ final class CongestionWindow {
         }
     }
 
-    /** Parts were lost. The caller halves once for all that were under way together. */
+    /** Called on loss, once for all parts that were in flight together. */
     void halve() {
         parts = Math.max(parts / 2, LEAST_PARTS);
         slowStartEnd = parts;

@@ -5,9 +5,9 @@ import java.util.Objects;
 import io.kadmos.dht.id.Id;
 
 /**
- * The identity of a node, and the keys that prove that it belongs to the cluster (protocol.md W1).
+ * A node's identity and the keys that prove its cluster membership (protocol.md W1).
  *
- * @param keyring the keys to begin with; see {@link Channel#replace}
+ * @param keyring the initial keys; see {@link Channel#replace}
  */
 public record Credentials(String clusterName, Id self, Keyring keyring) {
 

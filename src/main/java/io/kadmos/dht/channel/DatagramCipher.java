@@ -19,10 +19,10 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
 /**
- * Seals the datagrams that this node sends and opens those that arrive (protocol.md W1): AES-256-GCM under a key of the
- * sender's instance, with the packet number as nonce. So no nonce repeats under a key as long as no two instances are
- * equal (protocol.md W2). The caller's randomness must make them different: in production it is the entropy of the
- * operating system.
+ * Encrypts outgoing and decrypts incoming datagrams (protocol.md W1). It uses AES-256-GCM with a key per sender
+ * instance and the packet number as the nonce, so no nonce repeats under a key as long as instance numbers are unique
+ * (protocol.md W2). The caller's random generator must ensure this; in production it uses the operating system's
+ * entropy.
  *
  * <pre>
  * 0 u8 magic | 1 u8 wire versions | 2 u16 key id | 4 u64 sender instance | 12 u64 packet number
@@ -30,23 +30,23 @@ import io.kadmos.dht.id.Id;
  * AAD = bytes 0..19 ‖ SHA-256(cluster name)[0..15] ‖ destination id (zeros if unaddressed)
  * </pre>
  *
- * The node keeps sessions for the {@value #MAX_SESSIONS} instances of peers heard last. An instance enters only with an
- * authentic datagram, so an outsider cannot displace others; and until {@link #admit} it is a guest, one of
- * {@value #MAX_GUESTS}, so that a replay of old instances displaces only guests. A forgotten session costs one key
- * derivation when its instance is heard again, and makes a replay of its old datagrams possible; requests are
- * idempotent, so that does no harm. Event loop only: ciphers and buffers are reused.
+ * The node keeps sessions for the {@value #MAX_SESSIONS} most recently seen peer instances. Only an authentic datagram
+ * creates a session, so an outsider cannot evict any. Until {@link #admit}, an instance is one of at most
+ * {@value #MAX_GUESTS} guests, so replaying old instances evicts only guests. An evicted session costs one key
+ * derivation when its instance reappears, and allows its old datagrams to be replayed, which is harmless because
+ * requests are idempotent. Event loop only: ciphers and buffers are reused.
  */
 final class DatagramCipher {
 
     static final int HEADER_BYTES = 20;
     static final int TAG_BYTES = 16;
-    /** The bytes of a datagram beside its frames. */
+    /** The size of a datagram excluding its frames. */
     static final int OVERHEAD_BYTES = HEADER_BYTES + Id.BYTES + TAG_BYTES;
-    /** Enough for 4 096 peers with two instances each; about 11 MiB. */
+    /** Enough for 4,096 peers with two instances each; about 11 MiB. */
     static final int MAX_SESSIONS = 8_192;
-    /** The most instances that are not admitted: enough for the nodes that start within a round trip. */
+    /** Maximum number of instances not yet admitted: enough for the nodes that start within one round trip. */
     static final int MAX_GUESTS = 1_024;
-    /** The most packets that one key seals, far below the limit of AES-GCM. */
+    /** Maximum number of packets encrypted under one key, far below the limit of AES-GCM. */
     static final long MAX_PACKETS = 1L << 36;
 
     /** After this time a node begins a new instance, with a new key. */
@@ -68,7 +68,7 @@ final class DatagramCipher {
     private final RandomGenerator random;
     private final SessionKeys sessionKeys = new SessionKeys();
     private final Cipher sealing = newCipher();
-    /** Opens the first datagram of an instance that has no session yet. */
+    /** Decrypts the first datagram of an instance that has no session yet. */
     private final Cipher first = newCipher();
     private final Map<Instance, Session> sessions = new LruMap<>(MAX_SESSIONS);
     private final Map<Instance, Session> guests = new LruMap<>(MAX_GUESTS);
@@ -77,7 +77,7 @@ final class DatagramCipher {
     private byte[] plaintext = new byte[2_048];
 
     private Keyring keyring;
-    /** The instance of the datagram that was opened last. */
+    /** The instance of the most recently decrypted datagram. */
     private @Nullable Instance lastOpened;
     private @Nullable SecretKey ownKey;
     private long ownInstance;
@@ -95,8 +95,8 @@ final class DatagramCipher {
     }
 
     /**
-     * Seals with the primary key of another keyring from now on, and opens with all its keys (protocol.md W4). An
-     * instance belongs to one key, so a new primary key begins a new instance.
+     * Switches to another keyring: its primary key encrypts, and all its keys decrypt (protocol.md W4). An instance
+     * belongs to one key, so a new primary key starts a new instance.
      */
     void replace(Keyring next) {
         Keyring last = keyring;
@@ -109,7 +109,7 @@ final class DatagramCipher {
         }
     }
 
-    /** Seals frames for a node, or for the unknown node at an endpoint if the id is zero. Does not keep the frames. */
+    /** Encrypts frames for a node, or for an unidentified node if the ID is zero. Does not retain the frames. */
     byte[] seal(Id destination, ByteBuffer frames, Duration now) {
         SecretKey key = currentKey(now);
         byte[] datagram = new byte[OVERHEAD_BYTES + frames.remaining()];
@@ -123,13 +123,13 @@ final class DatagramCipher {
             begin(sealing, Cipher.ENCRYPT_MODE, key, packetsSealed, datagram, destination);
             sealing.doFinal(datagram, HEADER_BYTES, out.position() - HEADER_BYTES, datagram, HEADER_BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot seal packet " + packetsSealed, e);
+            throw new IllegalStateException("cannot encrypt packet " + packetsSealed, e);
         }
         packetsSealed++;
         return datagram;
     }
 
-    /** Whether a datagram names one of the keys, and an instance from which nothing authentic has come yet. */
+    /** Whether a datagram has a known key ID but an instance that has not sent an authentic datagram yet. */
     boolean isOfUnknownInstance(byte[] datagram) {
         if (datagram.length < OVERHEAD_BYTES) {
             return false;
@@ -140,7 +140,7 @@ final class DatagramCipher {
                 && !guests.containsKey(instance);
     }
 
-    /** Opens a datagram that claims to come from an endpoint. */
+    /** Authenticates and decrypts a datagram. The source endpoint is unverified. */
     Opening open(Endpoint from, byte[] datagram) {
         if (datagram.length < OVERHEAD_BYTES) {
             return Opening.Rejected.TOO_SHORT;
@@ -187,7 +187,7 @@ final class DatagramCipher {
         return new Opening.Opened(session.at(from), addressing, opened);
     }
 
-    /** The datagram that was opened last came from the address of a peer: its instance is no guest any more. */
+    /** Promotes the last decrypted datagram's instance from guest to session, because its address is validated. */
     void admit(Id sender, byte[] datagram) {
         Session session = lastOpened == null ? null : guests.remove(lastOpened);
         if (lastOpened != null && session != null) {
@@ -214,7 +214,7 @@ final class DatagramCipher {
         } catch (AEADBadTagException _) {
             return null;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot open a datagram of " + datagram.length + " bytes", e);
+            throw new IllegalStateException("cannot decrypt a datagram of " + datagram.length + " bytes", e);
         }
     }
 
@@ -227,7 +227,7 @@ final class DatagramCipher {
         cipher.updateAAD(associated.array());
     }
 
-    /** The key of the own instance. A new instance begins when the last one has sealed enough or is too old. */
+    /** This node's instance key. A new instance starts when the current one reaches its packet or age limit. */
     private SecretKey currentKey(Duration now) {
         SecretKey key = ownKey;
         if (key == null || packetsSealed >= MAX_PACKETS || now.minus(ownSince).compareTo(MAX_AGE) >= 0) {

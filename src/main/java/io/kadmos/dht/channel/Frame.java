@@ -3,7 +3,7 @@ package io.kadmos.dht.channel;
 import java.nio.ByteBuffer;
 
 /**
- * One piece of the plaintext of a datagram; a datagram holds one or more frames in sequence (protocol.md §11).
+ * One unit of a datagram's plaintext. A datagram holds one or more frames in sequence (protocol.md §11).
  *
  * <pre>
  * MESSAGE  0x01 u8 | length u16 | bytes                                a whole message
@@ -26,7 +26,7 @@ sealed interface Frame {
     int PART_OVERHEAD = 1 + 8 + 4 + 2 + 2;
     int ACK_BYTES = 1 + 8 + 2 + 8;
     int ABANDON_BYTES = 1 + 8;
-    /** The number of parts behind the first missing one that an ACK can name. */
+    /** The number of parts after the first missing one that an ACK can cover. */
     int BITMAP_BITS = Long.SIZE;
 
     /** A whole message. The bytes are those of the datagram, so the receiver must not keep them. */
@@ -41,7 +41,7 @@ sealed interface Frame {
         }
     }
 
-    /** Tells the sender which parts arrived. */
+    /** Reports to the sender which parts arrived. */
     record Ack(long messageId, int cumulative, long bitmap) implements Frame {
 
         void writeTo(ByteBuffer out) {
@@ -49,7 +49,7 @@ sealed interface Frame {
         }
     }
 
-    /** Tells the receiver that the sender gave up a large message. */
+    /** Notifies the receiver that the sender aborted a large message. */
     record Abandon(long messageId) implements Frame {
 
         void writeTo(ByteBuffer out) {
@@ -57,13 +57,13 @@ sealed interface Frame {
         }
     }
 
-    /** Bytes that are no frame of this wire version: the receiver drops the rest of the datagram. */
+    /** Bytes that are not a valid frame in this wire version. The receiver drops the rest of the datagram. */
     record Unreadable() implements Frame {
 
         static final Unreadable INSTANCE = new Unreadable();
     }
 
-    /** Reads the next frame from hostile bytes. */
+    /** Reads the next frame from untrusted bytes. */
     static Frame read(ByteBuffer in) {
         int type = in.get();
         return switch (type) {

@@ -3,7 +3,7 @@ package io.kadmos.dht.channel;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** SHA-256, for the ids of keys and the names of clusters. Not computed for every datagram. */
+/** SHA-256, used for key IDs and cluster names. Not computed per datagram. */
 final class Hashes {
 
     private Hashes() {}

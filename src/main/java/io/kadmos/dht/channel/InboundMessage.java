@@ -6,7 +6,7 @@ import java.util.BitSet;
 import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.channel.Frame.Part;
 
-/** A large message that a peer is sending: the parts that arrived, each in its place (protocol.md W7). */
+/** The reassembly buffer for one incoming large message (protocol.md W7). */
 final class InboundMessage {
 
     /** After this many parts in order the receiver acknowledges them. It acknowledges a part out of order at once. */
@@ -43,7 +43,7 @@ final class InboundMessage {
         return part.totalBytes() == message.length && part.partBytes() == partBytes;
     }
 
-    /** Puts a part into its place. Returns whether to acknowledge now. */
+    /** Stores a part at its offset. Returns whether to acknowledge now. */
     boolean accept(Part part, long nowNanos) {
         lastPartNanos = nowNanos;
         boolean inOrder = part.index() == cumulative && cumulative == arrived.length();

@@ -8,17 +8,16 @@ import io.kadmos.dht.channel.Frame.Part;
 import io.kadmos.dht.id.Id;
 
 /**
- * All large messages that peers are sending (protocol.md W7). Their number is bounded per peer, and their bytes per
- * node (protocol.md W10). A message that makes no progress for the idle time is given up. Times are uptime in
- * nanoseconds.
+ * Reassembles incoming large messages (protocol.md W7). Their number is limited per peer, and their total size per node
+ * (protocol.md W10). A message that makes no progress for the idle time is discarded. Times are uptime in nanoseconds.
  */
 final class InboundMessages {
 
-    /** The most unfinished messages of one peer. */
+    /** Maximum number of incomplete messages per peer. */
     static final int MAX_PER_PEER = 8;
-    /** The most unfinished messages of all peers, however small they are. */
+    /** Maximum number of incomplete messages across all peers, regardless of size. */
     static final int MAX_OPEN = 1_024;
-    /** How many finished messages are remembered, so that a late copy of a part does not begin one anew. */
+    /** How many completed messages are remembered, so that a late duplicate part does not restart reassembly. */
     static final int MAX_FINISHED = 4_096;
 
     private final int maxBytes;
@@ -58,12 +57,12 @@ final class InboundMessages {
         return tell ? new Arrival.Acknowledged(large.ack()) : Arrival.Kept.INSTANCE;
     }
 
-    /** The sender gave up a message. */
+    /** Discards a message that its sender aborted. */
     void abandon(Id from, long messageId) {
         remove(new Key(from, messageId));
     }
 
-    /** Gives up idle messages. Returns the uptime to look again, or {@link Long#MAX_VALUE} if none is open. */
+    /** Discards idle messages. Returns the uptime of the next check, or {@link Long#MAX_VALUE} if none is open. */
     long reap(long nowNanos) {
         while (!open.isEmpty()) {
             Map.Entry<Key, InboundMessage> idlest = open.entrySet().iterator().next();

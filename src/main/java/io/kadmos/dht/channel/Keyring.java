@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.record.Bytes;
 
 /**
- * The keys of a cluster, at most four. A node seals with the primary key and opens with every key. An operator replaces
- * a secret in three rollouts without an outage: the new secret is added for opening, becomes the primary one, and the
- * old secret is removed (protocol.md W4). Immutable; safe on any thread.
+ * The keys of a cluster, at most four. A node encrypts with the primary key and decrypts with any key. This allows key
+ * rotation without an outage, in three rollouts: add the new secret for decryption, make it primary, then remove the
+ * old secret (protocol.md W4). Immutable and thread-safe.
  */
 public final class Keyring {
 
-    /** The most keys: an old one, a new one, and two to spare. */
+    /** Maximum number of keys: the old key, the new key and two spares. */
     public static final int MAX_KEYS = 4;
     /** The shortest secret, in characters. */
     public static final int MIN_SECRET_LENGTH = 16;
@@ -31,20 +31,21 @@ public final class Keyring {
     }
 
     /**
-     * A keyring that seals with one secret and opens with others as well.
+     * Creates a keyring that encrypts with the primary secret and also decrypts with the others.
      *
-     * @throws IllegalArgumentException if a secret is too short, there are too many, or two have the same key id
+     * @throws IllegalArgumentException if a secret is too short, there are too many, or two have the same key ID
      */
     public static Keyring of(String primary, List<String> decryptOnly) {
         if (decryptOnly.size() >= MAX_KEYS) {
-            throw new IllegalArgumentException("at most " + MAX_KEYS + " keys, not " + (decryptOnly.size() + 1));
+            throw new IllegalArgumentException(
+                    "keyring must have at most " + MAX_KEYS + " keys, not " + (decryptOnly.size() + 1));
         }
         List<ClusterKey> keys = new ArrayList<>(MAX_KEYS);
         keys.add(key(primary));
         for (String secret : decryptOnly) {
             ClusterKey key = key(secret);
             if (keys.stream().anyMatch(other -> other.id() == key.id())) {
-                throw new IllegalArgumentException("two secrets have the same key id: choose another secret");
+                throw new IllegalArgumentException("two secrets have the same key ID; choose a different secret");
             }
             keys.add(key);
         }
@@ -60,7 +61,7 @@ public final class Keyring {
         return new Keyring(List.of(key(Hashes.sha256(known))));
     }
 
-    /** The key that seals. */
+    /** The key that encrypts outgoing datagrams. */
     ClusterKey primary() {
         return keys.getFirst();
     }
@@ -78,12 +79,13 @@ public final class Keyring {
     /** The key ids only, which every datagram shows in clear. */
     @Override
     public String toString() {
-        return "seals with " + primary() + ", opens with " + keys;
+        return "encrypts with " + primary() + ", decrypts with " + keys;
     }
 
     private static ClusterKey key(String secret) {
         if (secret.length() < MIN_SECRET_LENGTH) {
-            throw new IllegalArgumentException("a secret has at least " + MIN_SECRET_LENGTH + " characters");
+            throw new IllegalArgumentException(
+                    "a cluster secret must have at least " + MIN_SECRET_LENGTH + " characters");
         }
         return key(secret.getBytes(StandardCharsets.UTF_8));
     }

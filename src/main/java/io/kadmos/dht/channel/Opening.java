@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.id.Contact;
 
-/** The result of opening a datagram (protocol.md W1, W3). */
+/** The result of authenticating and decrypting a datagram (protocol.md W1, W3). */
 sealed interface Opening {
 
-    /** The datagram is authentic and new. The next opening overwrites the buffer of the frames. */
+    /** The datagram is authentic and not a replay. The next decryption overwrites the frame buffer. */
     record Opened(Contact from, Addressing addressing, ByteBuffer frames) implements Opening {}
 
     /** The node drops the datagram for this reason. */

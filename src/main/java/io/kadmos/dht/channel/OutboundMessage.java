@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import io.kadmos.dht.channel.Frame.Ack;
 
 /**
- * A large message that this node is sending: selective repeat (protocol.md W7). It knows which part comes next. How
- * many may be under way, and when one is lost, is for the {@link Path} to say. Times are uptime in nanoseconds.
+ * One outgoing large message, sent with selective repeat (protocol.md W7). This class chooses the next part;
+ * {@link Path} decides how many parts may be in flight and when a part is lost. Times are uptime in nanoseconds.
  */
 final class OutboundMessage {
 
-    /** The number of parts, from the first unacknowledged one, that may be under way. An ACK can name them all. */
+    /** How many parts may be in flight, counted from the first unacknowledged part. One ACK can cover them all. */
     static final int WINDOW = 32;
     /** There is no part to send now. */
     static final int NONE = -1;
@@ -31,8 +31,8 @@ final class OutboundMessage {
     /** Bit i: part base + i is lost and was not sent again. */
     private long lost;
     /**
-     * For part p, at index p mod WINDOW: when it was last sent. The two arrays that follow hold, in the same way, the
-     * number of that sending and whether the part was sent more than once.
+     * For part p, at index p mod WINDOW: when it was last sent. The next two arrays are indexed in the same way and
+     * hold the transmission number and whether the part was retransmitted.
      */
     private final long[] sentAtNanos = new long[WINDOW];
 
@@ -61,7 +61,7 @@ final class OutboundMessage {
         return sending;
     }
 
-    /** Whether nothing of it has arrived for this long. */
+    /** Whether the message has made no progress for this long. */
     boolean isIdle(long nowNanos, long idleNanos) {
         return beyondSent > 0 && nowNanos - lastProgressNanos >= idleNanos;
     }
@@ -103,7 +103,7 @@ final class OutboundMessage {
         beyondSent = Math.max(beyondSent, part + 1);
     }
 
-    /** Takes in an ACK. */
+    /** Processes an ACK. */
     void acknowledge(Ack ack, long nowNanos) {
         int newest = NONE;
         for (int part = base; part < beyondSent; part++) {
@@ -129,7 +129,7 @@ final class OutboundMessage {
         }
     }
 
-    /** Notes which parts are lost by now. Returns the uptime at which the next one will be. */
+    /** Marks the parts that now count as lost. Returns the uptime at which the next part will time out. */
     long findLost(long nowNanos, long timeoutNanos) {
         long nextDueNanos = Long.MAX_VALUE;
         for (int part = base; part < beyondSent; part++) {

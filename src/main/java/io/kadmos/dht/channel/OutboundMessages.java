@@ -10,20 +10,20 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 
 /**
- * All large messages that this node is sending (protocol.md W7). A message that would exceed a bound fails at once
+ * All outgoing large messages (protocol.md W7). A message that would exceed a limit fails immediately
  * (protocol.md W10). Times are uptime in nanoseconds.
  */
 final class OutboundMessages {
 
-    /** So many peers share the memory at least, so that a silent peer does not use up the bound of all. */
+    /** The memory budget is shared by at least this many peers, so that one unresponsive peer cannot exhaust it. */
     static final int PEERS_AT_LEAST = 4;
-    /** The most peers whose paths are remembered between messages. */
+    /** Maximum number of peers whose path state is kept between messages. */
     private static final int MAX_PATHS = 1_024;
 
     private final int maxPartBytes;
-    /** The most bytes of all messages under way and waiting. */
+    /** Maximum total size of messages in flight or queued. */
     private final int maxBytes;
-    /** The most bytes for one peer, at least one message of any size. */
+    /** Maximum total size per peer; always enough for one message of any size. */
     private final int maxBytesPerPeer;
     private final long idleNanos;
     private final Outboxes outboxes;
@@ -54,7 +54,7 @@ final class OutboundMessages {
         return queue.add(nextId++, message, maxPartBytes, to);
     }
 
-    /** Takes in an ACK. The caller calls {@link #advance} next. */
+    /** Processes an ACK. The caller must call {@link #advance} next. */
     void acknowledge(Id peer, Ack ack, long nowNanos) {
         OutboundQueue queue = queues.get(peer);
         if (queue != null) {
@@ -63,8 +63,8 @@ final class OutboundMessages {
     }
 
     /**
-     * Sends to a peer what may be sent. Returns the uptime at which to call {@link #wake} at the latest;
-     * {@link Long#MAX_VALUE} if nothing is under way to the peer.
+     * Sends as many parts to a peer as the window allows. Returns the latest uptime at which to call {@link #wake}, or
+     * {@link Long#MAX_VALUE} if nothing is in flight to the peer.
      */
     long advance(Id peer, long nowNanos) {
         OutboundQueue queue = queues.get(peer);
@@ -78,7 +78,7 @@ final class OutboundMessages {
         return dueNanos;
     }
 
-    /** Sends lost parts again and gives up messages without progress. Returns the uptime of the next call. */
+    /** Retransmits lost parts and aborts stalled messages. Returns the uptime of the next call. */
     long wake(long nowNanos) {
         long dueNanos = Long.MAX_VALUE;
         for (Map.Entry<Id, OutboundQueue> queue : List.copyOf(queues.entrySet())) {

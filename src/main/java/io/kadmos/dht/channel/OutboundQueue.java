@@ -8,20 +8,20 @@ import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.id.Contact;
 
 /**
- * The large messages to one peer. Up to four are under way at once, take turns, and share one congestion window; the
- * others wait (protocol.md W7, W16). Times are uptime in nanoseconds.
+ * The large messages for one peer. Up to four are in flight at once, served round-robin within one congestion window;
+ * the others are queued (protocol.md W7, W16). Times are uptime in nanoseconds.
  */
 final class OutboundQueue {
 
     /**
-     * The most messages under way to one peer: half of what a peer takes, so that abandoned ones do not block new ones
-     * there.
+     * Maximum number of messages in flight to one peer: half of what a peer accepts, so that abandoned messages do not
+     * block new ones at the peer.
      */
     static final int MAX_ACTIVE = 4;
 
     private final Outboxes outboxes;
     private final Path path;
-    /** The messages under way; the first one has the next turn. */
+    /** The messages in flight; the first has the next turn. */
     private final Deque<OutboundMessage> active = new ArrayDeque<>();
     private final Deque<OutboundMessage> waiting = new ArrayDeque<>();
     private Contact to;
@@ -59,7 +59,7 @@ final class OutboundQueue {
         }
     }
 
-    /** Gives up the messages that make no progress. */
+    /** Aborts stalled messages. */
     void endIdle(long nowNanos, long idleNanos) {
         for (OutboundMessage large : active) {
             if (large.isIdle(nowNanos, idleNanos)) {
@@ -122,8 +122,8 @@ final class OutboundQueue {
     }
 
     /**
-     * Sends the parts of one turn, if there is room. A turn ends where the peer acknowledges, even if that is a little
-     * beyond the window: otherwise parts that arrived would fill the window until they time out.
+     * Sends one turn's parts if the window is open. A turn ends at a part that the peer acknowledges, even slightly
+     * beyond the window. Otherwise delivered but unacknowledged parts would fill the window until they time out.
      */
     private boolean takeTurn(OutboundMessage large, long nowNanos) {
         int part = large.next();

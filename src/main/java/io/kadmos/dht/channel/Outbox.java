@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 import io.kadmos.dht.id.Contact;
 
-/** The frames that go to one peer in the next datagram. */
+/** Buffers the frames of the next datagram to one peer. */
 final class Outbox {
 
     private final ByteBuffer frames;

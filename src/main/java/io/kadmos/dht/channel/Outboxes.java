@@ -13,15 +13,14 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Gathers the frames that go to one peer within one turn of the event loop, so that they share datagrams. The first
- * frame of a turn schedules one flush, which runs after the tasks that are already queued. A full outbox is sent at
- * once.
+ * Coalesces the frames sent to a peer within one event loop turn, so that they share datagrams. The first frame of a
+ * turn schedules a flush, which runs after the tasks that are already queued. A full outbox is sent immediately.
  */
 final class Outboxes {
 
-    /** The most open outboxes, about 1 MiB. At the bound all of them are flushed early. */
+    /** Maximum number of open outboxes, about 1 MiB. At the limit, all outboxes are flushed early. */
     static final int MAX_OPEN = 1_024;
-    /** The most empty outboxes that are kept for the next turn. */
+    /** Maximum number of empty outboxes kept for reuse. */
     private static final int MAX_SPARE = 64;
 
     private final int capacityBytes;

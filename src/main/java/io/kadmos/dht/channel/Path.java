@@ -1,40 +1,40 @@
 package io.kadmos.dht.channel;
 
 /**
- * The way to one peer, as the parts of all large messages to it show it: how many may be under way, and which ones are
- * lost (protocol.md W16). Each sending of a part has a number. Times are nanoseconds.
+ * Congestion control and loss detection for one peer, shared by all large messages to that peer (protocol.md W16). Each
+ * transmission of a part has a sequence number. Times are nanoseconds.
  */
 final class Path {
 
-    /** The slowest round trip is forgotten over about so many parts. */
+    /** The slowest round trip decays over about this many parts. */
     private static final int MEMORY_PARTS = 256;
 
     private final CongestionWindow window = new CongestionWindow();
     private final RoundTripEstimator roundTrip = new RoundTripEstimator();
-    /** The slowest round trip lately, 0 before the first one. */
+    /** The slowest recent round trip; 0 before the first sample. */
     private long slowestNanos;
-    /** The number of the next sending. */
+    /** The number of the next transmission. */
     private long next;
     /** The greatest number that was acknowledged. */
     private long newest = -1;
-    /** All sendings that were under way when the window was last halved have lower numbers. */
+    /** All transmissions that were in flight when the window was last halved have lower numbers. */
     private long beyondHalving;
     private boolean full;
 
-    /** Whether one more part may be sent while so many are under way. */
+    /** Whether the window allows another part, given the number in flight. */
     boolean hasRoom(int underWay) {
         full = underWay >= window.parts();
         return !full;
     }
 
-    /** A part is sent. Returns the number of this sending. */
+    /** Records that a part is sent. Returns the transmission number. */
     long send() {
         return next++;
     }
 
     /**
-     * A part is acknowledged that was last sent under this number. A window that was not full has not shown that the
-     * path bears more, and does not grow (RFC 9002 §7.8).
+     * Records the acknowledgement of the part last sent under this number. A window that was not full does not grow,
+     * because it has not shown that the path can carry more (RFC 9002 §7.8).
      */
     void arrive(long number) {
         newest = Math.max(newest, number);
@@ -43,28 +43,28 @@ final class Path {
         }
     }
 
-    /** Takes in the round trip of a part that was sent once. */
+    /** Records the round trip of a part that was sent once. */
     void sample(long roundTripNanos) {
         roundTrip.sample(roundTripNanos);
         slowestNanos = Math.max(roundTripNanos, slowestNanos - slowestNanos / MEMORY_PARTS);
     }
 
-    /** How long a sending may stay unacknowledged while nothing that was sent later has arrived. */
+    /** How long a transmission may stay unacknowledged while no later transmission has arrived. */
     long timeoutNanos() {
         return Math.max(roundTrip.timeoutNanos(), overdueNanos());
     }
 
     /**
-     * How long a sending may stay unacknowledged before it counts as lost. Once a later one has arrived, the peer does
-     * not pause, so there is no need to wait for the timeout (RACK, RFC 8985 §3.1).
+     * How long a transmission may stay unacknowledged before it counts as lost. Once a later transmission has arrived,
+     * the peer is evidently not paused, so there is no need to wait for the timeout (RACK, RFC 8985 §3.1).
      */
     long patienceNanos(long number, long timeoutNanos) {
         return number < newest && slowestNanos > 0 ? overdueNanos() : timeoutNanos;
     }
 
     /**
-     * A sending is lost. The window is halved once for all that were under way together (RFC 9002 §7.3.2), and the
-     * timeout doubles if it had to pass.
+     * Records a lost transmission. The window is halved once for all transmissions that were in flight together (RFC
+     * 9002 §7.3.2). If the loss was detected by the timeout, the timeout doubles.
      */
     void lose(long number, long timeoutNanos) {
         if (number >= beyondHalving) {
@@ -77,8 +77,8 @@ final class Path {
     }
 
     /**
-     * The slowest round trip, which covers reordering, and the same again: a peer may wait that long for the rest of a
-     * turn before it acknowledges ({@link OutboundMessage#isAwaited}).
+     * Twice the slowest round trip: once to cover reordering, and once because a peer may wait that long for the rest
+     * of a turn before it acknowledges ({@link OutboundMessage#isAwaited}).
      */
     private long overdueNanos() {
         return 2 * slowestNanos;

@@ -3,16 +3,16 @@ package io.kadmos.dht.channel;
 import java.util.Arrays;
 
 /**
- * Remembers which of the last 1 024 packet numbers of one sender instance arrived, so that no packet counts twice
- * (protocol.md W3). A number behind the window counts as repeated, and so does one that no instance reaches
- * ({@link DatagramCipher#MAX_PACKETS}): a node with the secret, but hostile or broken, could otherwise move the window
- * anywhere.
+ * Detects replayed packets by tracking the last 1,024 packet numbers of one sender instance (protocol.md W3). A number
+ * older than the window counts as a replay. So does a number that no instance can reach
+ * ({@link DatagramCipher#MAX_PACKETS}); otherwise a hostile or faulty node that has the secret could move the window
+ * arbitrarily.
  */
 final class ReplayWindow {
 
     static final int SIZE = 1_024;
 
-    /** Bit n mod SIZE tells whether packet n arrived, for the SIZE numbers up to the highest. */
+    /** Bit n mod SIZE is set if packet n arrived, for the SIZE numbers up to the highest. */
     private final long[] arrived = new long[SIZE / Long.SIZE];
     private long highest = -1;
 

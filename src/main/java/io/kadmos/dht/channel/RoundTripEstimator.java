@@ -1,16 +1,16 @@
 package io.kadmos.dht.channel;
 
 /**
- * Estimates how long one peer takes to answer, and how long to wait before sending again, as RFC 6298 says
- * (protocol.md W9). All times are nanoseconds. The caller must not report the round trip of a message that was sent
- * more than once (Karn's algorithm, RFC 6298 §3), because it cannot tell which copy was answered. So a timeout that
- * proved too short stays doubled until the answer to a message sent once arrives (RFC 6298 §5.5–5.7). Event loop only.
+ * Estimates one peer's round-trip time and retransmission timeout, following RFC 6298 (protocol.md W9). The caller must
+ * not sample a retransmitted message, because it is unknown which copy the response belongs to (Karn's algorithm, RFC
+ * 6298 §3). A timeout that proved too short therefore stays doubled until a message that was sent only once gets a
+ * response (RFC 6298 §5.5–5.7). Times are nanoseconds. Event loop only.
  */
 public final class RoundTripEstimator {
 
     /** The shortest timeout. With a shorter one, the pauses of a busy peer would look like losses. */
     public static final long FLOOR_NANOS = 20_000_000;
-    /** The timeout towards a peer that has not answered yet. */
+    /** The initial timeout, used until the peer has responded. */
     public static final long START_NANOS = 250_000_000;
     /** The longest timeout. */
     public static final long CAP_NANOS = 2_000_000_000;
@@ -21,9 +21,8 @@ public final class RoundTripEstimator {
     private long timeoutNanos = START_NANOS;
 
     /**
-     * An estimator that starts from what another one measured, until it has a measurement of its own. Connections to
-     * one host share their estimates in the same way (RFC 9040). Its first timeout is never longer than
-     * {@link #START_NANOS}.
+     * Creates an estimator seeded from another estimator until it has its own sample, as TCP connections to one host
+     * share their estimates (RFC 9040). Its first timeout is never longer than {@link #START_NANOS}.
      */
     public static RoundTripEstimator expecting(RoundTripEstimator other) {
         RoundTripEstimator estimator = new RoundTripEstimator();
@@ -33,7 +32,7 @@ public final class RoundTripEstimator {
         return estimator;
     }
 
-    /** Takes in the round trip of a message that was sent exactly once (RFC 6298 §2.2, §2.3). */
+    /** Records the round trip of a message that was sent exactly once (RFC 6298 §2.2, §2.3). */
     public void sample(long roundTripNanos) {
         if (measured) {
             long error = Math.abs(smoothedNanos - roundTripNanos);
@@ -48,14 +47,14 @@ public final class RoundTripEstimator {
     }
 
     /**
-     * Doubles the timeout after one of this length passed without an answer (RFC 6298 §5.5). Several timeouts of the
-     * same length, which began together, double it once.
+     * Doubles the timeout after a timeout of this length expired (RFC 6298 §5.5). Concurrent timeouts of the same
+     * length double it only once.
      */
     public void backOff(long passedNanos) {
         timeoutNanos = Math.max(timeoutNanos, Math.min(2 * passedNanos, CAP_NANOS));
     }
 
-    /** How long to wait for an answer before sending again. */
+    /** How long to wait for a response before retransmitting. */
     public long timeoutNanos() {
         return timeoutNanos;
     }
@@ -65,7 +64,7 @@ public final class RoundTripEstimator {
         return smoothedNanos;
     }
 
-    /** A round trip that few answers exceed: the smoothed one plus four deviations, without the floor. */
+    /** A round-trip time that few responses exceed: SRTT plus four deviations, without the floor. */
     public long overdueNanos() {
         return smoothedNanos + 4 * deviationNanos;
     }

@@ -1,9 +1,9 @@
 package io.kadmos.dht.channel;
 
 /**
- * The progress of a message that a node handed to the channel. A small message leaves in one datagram, and the sender
- * does not learn whether it arrived. A large message is sent part by part until the peer has acknowledged all of it.
- * Event loop only.
+ * Tracks the delivery of a message handed to the channel. A small message is sent in one datagram, and the sender does
+ * not learn whether it arrived. A large message is sent in parts until the peer has acknowledged all of them. Event
+ * loop only.
  */
 public final class Sending {
 
@@ -11,11 +11,11 @@ public final class Sending {
     public enum State {
         /** The message left in a datagram, which may be lost. */
         SENT,
-        /** Its parts are being sent or wait for their turn. Sending the message again would only slow it down. */
+        /** The parts are in flight or queued. Resending the message would only slow it down. */
         UNDER_WAY,
         /** The peer has all of it. */
         DELIVERED,
-        /** It will not arrive: the peer was silent for too long, a bound was exceeded, or the sender abandoned it. */
+        /** The message will not arrive: the peer timed out, a limit was exceeded, or the sender abandoned it. */
         FAILED
     }
 
@@ -42,7 +42,7 @@ public final class Sending {
         end(State.FAILED);
     }
 
-    /** Ends a sending that is under way. The end of one that ended before does not change. */
+    /** Sets the final state of a transmission in progress. Has no effect if it has already finished. */
     void end(State outcome) {
         if (state == State.UNDER_WAY) {
             state = outcome;

@@ -8,9 +8,9 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
 /**
- * One instance of a peer: its key, the packets that arrived from it, and its latest endpoint. It has a cipher of its
- * own, because AES expands a key anew whenever a cipher gets another one, which costs as much as opening a small
- * datagram.
+ * The receive state for one instance of a peer: its key, replay window and latest endpoint. Each session has its own
+ * cipher, because AES repeats the key expansion whenever a cipher's key changes, which costs as much as decrypting a
+ * small datagram.
  */
 final class Session {
 
@@ -31,7 +31,7 @@ final class Session {
         return key;
     }
 
-    /** Opens what the instance sealed. */
+    /** The cipher that decrypts this instance's datagrams. */
     Cipher cipher() {
         return cipher;
     }

@@ -5,14 +5,14 @@ import java.util.Map;
 import io.kadmos.dht.id.Id;
 
 /**
- * The wire version in which this node writes to each peer, chosen by the latest datagram of the peer (protocol.md W5).
- * A peer that went back to an older release shows that with its first datagram. The table holds only peers that
- * understand more than the oldest version, at most the {@value #MAX_PEERS} heard last. To all other peers the node
- * writes in the oldest version, which every peer understands.
+ * Tracks which wire version to use for each peer, based on the peer's latest datagram (protocol.md W5). A downgrade is
+ * therefore detected with the peer's first datagram. The table holds only peers that support more than the oldest
+ * version, at most the {@value #MAX_PEERS} most recently seen. All other peers are sent the oldest version, which every
+ * peer supports.
  */
 final class SpokenVersions {
 
-    /** As many as there are sessions. */
+    /** Equal to the session limit. */
     static final int MAX_PEERS = DatagramCipher.MAX_SESSIONS;
 
     private final WireVersions versions;
@@ -22,7 +22,7 @@ final class SpokenVersions {
         this.versions = versions;
     }
 
-    /** Takes in an authentic, new datagram of a peer. */
+    /** Records the version byte of an authentic datagram that is not a replay. */
     void heard(Id peer, int versionByte) {
         int shared = versions.shared(versionByte);
         if (shared > versions.oldest()) {

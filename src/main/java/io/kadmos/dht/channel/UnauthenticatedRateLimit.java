@@ -3,13 +3,13 @@ package io.kadmos.dht.channel;
 import java.time.Duration;
 
 /**
- * Bounds the work on datagrams of strangers (protocol.md W10). The first datagram of a sender instance costs several
- * times as much to open as later ones, because its key must be derived, and a stranger can make up as many instances as
- * it likes. Event loop only.
+ * Limits the CPU time spent on datagrams from unauthenticated senders (protocol.md W10). The first datagram of a sender
+ * instance costs several times as much to decrypt as later ones, because its key must be derived, and an attacker can
+ * invent any number of instances. Event loop only.
  */
 final class UnauthenticatedRateLimit {
 
-    /** More than nodes start in a second anywhere; a small part of a slow processor. */
+    /** More than the number of nodes that start in one second, but a small fraction of a slow CPU. */
     static final int MAX_PER_SECOND = 1_000;
 
     private final int perSecond;
@@ -20,7 +20,7 @@ final class UnauthenticatedRateLimit {
         this.perSecond = perSecond;
     }
 
-    /** Whether to try one more; if so, it counts. */
+    /** Whether another attempt is allowed. If it is, the attempt is counted. */
     boolean admit(Duration uptime) {
         if (uptime.toSeconds() != second) {
             second = uptime.toSeconds();

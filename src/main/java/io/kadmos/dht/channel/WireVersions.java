@@ -1,17 +1,17 @@
 package io.kadmos.dht.channel;
 
 /**
- * The wire versions that a node speaks: its own and the one before, so that a cluster can be upgraded node by node
- * (protocol.md W5). One byte of a datagram shows the version in which it is written (low half) and how many newer
- * versions its sender speaks (high half). Two nodes use the newest version that both speak. A node writes in the oldest
- * version until it has heard from the other node, and whenever it does not know which node will read.
+ * The wire versions that a node supports: its own and the previous one, which allows rolling upgrades (protocol.md W5).
+ * The version byte of a datagram holds the version that the datagram is written in (low four bits) and how many newer
+ * versions the sender supports (high four bits). Two nodes use the newest version that both support. A node uses the
+ * oldest version until it has received a datagram from the peer, and whenever the recipient is unidentified.
  *
- * @param oldest the oldest version that the node understands
- * @param newest the version of its own release
+ * @param oldest the oldest version that the node supports
+ * @param newest the version of the node's own release
  */
 public record WireVersions(int oldest, int newest) {
 
-    /** The versions of this release. There is no version before the first. */
+    /** The versions of this build. Version 1 has no predecessor. */
     public static final WireVersions CURRENT = new WireVersions(1, 1);
 
     private static final int HALF = 4;
@@ -21,7 +21,7 @@ public record WireVersions(int oldest, int newest) {
     public WireVersions {
         if (oldest < 1 || newest > LOW_HALF || newest < oldest || newest > oldest + 1) {
             throw new IllegalArgumentException(
-                    "wire versions must be one or two neighbours in 1.." + LOW_HALF + ": " + oldest
+                    "wire versions must be one or two consecutive numbers in 1.." + LOW_HALF + ": " + oldest
                             + " to " + newest);
         }
     }
@@ -32,9 +32,7 @@ public record WireVersions(int oldest, int newest) {
         return written >= oldest && written <= newest;
     }
 
-    /**
-     * The newest version that both this node and the sender of a datagram with this byte speak; never below the oldest.
-     */
+    /** The newest version that both this node and the datagram's sender support; never below the oldest. */
     int shared(int versionByte) {
         int senders = (versionByte & LOW_HALF) + ((versionByte >>> HALF) & LOW_HALF);
         return Math.max(oldest, Math.min(newest, senders));

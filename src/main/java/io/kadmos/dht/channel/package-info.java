@@ -1,8 +1,12 @@
 /**
- * Sealed datagrams between nodes, and messages larger than one datagram (protocol.md §11). A {@code Channel} may
- * deliver a message not at all, once or several times; {@code rpc} repeats requests. The channel never answers a
- * datagram that is not authentic, and everything that it keeps for peers is bounded. Event loop only; it has no clock
- * and no randomness of its own.
+ * Encrypted datagrams between nodes, and messages larger than one datagram (protocol.md §11). Start with
+ * {@code Channel}. {@code DatagramCipher} encrypts and authenticates, {@code OutboundMessages} and
+ * {@code InboundMessages} split and reassemble large messages, and {@code AddressProofs} validates source addresses.
+ *
+ * <p>
+ * A message may be lost or duplicated; the {@code rpc} package retransmits requests. An unauthenticated datagram gets
+ * no response other than a wrong-key notice, and all per-peer state is bounded. Event loop only; the clock and the
+ * randomness are injected.
  */
 @NullMarked
 package io.kadmos.dht.channel;

@@ -8,8 +8,8 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TraceContext;
 
 /**
- * Something that happened in a node. The node tells it once to its listeners, on its event loop. An event is cheap to
- * make: it names things by type and number, and never carries a value or a whole key.
+ * An event in a node, published once to the node's listeners on its event loop. Events are cheap to create, and never
+ * carry a value or a whole key.
  */
 public sealed interface NodeEvent {
 
@@ -17,9 +17,9 @@ public sealed interface NodeEvent {
     record StateEntered(NodeState state, String reason) implements NodeEvent {}
 
     /**
-     * This node knows durably how the cluster began (protocol.md §9).
+     * This node has persisted the cluster's bootstrap record (protocol.md §9).
      *
-     * @param initialMembers how many nodes formed the cluster; they may be others than the nodes of today
+     * @param initialMembers how many nodes bootstrapped the cluster; they may differ from the current nodes
      */
     record FormationAdopted(Id clusterId, int initialMembers) implements NodeEvent {}
 
@@ -35,23 +35,23 @@ public sealed interface NodeEvent {
     /** This node dropped a datagram, or the rest of one. */
     record DatagramDropped(DropReason reason) implements NodeEvent {}
 
-    /** A message carried a clock reading too far ahead, which this node did not take (protocol.md W14). */
+    /** This node rejected a message's HLC timestamp because it was too far ahead (protocol.md W14). */
     record ReadingRefused() implements NodeEvent {}
 
     /** A request of this node to another node ended. */
     record CallEnded(String type, CallEnd end, Duration elapsed) implements NodeEvent {}
 
-    /** This node sent a request again because the answer was late (protocol.md W9). */
+    /** This node retransmitted a request because the response was late (protocol.md W9). */
     record Retransmitted() implements NodeEvent {}
 
-    /** This node answered a request of another node. */
+    /** This node served a request from another node. */
     record RequestServed(String type, Duration elapsed) implements NodeEvent {}
 
     /**
-     * This node answered a request of another node that belongs to a traced request of a client. Told in addition to
+     * This node served a request from another node that belongs to a traced client request. Published in addition to
      * {@link RequestServed}.
      *
-     * @param answer the type of the answer
+     * @param answer the response type
      */
     record TracedRequestServed(TraceContext trace, Contact caller, String type, String answer, Duration elapsed)
             implements
@@ -73,40 +73,41 @@ public sealed interface NodeEvent {
     record RowMissing(int slot) implements NodeEvent {}
 
     /**
-     * A change of a batch of slots ended (protocol.md §5).
+     * The reconfiguration of a batch of slots finished (protocol.md §5).
      *
-     * @param slots how many slots were to get next members
-     * @param decided how many of these slots got them
+     * @param slots how many slots were to be reconfigured
+     * @param decided how many of those slots were reconfigured
      */
     record Reconfigured(ChangeReason reason, int slots, int decided, Duration elapsed) implements NodeEvent {}
 
-    /**
-     * Rows of a slot came from another node or went to one, because the members of the slot change (protocol.md §6).
-     */
+    /** This node received or sent rows of a slot because of a reconfiguration (protocol.md §6). */
     record RowsMoved(int slot, Direction direction, int rows, long bytes) implements NodeEvent {}
 
-    /** This node answers for a slot in a new epoch. */
+    /** This node started serving a slot in a new epoch. */
     record SlotActivated(int slot) implements NodeEvent {}
 
     /**
-     * This node answers for a slot in a new epoch, and did so in the one before: clients may have had to wait for it
-     * this long.
+     * This node resumed serving a slot in a new epoch after serving it in the previous one. Clients may have had to
+     * wait for this long.
      */
     record SlotPaused(Duration elapsed) implements NodeEvent {}
 
     /**
-     * Another node saw a later state of this node's disk: the disk was put back. The cluster does not believe it any
-     * more (protocol.md §7).
+     * Another node has seen a later state of this node's disk, so the disk was rolled back. The cluster no longer
+     * trusts the disk (protocol.md §7).
      */
     record DiskRolledBack() implements NodeEvent {}
 
-    /** A handler or a task threw, which is a bug. The operation ended; the node continues. */
+    /** A handler or task threw an unexpected exception. Its operation was aborted; the node continues. */
     record BugCaught(String where) implements NodeEvent {}
 
     /** Why this node dropped a datagram. */
     enum DropReason {
         TOO_SHORT, UNKNOWN_WIRE_VERSION, UNKNOWN_KEY, NOT_AUTHENTIC, REPLAYED, UNADDRESSED, MALFORMED, OVERLOAD,
-        /** Its address has not proven itself: a part of a transfer, or an answer that is too long (protocol.md W15). */
+        /**
+         * The address is not validated, and this is a part of a large message or a response that exceeds the
+         * anti-amplification limit (protocol.md W15).
+         */
         UNPROVEN
     }
 
@@ -115,7 +116,7 @@ public sealed interface NodeEvent {
         ANSWERED, TIMED_OUT, REFUSED
     }
 
-    /** What a round asks the members. */
+    /** The phase of a round. */
     enum Phase {
         QUERY, PREPARE, ACCEPT
     }
@@ -124,7 +125,7 @@ public sealed interface NodeEvent {
     enum RoundEnd {
         /** A quorum agreed, promised or accepted. */
         SUCCEEDED,
-        /** A quorum answered a query, but the answers do not agree (protocol.md R8). */
+        /** A quorum responded to a query, but the responses differ (protocol.md R8). */
         DISAGREED,
         /** No quorum formed: members were silent, or refused because they had promised a greater ballot. */
         FAILED,
@@ -142,7 +143,7 @@ public sealed interface NodeEvent {
         SENT, RECEIVED
     }
 
-    /** Why slots get next members. */
+    /** The reason for a reconfiguration. */
     enum ChangeReason {
         /** A nearer node joined. */
         JOIN,
@@ -152,7 +153,7 @@ public sealed interface NodeEvent {
         LOSS,
         /** The same members begin a new epoch in order to drop tombstones (protocol.md G4). */
         TOMBSTONES,
-        /** Another proposer began a change and did not finish it. */
+        /** Another proposer started a reconfiguration and did not finish it. */
         UNDECIDED
     }
 }

@@ -1,6 +1,6 @@
 /**
- * What happened in a node, as sealed facts in the past tense. The core tells each fact once, on the event loop;
- * metrics, the console and the invariants of the simulator listen.
+ * The events that a node publishes, as subtypes of the sealed interface {@code NodeEvent}. The core publishes each
+ * event once, on the event loop. Metrics, the console and the simulator's invariant checks listen to them.
  */
 @NullMarked
 package io.kadmos.dht.event;

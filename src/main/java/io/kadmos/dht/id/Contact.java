@@ -3,8 +3,8 @@ package io.kadmos.dht.id;
 import java.util.Objects;
 
 /**
- * A node's id and the UDP endpoint at which it is expected. The endpoint is a hint until the node has answered there
- * (protocol.md W12).
+ * A node ID and the UDP endpoint at which the node is expected. The endpoint is only a hint until the node has
+ * responded from it (protocol.md W12).
  */
 public record Contact(Id id, Endpoint endpoint) {
 
@@ -14,7 +14,7 @@ public record Contact(Id id, Endpoint endpoint) {
         Objects.requireNonNull(endpoint);
     }
 
-    /** The node, whichever it is, that answers at an endpoint: its id is not known before it has answered. */
+    /** A contact for whichever node is at an endpoint. Its node ID is unknown until it responds. */
     public static Contact unidentified(Endpoint endpoint) {
         return new Contact(Id.ZERO, endpoint);
     }

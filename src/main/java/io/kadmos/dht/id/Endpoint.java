@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.StringJoiner;
 
 /**
- * A UDP address in numbers: the 4 bytes of an IPv4 or the 16 bytes of an IPv6 address, and a port from 1 to 65535. It
- * never resolves a name: {@code platform} resolves names and passes endpoints to the core.
+ * A numeric UDP address: an IPv4 or IPv6 address and a port from 1 to 65535. This class never resolves host names;
+ * {@code platform} resolves them and passes endpoints to the core.
  *
  * @param high the first 8 bytes of an IPv6 address; 0 for IPv4
  * @param low the last 8 bytes of an IPv6 address, or the 4 bytes of an IPv4 address
@@ -21,7 +21,7 @@ public record Endpoint(boolean isIpv6, long high, long low, int port) {
             throw new IllegalArgumentException("port must be 1..65535: " + port);
         }
         if (!isIpv6 && (high != 0 || low >>> Integer.SIZE != 0)) {
-            throw new IllegalArgumentException("an IPv4 address has 4 bytes");
+            throw new IllegalArgumentException("an IPv4 address must be 4 bytes");
         }
     }
 
@@ -31,7 +31,7 @@ public record Endpoint(boolean isIpv6, long high, long low, int port) {
         return switch (address.length) {
             case IPV4_BYTES -> new Endpoint(false, 0, Integer.toUnsignedLong(buffer.getInt()), port);
             case IPV6_BYTES -> new Endpoint(true, buffer.getLong(), buffer.getLong(), port);
-            default -> throw new IllegalArgumentException("an IP address has 4 or 16 bytes, not " + address.length);
+            default -> throw new IllegalArgumentException("an IP address must be 4 or 16 bytes, not " + address.length);
         };
     }
 

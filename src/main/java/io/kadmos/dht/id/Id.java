@@ -8,8 +8,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point of the 160-bit key space (Kademlia §2.1; protocol.md §11): the id of a node, of a key or of a slot. Bit 0 is
- * the most significant. The natural order is that of the unsigned number.
+ * A point in the 160-bit key space (Kademlia §2.1; protocol.md §11): a node ID, key ID or slot ID. Bit 0 is the most
+ * significant. IDs are ordered as unsigned numbers.
  */
 public record Id(long high, long middle, int low) implements Comparable<Id> {
 
@@ -17,7 +17,7 @@ public record Id(long high, long middle, int low) implements Comparable<Id> {
     public static final int BITS = 160;
     /** Bytes of an id. */
     public static final int BYTES = BITS / 8;
-    /** Stands in the place of a destination whose id the sender does not know yet. */
+    /** The placeholder for a destination whose ID the sender does not know yet. */
     public static final Id ZERO = new Id(0, 0, 0);
 
     private static final HexFormat HEX = HexFormat.of();
@@ -46,7 +46,7 @@ public record Id(long high, long middle, int low) implements Comparable<Id> {
     /** Parses 40 hexadecimal characters. @throws IllegalArgumentException if the text is anything else */
     public static Id parse(String hex) {
         if (hex.length() != 2 * BYTES) {
-            throw new IllegalArgumentException("an id has " + 2 * BYTES + " hexadecimal characters: " + hex);
+            throw new IllegalArgumentException("ID must be " + 2 * BYTES + " hexadecimal digits: " + hex);
         }
         return fromBytes(HEX.parseHex(hex), 0);
     }
@@ -121,9 +121,8 @@ public record Id(long high, long middle, int low) implements Comparable<Id> {
     }
 
     /**
-     * Written out, because nodes compare ids at every vote and every step of a lookup, and what Java generates for a
-     * record is slow until the second compiler has seen it: a quarter of the time of an event loop in the first minutes
-     * of a node.
+     * Implemented explicitly because IDs are compared in every vote and lookup step. The generated record method is
+     * slow until the C2 JIT compiles it, and took a quarter of the event loop's time in a node's first minutes.
      */
     @Override
     public boolean equals(@Nullable Object other) {

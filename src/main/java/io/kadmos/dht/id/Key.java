@@ -10,14 +10,15 @@ import java.util.function.Predicate;
 
 /**
  * An immutable key: 1 to 512 bytes of valid UTF-8. Keys are compared byte by byte, without case folding or
- * normalization. A key that begins with a zero byte is that of a receipt, which no client can name (protocol.md R19).
+ * normalization. Keys that start with a zero byte are reserved for idempotency records, and clients cannot address them
+ * (protocol.md R19).
  */
 public final class Key implements Comparable<Key> {
 
     /** The longest key, in bytes. */
     public static final int MAX_BYTES = 512;
 
-    /** Begins the key of a receipt. */
+    /** The first character of an idempotency record's key. */
     private static final char RECEIPT = 0;
 
     private final byte[] utf8;
@@ -28,7 +29,7 @@ public final class Key implements Comparable<Key> {
 
     private Key(byte[] utf8) {
         if (utf8.length == 0 || utf8.length > MAX_BYTES) {
-            throw new IllegalArgumentException("a key has 1 to " + MAX_BYTES + " bytes, not " + utf8.length);
+            throw new IllegalArgumentException("key must be 1 to " + MAX_BYTES + " bytes, not " + utf8.length);
         }
         this.utf8 = utf8;
         this.id = Id.ofKey(utf8);
@@ -61,8 +62,8 @@ public final class Key implements Comparable<Key> {
     }
 
     /**
-     * The key of the receipt for a write: of those that differ in a number at their end only, the first one that lies
-     * where it is wanted. So a release before this one places it there, too.
+     * The key of a write's idempotency record. Tries numeric suffixes in order and returns the first key whose ID
+     * satisfies the predicate, so that older releases, which only hash the key, map it to the same slot.
      */
     public static Key receipt(String write, Predicate<Id> isWanted) {
         byte[] utf8 = (RECEIPT + write + HexFormat.of().toHexDigits(0)).getBytes(StandardCharsets.US_ASCII);
@@ -74,7 +75,7 @@ public final class Key implements Comparable<Key> {
         return ofUtf8(utf8);
     }
 
-    /** Whether this is the key of a receipt. */
+    /** Whether this is the key of an idempotency record. */
     public boolean isReceipt() {
         return utf8[0] == RECEIPT;
     }

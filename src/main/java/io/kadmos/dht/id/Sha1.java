@@ -4,12 +4,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The hash of Kademlia, one after the other. It only places keys and nodes; the safety of the protocol does not depend
- * on it. Not thread-safe.
+ * A reusable SHA-1 digest, Kademlia's hash function. It only maps keys and nodes into the key space; the safety of the
+ * protocol does not depend on it. Not thread-safe.
  */
 final class Sha1 {
 
-    /** Never used itself: to copy it costs a tenth of a search for the algorithm. */
+    /** A prototype that is only cloned: cloning costs a tenth of looking up the algorithm. */
     private static final MessageDigest UNUSED = unused();
 
     private final MessageDigest digest;
@@ -18,7 +18,7 @@ final class Sha1 {
         try {
             digest = (MessageDigest) UNUSED.clone();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("Java's SHA-1 can be copied", e);
+            throw new IllegalStateException("the SHA-1 implementation must be cloneable", e);
         }
     }
 

@@ -2,7 +2,7 @@ package io.kadmos.dht.lookup;
 
 import io.kadmos.dht.id.Contact;
 
-/** A contact on the shortlist of one lookup, and how far the lookup is with it. */
+/** A contact on a lookup's shortlist, and the state of the request to it. */
 final class Candidate {
 
     /** A contact that is silent at one address is tried at one other, in case another node knows where it moved. */
@@ -19,13 +19,13 @@ final class Candidate {
     }
 
     enum Progress {
-        /** Named by a node or taken from the routing table; not asked yet. */
+        /** Reported by a node or taken from the routing table; not queried yet. */
         HEARD_OF,
-        /** Asked; it takes one of the α places. */
+        /** Queried; occupies one of the α concurrent requests. */
         WAITING,
-        /** Asked, but slower than usual: another contact may take its place. A late answer still counts. */
+        /** Queried but slower than usual, so it no longer counts towards α. A late response still counts. */
         OVERDUE,
-        /** Overdue for so long that the lookup may end without it. An answer before that end still counts. */
+        /** Overdue for so long that the lookup may finish without it. A response before then still counts. */
         GIVEN_UP, ANSWERED, FAILED
     }
 
@@ -41,12 +41,12 @@ final class Candidate {
         return progress == expected;
     }
 
-    /** Whether it can still become one of the closest that answered. */
+    /** Whether the contact can still become one of the closest responsive contacts. */
     boolean isHopeful() {
         return progress != Progress.FAILED && progress != Progress.GIVEN_UP;
     }
 
-    /** Whether it answered, or can still answer in time. */
+    /** Whether the contact has responded or can still respond in time. */
     boolean isPromising() {
         return isHopeful() && progress != Progress.OVERDUE;
     }
@@ -64,7 +64,7 @@ final class Candidate {
         progress = next;
     }
 
-    /** Takes another address for a contact that was silent at the known one. */
+    /** Records an alternative address for a contact that did not respond at its known address. */
     void heardElsewhere(Contact named, int atHop) {
         boolean elsewhere = !named.endpoint().equals(contact.endpoint());
         if (progress == Progress.FAILED && elsewhere && attempts < MAX_ATTEMPTS) {

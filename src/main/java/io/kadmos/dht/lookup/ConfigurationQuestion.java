@@ -9,10 +9,10 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Slot;
 
 /**
- * Asks for the configuration of a slot on the way to the point of the slot. The configuration of the highest epoch wins
+ * A lookup for a slot's configuration, directed at the slot's point. The configuration with the highest epoch wins
  * (protocol.md W13, C8).
  *
- * @param target the point of the slot
+ * @param target the slot's point
  */
 public record ConfigurationQuestion(Slot slot, Id target) implements Question<ConfigurationTransition> {
 

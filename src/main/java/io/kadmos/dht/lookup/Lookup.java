@@ -9,33 +9,28 @@ import io.kadmos.dht.lookup.Candidate.Progress;
 import io.kadmos.dht.message.Response;
 
 /**
- * One iterative lookup (Kademlia §2.3; protocol.md W13), without any I/O: it says which contact to ask, and its driver
- * reports the result. It asks the closest contacts that it has heard of, α at a time. It ends when the k closest
- * contacts have answered, apart from those that failed or were given up. Event loop only.
+ * The state machine of one iterative lookup (Kademlia §2.3; protocol.md W13). It performs no I/O: it returns which
+ * contact to query, and its driver reports the result. It queries the closest known contacts, α at a time, and finishes
+ * when the k closest contacts have responded, excluding those that failed or were abandoned. Event loop only.
  *
- * <p>What can be wrong with the answers of other nodes, and what the lookup does about it:
+ * <p>
+ * The lookup handles these faults:
  * <ul>
- *   <li>An answer names dead or invented contacts: a contact counts only after it has answered itself.
- *   <li>A contact is silent: when it is overdue, it does not take one of the α places any more, and the lookup asks
- *       another contact; when it is given up, the lookup may end without it. If more contacts are silent than have
- *       answered, the fault may be at this node: then the lookup waits for all of them.
- *   <li>Dead contacts are named in the place of living ones: {@link Widening}.
- *   <li>An answer names very many contacts: the lookup takes at most {@link Response#MAX_CONTACTS} of one answer; the
- *       shortlist and the number of requests are bounded.
- *   <li>An answer names an old address: a contact that is silent there is tried once more, at another address that a
- *       node names for it.
+ * <li>A response lists dead or invented contacts. A contact counts only after it has responded itself.
+ * <li>A contact is silent. Once it is overdue, it no longer counts towards α, and another contact is queried. Once it
+ * is abandoned, the lookup may finish without it. If more contacts are silent than have responded, the fault may be
+ * local, so the lookup waits for all of them.
+ * <li>Dead contacts displace live ones from the responses. See {@link Widening}.
+ * <li>A response lists too many contacts. The lookup takes at most {@link Response#MAX_CONTACTS} per response, and
+ * limits the shortlist and the number of requests.
+ * <li>A response lists a stale address. A contact that is silent there is retried once, at another reported address.
  * </ul>
  */
 public final class Lookup {
 
-    /**
-     * The most requests, in multiples of k: with 10 % dead contacts among 10 000 nodes, a lookup needs less than two.
-     */
+    /** The request limit, in multiples of k. With 10% dead contacts among 10,000 nodes, a lookup needs less than 2k. */
     static final int REQUESTS_PER_RESULT = 4;
-    /**
-     * The most contacts on the shortlist, in multiples of k: farther ones would be asked only if all nearer ones were
-     * dead.
-     */
+    /** The shortlist limit, in multiples of k. Farther contacts would be queried only if all nearer ones were dead. */
     static final int CANDIDATES_PER_RESULT = 10;
 
     private final Id self;
@@ -75,10 +70,7 @@ public final class Lookup {
         return requests < REQUESTS_PER_RESULT * k ? ask(question.get()) : endWithoutAsking();
     }
 
-    /**
-     * Reports that a contact answered and named these contacts. An answer to no question, or one that comes too late,
-     * changes nothing.
-     */
+    /** Reports that a contact responded with these contacts. An unsolicited or late response is ignored. */
     public void answered(Id id, List<Contact> named) {
         Candidate candidate = shortlist.get(id);
         if (candidate != null && candidate.isUnderWay()) {
@@ -89,7 +81,7 @@ public final class Lookup {
         }
     }
 
-    /** Reports that a contact did not answer, or gave an answer of no use. */
+    /** Reports that a contact did not respond, or sent an unusable response. */
     public void failed(Id id) {
         Candidate candidate = shortlist.get(id);
         if (candidate != null && candidate.isUnderWay()) {
@@ -118,8 +110,8 @@ public final class Lookup {
     }
 
     /**
-     * Reports that a node told what the lookup looks for: the lookup asks no other contact, and waits only for answers
-     * that are not overdue.
+     * Reports that a node returned the sought value. The lookup queries no further contacts, and waits only for
+     * responses that are not overdue.
      */
     public void found() {
         isFound = true;
@@ -136,7 +128,7 @@ public final class Lookup {
         }
     }
 
-    /** The next question, if there is one: to the closest contact not asked yet, or one that widens the lookup. */
+    /** The next request, if any: to the closest contact not yet queried, or one that widens the lookup. */
     private Optional<LookupStep.Ask> question() {
         Optional<Candidate> heardOf = shortlist.closest(k, Candidate::isPromising).stream()
                 .filter(candidate -> candidate.is(Progress.HEARD_OF)).findFirst();
@@ -156,7 +148,7 @@ public final class Lookup {
         return question;
     }
 
-    /** Whether the lookup has no answer to wait for. */
+    /** Whether the lookup has no response to wait for. */
     private boolean isOver() {
         return !widening.isAwaited() && answered() >= shortlist.count(Candidate::isUnderWay)
                 && shortlist.closest(k, Candidate::isHopeful).stream()
@@ -179,7 +171,7 @@ public final class Lookup {
         return shortlist.count(candidate -> candidate.is(Progress.ANSWERED));
     }
 
-    /** How many of the α places are taken. */
+    /** How many requests currently count towards α. */
     private int places() {
         return shortlist.count(candidate -> candidate.is(Progress.WAITING)) + widening.places();
     }

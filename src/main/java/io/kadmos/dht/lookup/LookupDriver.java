@@ -16,13 +16,13 @@ import io.kadmos.dht.rpc.Patience;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Runs lookups over the network (protocol.md W13), at most {@link #MAX_LOOKUPS} at a time. One more ends with
- * {@link LookupEnd#OVERLOAD}. Every lookup ends exactly once, and never before the method that began it has returned.
- * Event loop only.
+ * Runs lookups over the network (protocol.md W13), at most {@link #MAX_LOOKUPS} at a time; further lookups fail with
+ * {@link LookupEnd#OVERLOAD}. Every lookup completes exactly once, and never before the method that started it has
+ * returned. Event loop only.
  */
 public final class LookupDriver {
 
-    /** A lookup holds a shortlist of some 200 contacts, so all lookups together take a few MiB at most. */
+    /** A lookup holds a shortlist of about 200 contacts, so all lookups together take a few MiB at most. */
     static final int MAX_LOOKUPS = 64;
 
     private final Id self;
@@ -51,9 +51,9 @@ public final class LookupDriver {
     }
 
     /**
-     * What lookups need in order to ask and to wait.
+     * The dependencies of a lookup.
      *
-     * @param patience how long to wait for the answer of a node
+     * @param patience how long to wait for a node's response
      */
     public record Context(Caller caller, Function<Id, Patience> patience, EventLoop loop) {}
 
@@ -63,8 +63,8 @@ public final class LookupDriver {
     }
 
     /**
-     * Asks a question on the way to its target. The lookup ends when a node has told what is looked for, or when the k
-     * closest nodes have answered without knowing it.
+     * Runs a lookup for a value. It finishes when a node has returned the value, or when the k closest nodes have
+     * responded without it.
      */
     public <F> void find(Question<F> question, LookupTrace trace, BiConsumer<LookupResult, Optional<F>> done) {
         if (running >= MAX_LOOKUPS) {

@@ -2,14 +2,14 @@ package io.kadmos.dht.lookup;
 
 /** Why a lookup ended. */
 public enum LookupEnd {
-    /** The k closest contacts seen have answered (Kademlia §2.3). */
+    /** The k closest known contacts have responded (Kademlia §2.3). */
     CONVERGED,
-    /** The lookup asked all contacts that it had heard of, and fewer than k answered. */
+    /** The lookup queried all known contacts, and fewer than k responded. */
     EXHAUSTED,
-    /** A node told what the lookup was looking for. */
+    /** A node returned the sought value. */
     FOUND,
     /** The lookup reached its bound on requests; the contacts that it found may not be the closest. */
     TOO_MANY_REQUESTS,
-    /** The lookup was not begun, because too many lookups are under way. */
+    /** The lookup was not started, because too many lookups are running. */
     OVERLOAD
 }

@@ -7,12 +7,12 @@ import io.kadmos.dht.id.Contact;
 /** Learns from every lookup which contacts are alive (protocol.md W12). Event loop only. */
 public interface LookupObserver {
 
-    /** A contact answered at its endpoint. */
+    /** A contact responded from its endpoint. */
     void answered(Contact contact);
 
-    /** A contact was asked at its endpoint and did not answer. */
+    /** A contact did not respond at its endpoint. */
     void silent(Contact contact);
 
-    /** Another node named these contacts. They are hints until they answer themselves. */
+    /** Another node reported these contacts. They are only hints until they respond themselves. */
     void named(List<Contact> contacts);
 }

@@ -7,10 +7,10 @@ import io.kadmos.dht.id.Contact;
 /**
  * The result of a lookup (protocol.md W13).
  *
- * @param closest the up to k closest contacts that answered, nearest first; never the asking node itself
- * @param hops the length of the longest chain of questions that led to an answer
- * @param requests the number of contacts asked
- * @param end says whether the lookup found what it should, and if not, why
+ * @param closest up to k closest contacts that responded, nearest first; never this node itself
+ * @param hops the length of the longest chain of requests that led to a response
+ * @param requests the number of contacts queried
+ * @param end why the lookup finished
  */
 public record LookupResult(List<Contact> closest, int hops, int requests, LookupEnd end) {
 

@@ -13,7 +13,7 @@ public sealed interface LookupStep {
      */
     record Ask(Contact contact, int hop, Id point) implements LookupStep {}
 
-    /** Wait until an answer comes, fails or is overdue. */
+    /** Wait until a request completes, fails or becomes overdue. */
     record Wait() implements LookupStep {}
 
     /** The lookup is over. */

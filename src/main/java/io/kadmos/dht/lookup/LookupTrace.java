@@ -7,8 +7,8 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 
 /**
- * Is told of every question of a lookup when the question ends, so that an operator can see the lookup hop by hop. A
- * question that the lookup gave up may end after the lookup. Event loop only.
+ * Notified when each request of a lookup completes, so that an operator can see the lookup hop by hop. An abandoned
+ * request may complete after the lookup. Event loop only.
  */
 @FunctionalInterface
 public interface LookupTrace {
@@ -16,15 +16,15 @@ public interface LookupTrace {
     /** Records nothing. */
     LookupTrace NONE = _ -> {};
 
-    /** A question ended. */
+    /** Called when a request completes. */
     void ended(Asked asked);
 
     /**
-     * One question of a lookup.
+     * One request of a lookup.
      *
-     * @param started the time from the beginning of the lookup to the question
-     * @param elapsed the time from the question to its end
-     * @param returned the contacts that the answer named
+     * @param started the time from the start of the lookup to the request
+     * @param elapsed the duration of the request
+     * @param returned the contacts in the response
      */
     record Asked(int hop, Contact contact, Duration started, Duration elapsed, Outcome outcome, List<Id> returned) {
 
@@ -34,7 +34,7 @@ public interface LookupTrace {
         }
     }
 
-    /** The outcome of a question. */
+    /** The outcome of a request. */
     enum Outcome {
         ANSWERED, TIMED_OUT, REFUSED
     }

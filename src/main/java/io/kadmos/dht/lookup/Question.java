@@ -10,9 +10,9 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 
 /**
- * What a lookup asks on its way to a point, and how it reads the answers. Pure.
+ * Defines a kind of lookup: the request that it sends, and how it interprets the responses. Performs no I/O.
  *
- * @param <F> what the lookup looks for besides the closest nodes
+ * @param <F> the value sought in addition to the closest nodes
  */
 public interface Question<F> {
 
@@ -22,13 +22,13 @@ public interface Question<F> {
     /** The request that goes to every contact on the way. */
     Request request();
 
-    /** Reads an answer. Empty if the response does not answer this question: then the contact counts as failed. */
+    /** Interprets a response. Returns empty if it does not match the request; the contact then counts as failed. */
     Optional<Reply<F>> read(Response response);
 
     /** The better of two findings. */
     F better(F one, F other);
 
-    /** An answer: the contacts that it names, and what the lookup looks for if the node knows it. */
+    /** The contacts in a response, and the sought value if the node has it. */
     record Reply<F>(List<Contact> named, @Nullable F finding) {
 
         /** Copies the contacts. */

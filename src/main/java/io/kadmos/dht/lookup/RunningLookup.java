@@ -19,7 +19,7 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Patience;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
-/** One lookup under way: takes the steps that {@link Lookup} returns and reports the results to it. */
+/** Drives one lookup: executes the steps that {@link Lookup} returns, and reports the results back to it. */
 final class RunningLookup<F> {
 
     private final Lookup lookup;
@@ -133,8 +133,8 @@ final class RunningLookup<F> {
     }
 
     /**
-     * Reports to the lookup that one contact is overdue, and later that it is given up. The call itself continues,
-     * because its end tells the observer whether the contact is alive.
+     * Reports to the lookup that a contact is overdue, and later that it is abandoned. The call itself continues,
+     * because its result shows the observer whether the contact is alive.
      */
     private final class Watch {
 

@@ -12,8 +12,8 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.Candidate.Progress;
 
 /**
- * The contacts that a lookup has heard of, nearest to its target first. At the bound, the farthest contact that was not
- * asked yet is dropped.
+ * The contacts known to a lookup, nearest to the target first. When the list is full, the farthest contact that has not
+ * been queried is dropped.
  */
 final class Shortlist {
 
@@ -52,7 +52,7 @@ final class Shortlist {
     }
 
     /**
-     * The contact at this place, counted from 1, in any state; the last one if there are fewer. The list must not be
+     * The contact at this 1-based rank, in any state, or the last contact if there are fewer. The list must not be
      * empty.
      */
     Candidate at(int place) {

@@ -13,16 +13,17 @@ import io.kadmos.dht.lookup.Candidate.Progress;
 import io.kadmos.dht.message.Response;
 
 /**
- * Finds living nodes that no answer names, because dead contacts take their places. An answer names the
- * {@link Response#MAX_CONTACTS} contacts closest to the target. If some of these are dead, then the same number of
- * living nodes, the next closest ones, are in no answer.
+ * Finds live nodes that dead contacts have displaced from all responses. A response lists the
+ * {@link Response#MAX_CONTACTS} contacts closest to the target. If some of these are dead, the same number of live
+ * nodes, the next closest ones, appear in no response.
  *
- * <p>The subtree of bit b holds the ids that share exactly b leading bits with the target. The unnamed nodes lie in the
- * subtree of the farthest contact named, or in the next farther subtrees. Within the subtree of bit b, the nodes
- * closest to the target are those closest to the target with bit b inverted. So the lookup asks for the nodes closest
- * to that point. It asks α of the contacts closest to the point, and takes one subtree after the other until k contacts
- * are certain to be the closest. (A departure from the paper, whose lookups then return fewer nodes, or farther ones.
- * protocol.md W13.)
+ * <p>
+ * The subtree of bit b holds the IDs that share exactly b leading bits with the target. The missing nodes are in the
+ * subtree of the farthest reported contact, or in the next farther subtrees. Within the subtree of bit b, the nodes
+ * closest to the target are those closest to the target with bit b inverted. The lookup therefore requests the nodes
+ * closest to that point from α of the contacts nearest to it, one subtree after another, until k contacts are certain
+ * to be the closest. This departs from the paper, whose lookups return fewer or farther nodes in this situation
+ * (protocol.md W13).
  */
 final class Widening {
 
@@ -54,8 +55,8 @@ final class Widening {
     }
 
     /**
-     * The next question: which contact to ask for which point. Called when the lookup has no contact to ask first.
-     * Empty if widening is not needed, or has to wait for answers.
+     * The next request: which contact to query for which point. Called when the lookup has no contact to query first.
+     * Empty if widening is not needed or must wait for responses.
      */
     Optional<LookupStep.Ask> next() {
         if (toAsk.isEmpty() && !isAwaited() && isNeeded()) {
@@ -70,19 +71,19 @@ final class Widening {
         awaited.add(toAsk.remove().contact().id());
     }
 
-    /** A contact answered, failed or is overdue. Returns whether widening was waiting for it. */
+    /** Reports that a contact responded, failed or is overdue. Returns whether widening was waiting for it. */
     boolean ended(Id id) {
         return awaited.remove(id);
     }
 
-    /** How many of the α places widening takes. */
+    /** How many widening requests count towards α. */
     int places() {
         return awaited.size();
     }
 
     /**
-     * Whether to wait for answers: as long as more than half of the α questions are open. The contacts close to one
-     * point know mostly the same nodes, so the answers of the others suffice.
+     * Whether more than half of the α requests are still pending. Contacts close to one point know mostly the same
+     * nodes, so there is no need to wait for the rest.
      */
     boolean isAwaited() {
         return awaited.size() > alpha / 2;
@@ -106,9 +107,7 @@ final class Widening {
         toAsk.addAll(closestTo(point()));
     }
 
-    /**
-     * Whether widening has begun for the present horizon. It begins anew when closer contacts move the horizon nearer.
-     */
+    /** Whether widening has started for the current horizon. It restarts when closer contacts move the horizon. */
     private boolean hasBegun() {
         return firstBit >= horizonBit();
     }
@@ -123,7 +122,7 @@ final class Widening {
         return Math.min(target.commonPrefixBits(horizon()), Id.BITS - 1);
     }
 
-    /** The farthest contact that an answer could name; no answer reaches beyond it. */
+    /** The farthest contact that a response could include. */
     private Id horizon() {
         return shortlist.at(Response.MAX_CONTACTS).contact().id();
     }

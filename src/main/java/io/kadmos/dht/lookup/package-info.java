@@ -1,6 +1,7 @@
 /**
- * Finds the k nodes closest to a point by asking ever closer ones (Kademlia §2.3; protocol.md W13), and whatever else
- * nodes know on the way to a point. {@code Lookup} decides and is pure; {@code LookupDriver} asks. Event loop only.
+ * Iterative Kademlia lookups, which find the k nodes closest to a point by querying successively closer nodes, and can
+ * also search for a value on the way (Kademlia §2.3; protocol.md W13). {@code Lookup} is the state machine and performs
+ * no I/O; {@code LookupDriver} sends the requests. Event loop only.
  */
 @NullMarked
 package io.kadmos.dht.lookup;

@@ -5,17 +5,17 @@ import java.util.List;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.RecordHeader;
 
-/** Bounds that several messages check; a value out of bounds is an {@link IllegalArgumentException}. */
+/** Range checks shared by several messages. A value out of range causes an {@link IllegalArgumentException}. */
 final class Bounds {
 
-    /** The greatest epoch that a message may tell, unsigned: from here on 2^24 more can follow without an overflow. */
+    /** The greatest epoch allowed in a message, unsigned. It leaves 2^24 further epochs before an overflow. */
     static final int MAX_EPOCH = -1 << 24;
-    /** The most writes in a chain: a million in each second of a hundred thousand years. */
+    /** The maximum chain length: a million writes per second for 100,000 years. */
     static final long MAX_CHAIN = 1L << 62;
 
     private Bounds() {}
 
-    /** Checks that a list has at most so many elements, and copies it. */
+    /** Checks a list's maximum size and copies the list. */
     static <T> List<T> atMost(int most, List<T> values, String what) {
         if (values.size() > most) {
             throw new IllegalArgumentException(values.size() + " " + what);
@@ -23,33 +23,34 @@ final class Bounds {
         return List.copyOf(values);
     }
 
-    /** Checks that a number can be a reading of a hybrid clock (protocol.md W14). */
+    /** Checks that a number is a valid HLC timestamp (protocol.md W14). */
     static void reading(long hlc) {
         if (!HybridClock.isReading(hlc)) {
-            throw new IllegalArgumentException("clock reading " + Long.toUnsignedString(hlc));
+            throw new IllegalArgumentException("HLC timestamp is out of range: " + Long.toUnsignedString(hlc));
         }
     }
 
-    /** Checks the numbers of an outline, which this node counts on from and makes times of (protocol.md W14). */
+    /** Checks the numbers in a record header, which this node increments or converts to times (protocol.md W14). */
     static void header(RecordHeader header) {
         reading(header.accepted().hlc());
         reading(header.version().hlc());
         header.history().newest().forEach(applied -> reading(applied.version().hlc()));
         if (header.history().chainCount() > MAX_CHAIN || header.expiresAtMillis() < 0
                 || header.expiresAtMillis() > HybridClock.time(HybridClock.MAX_READING).toEpochMilli()) {
-            throw new IllegalArgumentException("a chain of " + header.history().chainCount() + " writes, expiry "
-                    + header.expiresAtMillis());
+            throw new IllegalArgumentException(
+                    "record header is out of range: chainCount=" + header.history().chainCount() + " expiry="
+                            + header.expiresAtMillis());
         }
     }
 
-    /** Checks that an epoch leaves room for further ones. */
+    /** Checks that an epoch can still be incremented. */
     static void epoch(int epoch) {
         if (Integer.compareUnsigned(epoch, MAX_EPOCH) > 0) {
-            throw new IllegalArgumentException("epoch " + Integer.toUnsignedString(epoch));
+            throw new IllegalArgumentException("epoch is out of range: " + Integer.toUnsignedString(epoch));
         }
     }
 
-    /** Checks that a number lies between two others, or is one of them. */
+    /** Checks that a number is within an inclusive range. */
     static void between(int least, int number, int most, String what) {
         if (number < least || number > most) {
             throw new IllegalArgumentException(number + " " + what);

@@ -8,15 +8,15 @@ import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.Slot;
 
 /**
- * What a member says about the next members of one slot, in either phase of a change (protocol.md C4). The state behind
- * a verdict is durable before the verdict is sent (protocol.md C5).
+ * A member's vote on the reconfiguration of one slot, in either phase (protocol.md C4). The state that a verdict
+ * reports is durable before the verdict is sent (protocol.md C5).
  */
 public sealed interface ChangeVerdict {
 
-    /** The slot that was asked about. */
+    /** The slot that the verdict is for. */
     Slot slot();
 
-    /** The clock reading that the proposer would adopt because of this verdict; 0 if there is none. */
+    /** The HLC timestamp that the proposer would adopt from this verdict; 0 if there is none. */
     default long reading() {
         return 0;
     }
@@ -40,6 +40,6 @@ public sealed interface ChangeVerdict {
     /** The member knows that the slot is in a later epoch. */
     record Moved(Slot slot, ConfigurationTransition newer) implements ChangeVerdict {}
 
-    /** The member has no say in that epoch (protocol.md C7), and knows no later one. */
+    /** The member has no vote in that epoch (protocol.md C7), and knows no later epoch. */
     record NoSay(Slot slot) implements ChangeVerdict {}
 }

@@ -1,14 +1,14 @@
 package io.kadmos.dht.message;
 
-/** What {@link MessageCodec#decode} makes of bytes from another node. */
+/** The result of {@link MessageCodec#decode}. */
 public sealed interface Decoded {
 
     /** The bytes are a message that this version understands. */
     record Valid(Envelope envelope) implements Decoded {}
 
     /**
-     * The asker still waits for the answer to a large request that was delivered. It sends this reminder instead of a
-     * second copy (protocol.md W8).
+     * A reminder that the caller is still waiting for the response to a large request that was delivered. It is sent
+     * instead of a retransmission (protocol.md W8).
      */
     record Reminder(long requestId) implements Decoded {}
 
@@ -17,6 +17,6 @@ public sealed interface Decoded {
      */
     record UnknownRequest(long requestId) implements Decoded {}
 
-    /** The bytes are no message; the reason is for logs. */
+    /** The bytes are not a valid message. The reason is for logs. */
     record Malformed(String reason) implements Decoded {}
 }

@@ -10,16 +10,17 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
 
 /**
- * How a node describes itself to others. Its node id follows from the cluster's name and the node's name; the receiver
- * checks that this is the id of the datagram's sender. A text that is too long is an {@link IllegalArgumentException}.
+ * A node's self-description in a handshake. The node ID is derived from the cluster name and node name, and the
+ * receiver verifies that it matches the datagram's sender. A text that is too long causes an
+ * {@link IllegalArgumentException}.
  *
- * @param incarnation how many times the node started with this disk, this start included
- * @param advertised the address at which the node wants to be reached
+ * @param incarnation how many times the node has started with this disk, including this start
+ * @param advertised the node's advertised address
  * @param clusterId the cluster that the node belongs to, or null while the node is blank
- * @param wallMillis the node's time of day, in milliseconds since 1970
- * @param release the version of the node's software, for operators
- * @param start a random number that the process drew at its start, so that two processes on copies of one disk differ;
- *     0 if the node is of an older release, which tells none
+ * @param wallMillis the node's wall clock, in milliseconds since 1970
+ * @param release the node's software version, for operators
+ * @param start a random number generated at process start, which distinguishes two processes on copies of one disk; 0
+ *     for an older release that does not send it
  * @param isRestored whether the node knows that its cluster has imported a backup of another cluster
  */
 public record Introduction(String nodeName, DiskId disk, long incarnation, Endpoint advertised, @Nullable Id clusterId,
@@ -30,7 +31,7 @@ public record Introduction(String nodeName, DiskId disk, long incarnation, Endpo
     /** The longest release text, in UTF-8 bytes. */
     public static final int MAX_RELEASE_BYTES = 63;
 
-    /** Checks the length of both texts, and that everything but the cluster id is there. */
+    /** Checks the length of both texts, and that only the cluster ID is null. */
     public Introduction {
         if (nodeName.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES
                 || release.getBytes(StandardCharsets.UTF_8).length > MAX_RELEASE_BYTES) {
@@ -47,19 +48,19 @@ public record Introduction(String nodeName, DiskId disk, long incarnation, Endpo
         return !disk.equals(other.disk) || (start != 0 && other.start != 0 && start != other.start);
     }
 
-    /** The same introduction with the number of a start. */
+    /** Returns this introduction with a start number. */
     public Introduction ofStart(long number) {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, number,
                 isRestored);
     }
 
-    /** The same introduction, of a node whose cluster was restored. */
+    /** Returns this introduction, marked as coming from a restored cluster. */
     public Introduction restored() {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, start,
                 true);
     }
 
-    /** The same introduction, of a process that has given way to another one with its disk. */
+    /** Returns this introduction for a process that has yielded to another process with the same disk. */
     public Introduction ofOneGone() {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, NodeState.GONE, wallMillis, release,
                 start, isRestored);

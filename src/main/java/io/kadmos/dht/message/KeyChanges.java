@@ -10,23 +10,23 @@ import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.SlotEpoch;
 
 /**
- * What the replicas of a node have stored behind a point (protocol.md R22). A row counts as accepted if its replica is
- * active in the epoch of its ballot; rows that came by a takeover are news only.
+ * The changes that a node's replicas have stored after a log position (protocol.md R22). A row counts as accepted if
+ * its replica is active in the epoch of its ballot; rows received by state transfer are informational only.
  *
- * @param upTo the point up to which this is told
- * @param continues whether everything behind the point that was asked for is told; if not, the telling begins here
- * @param until a clock reading: the replicas accept nothing more that lies much before it, and all that they accepted
- *     before is told; 0 if the answer does not say
- * @param served the slots that the node speaks for, ascending; null if all rows count as accepted and, where
- *     {@code until} is told, the slots are those that the gateway believes
- * @param rows the latest record of each key that changed, the latest change last
+ * @param upTo the position up to which changes are reported
+ * @param continues whether all changes after the requested position are reported; if not, reporting starts here
+ * @param until the closed timestamp: the replicas will accept nothing much older, and everything that they accepted
+ *     earlier has been reported; 0 if the response has none
+ * @param served the slots that the node reports on, in ascending order; null if all rows count as accepted and, where
+ *     {@code until} is set, the slots are those that the gateway expects
+ * @param rows the latest record of each changed key, most recent change last
  */
 public record KeyChanges(ChangePoint upTo, boolean continues, long until, @Nullable List<SlotEpoch> served,
         List<KeyEntry> rows) {
 
-    /** How long a node waits for a change before it answers that there is none. */
+    /** How long a node waits for a change before it returns an empty response. */
     public static final Duration HELD = Duration.ofSeconds(1);
-    /** The most rows. */
+    /** Maximum number of rows. */
     public static final int MAX_ROWS = 4_096;
 
     /** Copies both lists and checks their numbers. */

@@ -4,22 +4,22 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Turns messages into bytes and back (protocol.md §11). Numbers are big-endian.
+ * Encodes and decodes messages (protocol.md §11). Numbers are big-endian.
  *
  * <pre>
  * 0 u8 type | 1 u8 flags | 2 u64 request id | 10 u32 deadline in ms | 14 u64 hlc | 22 fields | optional fields
  * </pre>
  *
- * The types stand in {@link RequestType} and {@link ResponseType}, their fields in {@link RequestCodec} and
- * {@link ResponseCodec}, the optional fields in {@link OptionalFields}. Two adjacent versions understand each other's
- * messages (protocol.md W5). A version adds to a message by an optional field behind the fixed ones, which an older
- * version skips. If it must not be skipped, the highest bit of its tag is set, and an older version answers
- * {@link Response.Unsupported}. Unknown flags are ignored. Versions of the datagram are not the codec's business. An
- * instance belongs to one thread, because it reuses its buffer for writing; {@link #decode} is safe on any thread.
+ * The types are listed in {@link RequestType} and {@link ResponseType}, their fields in {@link RequestCodec} and
+ * {@link ResponseCodec}, and the optional fields in {@link OptionalFields}. Adjacent versions understand each other's
+ * messages (protocol.md W5). A new version extends a message with an optional field after the fixed fields, which an
+ * older version skips. If a field must not be skipped, the highest bit of its tag is set, and an older version responds
+ * with {@link Response.Unsupported}. Unknown flags are ignored. Datagram versions are handled by the channel. An
+ * instance reuses its write buffer and belongs to one thread; {@link #decode} is thread-safe.
  */
 public final class MessageCodec {
 
-    /** The longest message, in bytes: room for the largest value and 64 KiB for everything else. */
+    /** The maximum message size in bytes: the largest value plus 64 KiB for everything else. */
     public static final int MAX_BYTES = (1 << 20) + (1 << 16);
 
     static final int HEADER_BYTES = 22;
@@ -48,7 +48,7 @@ public final class MessageCodec {
         return writer.toBytes();
     }
 
-    /** Decodes a whole message. It throws for no bytes at all, and keeps no reference to the buffer. */
+    /** Decodes a whole message. Never throws, whatever the input, and keeps no reference to the buffer. */
     public static Decoded decode(ByteBuffer bytes) {
         if (bytes.remaining() < HEADER_BYTES) {
             return new Decoded.Malformed("too short");
@@ -72,7 +72,7 @@ public final class MessageCodec {
                     ? new Decoded.UnknownRequest(requestId)
                     : new Decoded.Malformed(String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            // The constructors of values refuse a value out of bounds; the buffer refuses to read behind its end.
+            // Constructors reject values that are out of range, and the buffer rejects reads past its end.
             return new Decoded.Malformed(String.valueOf(e.getMessage()));
         }
     }
@@ -91,9 +91,7 @@ public final class MessageCodec {
                 : ResponseCodec.read(ResponseType.ofCode(type), reader);
     }
 
-    /**
-     * This version does not know a type or a mandatory field. Only the codec throws it, and only the codec catches it.
-     */
+    /** Signals a type or mandatory field that this version does not know. Thrown and caught only within the codec. */
     static final class UnknownPartException extends RuntimeException {
         UnknownPartException(String part) {
             super("unknown " + part);

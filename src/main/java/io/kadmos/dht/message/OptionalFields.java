@@ -17,19 +17,19 @@ import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.TraceContext;
 
 /**
- * The optional fields of a message that this version knows; they stand behind the fixed ones (protocol.md W5). A reader
- * skips unknown fields, unless they are mandatory.
+ * The optional message fields that this version knows. They follow the fixed fields (protocol.md W5). A reader skips
+ * unknown fields unless they are mandatory.
  *
  * <pre>
  * field: u8 tag | u16 length | bytes
  * tag 0x54: the trace context of a client's request: u64 u64 trace id | u64 parent id | u8 flags
- * tag 0x43: the cause of a disagreement: u8
- * tag 0x41: the time that the answerer of a ping counts on instead of its time of day: u64 ms since 1970
- * tag 0x53: the number of the start of the process that introduces itself: u64
- * tag 0x52: where another process claims to be the node that is greeted: u8 length, address, u16 port
- * tag 0x46: the clock reading since which a listing wants changes: u64
- * tag 0x4b: the cutoff of a node that hands over, once for all its pages in the message: u64 kept | u64 broken
- * tag 0x42: the cluster of the node that introduces itself was restored from a backup: no bytes
+ * tag 0x43: the cause of a Disagrees response: u8
+ * tag 0x41: the time that a ping's responder trusts instead of its wall clock: u64 ms since 1970
+ * tag 0x53: the random start number of the process in an introduction: u64
+ * tag 0x52: another process that claims to be the handshake's recipient: u8 length, address, u16 port
+ * tag 0x46: the HLC timestamp since which a listing requests changes: u64
+ * tag 0x4b: a state transfer source's closed timestamp, once for all pages in the message: u64 kept | u64 broken
+ * tag 0x42: the introduced node's cluster was restored from a backup: no bytes
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
@@ -48,7 +48,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
 
-    /** Writes the fields that have something to say. */
+    /** Writes the fields that are set. */
     static void write(Envelope envelope, Writer out) {
         switch (envelope.message()) {
             case Disagrees(var cause, _) when cause != Cause.OTHER ->
@@ -112,7 +112,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             int tag = Byte.toUnsignedInt(bytes.get());
             int length = Short.toUnsignedInt(bytes.getShort());
             if (length > bytes.remaining()) {
-                throw new IllegalArgumentException("optional field of " + length + " bytes");
+                throw new IllegalArgumentException("invalid optional field length: " + length + " bytes");
             }
             if ((tag & MANDATORY_TAG) != 0) {
                 throw new MessageCodec.UnknownPartException("mandatory field " + tag);
@@ -148,7 +148,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return cutoff;
     }
 
-    /** The message, completed by those of the fields that belong to it. */
+    /** Returns the message with the optional fields that apply to it filled in. */
     Message complete(Message message) {
         return switch (message) {
             case Disagrees(_, var reason) -> new Disagrees(cause, reason);

@@ -10,13 +10,13 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotTransition;
 
 /**
- * Writes or reads the questions of one {@link Request.ListSlots}, in order. The slots of a change have the same
- * members, which are most of a question. So they are written with the first one only, and 64 questions fit into one
- * datagram.
+ * Encodes or decodes the subrequests of one {@link Request.ListSlots}, in order. The slots of a reconfiguration have
+ * the same members, and the member lists make up most of a subrequest. Writing them only once lets 64 subrequests fit
+ * into one datagram.
  */
 final class QuestionsCodec {
 
-    /** Stands in the place of a type: a {@link ListTakeover} with the members of the one before. */
+    /** Replaces the type byte of a {@link ListTakeover} that has the same members as the previous one. */
     private static final int ALIKE = 0;
 
     private @Nullable ConfigurationTransition before;
@@ -55,14 +55,15 @@ final class QuestionsCodec {
                 before = question.taking().transition();
                 yield question;
             }
-            default -> throw new IllegalArgumentException(type.typeName() + " asks for no rows");
+            default -> throw new IllegalArgumentException(type.typeName() + " is not a request for rows");
         };
     }
 
     private RowsQuestion readAlike(Reader in) {
         ConfigurationTransition first = before;
         if (first == null || first.previous() == null) {
-            throw new IllegalArgumentException("a question like none before");
+            throw new IllegalArgumentException(
+                    "abbreviated request must follow a request with a previous configuration");
         }
         Slot slot = in.slot();
         Configuration previous = new Configuration(in.u32(), first.previous().members());

@@ -31,9 +31,8 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 
 /**
- * Reads values from bytes of another node, in the forms in which {@link Writer} writes them. The reader checks every
- * length before it allocates anything. Wrong bytes are an {@link IllegalArgumentException} or a
- * {@link java.nio.BufferUnderflowException}.
+ * Reads values that {@link Writer} encoded from untrusted bytes. Every length is checked before memory is allocated.
+ * Invalid input causes an {@link IllegalArgumentException} or a {@link java.nio.BufferUnderflowException}.
  */
 final class Reader {
 
@@ -66,7 +65,7 @@ final class Reader {
     <T> T choice(List<T> choices) {
         int index = u8();
         if (index >= choices.size()) {
-            throw new IllegalArgumentException("choice " + index + " of " + choices.size());
+            throw new IllegalArgumentException("enum index " + index + " must be less than " + choices.size());
         }
         return choices.get(index);
     }
@@ -76,7 +75,7 @@ final class Reader {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("text that is not UTF-8", e);
+            throw new IllegalArgumentException("text must be valid UTF-8", e);
         }
     }
 
@@ -92,7 +91,7 @@ final class Reader {
         int count = u16();
         // An element has at least one byte, so a count above the number of bytes left is wrong.
         if (count > limit || count > buffer.remaining()) {
-            throw new IllegalArgumentException("list of " + count + ", at most " + limit);
+            throw new IllegalArgumentException("list length " + count + " must be at most " + limit);
         }
         List<T> values = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -192,7 +191,8 @@ final class Reader {
     int padding() {
         int length = u16();
         if (length > buffer.remaining()) {
-            throw new IllegalArgumentException("padding of " + length + " bytes, left " + buffer.remaining());
+            throw new IllegalArgumentException(
+                    "invalid padding length " + length + ": remaining " + buffer.remaining());
         }
         buffer.position(buffer.position() + length);
         return length;
@@ -205,7 +205,8 @@ final class Reader {
 
     private byte[] bytes(int length, int limit) {
         if (length > limit || length > buffer.remaining()) {
-            throw new IllegalArgumentException(length + " bytes, at most " + limit + ", left " + buffer.remaining());
+            throw new IllegalArgumentException(
+                    "invalid length " + length + ": limit " + limit + ", remaining " + buffer.remaining());
         }
         byte[] bytes = new byte[length];
         buffer.get(bytes);

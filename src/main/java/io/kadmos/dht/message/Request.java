@@ -21,10 +21,10 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
 
 /**
- * A question that one node asks another, or itself (protocol.md §3). Each says who asks it, which answers it may get
- * and what is durable before the answer. Every question may also be answered by {@link Response.Busy} or
- * {@link Response.Unsupported}. A repeated question does no harm (protocol.md W8). Requests are immutable; their
- * constructors check the bounds and throw {@link IllegalArgumentException}.
+ * A request that a node sends to another node or to itself (protocol.md §3). Each type documents who sends it, its
+ * possible responses, and what is durable before the response is sent. Any request may also get {@link Response.Busy}
+ * or {@link Response.Unsupported}. Requests are idempotent (protocol.md W8) and immutable; their constructors check
+ * limits and throw {@link IllegalArgumentException}.
  */
 public sealed interface Request extends Message {
 
@@ -39,25 +39,25 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * Whether the server answers a repeated question anew instead of keeping its answer. It may where a later answer
-     * costs little and serves the asker as well (protocol.md W8).
+     * Whether the server executes a retransmitted request again instead of caching the response. This is allowed where
+     * a new response is cheap and equally useful to the caller (protocol.md W8).
      */
     default boolean isAnsweredAnew() {
         return this instanceof Query || this instanceof ListKeys || this instanceof SurveySlots
                 || this instanceof AskRoutingTable || this instanceof FollowKeys;
     }
 
-    /** A question about the rows of one slot in one epoch. */
+    /** A request about the rows of one slot in one epoch. */
     sealed interface SlotRequest extends Request {
 
-        /** The slot, and its epoch as the asker knows it. */
+        /** The slot, and its epoch as the caller knows it. */
         SlotEpoch where();
     }
 
-    /** A question for the rows of one slot; {@link ListSlots} carries several of them. */
+    /** A request for the rows of one slot. {@link ListSlots} batches several of them. */
     sealed interface RowsQuestion extends Request {}
 
-    /** A question about one key. Only an active replica of the key's slot carries it out (protocol.md C3). */
+    /** A request about one key. Only an active replica of the key's slot executes it (protocol.md C3). */
     sealed interface KeyRequest extends SlotRequest {
 
         /** The key; it belongs to the slot. */
@@ -65,30 +65,30 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A node introduces itself to the node at an address and asks for its introduction. The answer proves that address
-     * (protocol.md W12). Answer: {@link Response.Welcome}, or {@link Response.Disagrees} if another living process
-     * bears the asker's name, or if the asker's id does not follow from its name.
+     * Starts a handshake: a node sends its introduction to an address and requests the peer's. The response validates
+     * that address (protocol.md W12). Response: {@link Response.Welcome}, or {@link Response.Disagrees} if another live
+     * process has the caller's name, or if the caller's ID does not match its name.
      *
-     * @param rival where another process claims to be the node that is asked; null if none does
+     * @param rival the address of another process that claims to be the recipient; null if there is none
      */
     record Hello(Introduction introduction, @Nullable Endpoint rival) implements Request {
 
-        /** A greeting of a node whose name no other process claims. */
+        /** A handshake that reports no competing process. */
         public Hello(Introduction introduction) {
             this(introduction, null);
         }
     }
 
     /**
-     * A node asks another one whether it is alive and what time of day it is there. Answer: {@link Response.Pong}.
+     * Checks whether a node is alive, and exchanges wall-clock times. Response: {@link Response.Pong}.
      *
-     * @param wallMillis the asker's time of day, in milliseconds since 1970
+     * @param wallMillis the caller's wall clock, in milliseconds since 1970
      */
     record Ping(long wallMillis) implements Request {}
 
     /**
-     * A node tries whether a datagram of this length gets through to another node. Answer: {@link Response.PathProbed}
-     * of the same length.
+     * Probes the path MTU: tests whether a datagram of this length reaches another node. Response:
+     * {@link Response.PathProbed} of the same length.
      *
      * @param paddingBytes the number of zeros at the end of the message
      */
@@ -107,18 +107,18 @@ public sealed interface Request extends Message {
         }
     }
 
-    /** A node asks, in a lookup, for the contacts closest to an id (Kademlia §2.3). Answer: {@link Response.Nodes}. */
+    /** A lookup's request for the contacts closest to an ID (Kademlia §2.3). Response: {@link Response.Nodes}. */
     record FindNode(Id target) implements Request {}
 
-    /** A node asks, in a lookup, for a slot whose known members are silent. Answer: {@link Response.SlotFound}. */
+    /** A lookup's request for a slot whose known members do not respond. Response: {@link Response.SlotFound}. */
     record FindSlot(Slot slot) implements Request {}
 
     /**
-     * The initiator asks an initial member, until the cluster is formed, whether it is blank and has the same settings.
-     * The member makes the initiator's disk id durable before it answers that it is blank (protocol.md F2). Answer:
-     * {@link Response.Blank}, {@link Response.AlreadyFormed} or {@link Response.Disagrees}.
+     * Sent by the bootstrap coordinator until the cluster is bootstrapped, to check that an initial member is blank and
+     * has the same settings. The member persists the coordinator's disk ID before it responds that it is blank
+     * (protocol.md F2). Response: {@link Response.Blank}, {@link Response.AlreadyFormed} or {@link Response.Disagrees}.
      *
-     * @param initiator the initiator's disk
+     * @param initiator the coordinator's disk
      */
     record ProposeForming(DiskId initiator, List<String> initialMembers, int replicationFactor, int slotBits)
             implements
@@ -131,30 +131,31 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * The initiator offers its durable formation to an initial member until that member has it (protocol.md F3). The
-     * member makes the formation durable before it answers. Answer: {@link Response.AlreadyFormed} with the formation
-     * that the member now has, or {@link Response.Disagrees} if the member may not take the offer (protocol.md F5).
+     * Sent by the bootstrap coordinator to offer its durable bootstrap record to an initial member, until that member
+     * has it (protocol.md F3). The member persists the record before it responds. Response:
+     * {@link Response.AlreadyFormed} with the record that the member now has, or {@link Response.Disagrees} if the
+     * member must not accept the offer (protocol.md F5).
      *
-     * @param initiator the initiator's disk
+     * @param initiator the coordinator's disk
      */
     record OfferFormation(DiskId initiator, Formation formation) implements Request {}
 
     /**
-     * A blank node asks a node of a cluster how that cluster began. Answer: {@link Response.AlreadyFormed}, or
+     * Sent by a blank node to fetch the cluster's bootstrap record. Response: {@link Response.AlreadyFormed}, or
      * {@link Response.Disagrees} from a node that belongs to no cluster yet.
      */
     record AskFormation() implements Request {}
 
     /**
-     * A gateway reads a register at a member, and repair pulls a record from one. The record is durable before the
-     * answer shows it (protocol.md R5). Answer: {@link Response.Current} or a {@link Response.Refusal}.
+     * Reads a register at a member, for a gateway or for repair. The record is durable before it is returned
+     * (protocol.md R5). Response: {@link Response.Current} or a {@link Response.Refusal}.
      */
     record Query(SlotEpoch where, Key key, Bodies bodies) implements KeyRequest {}
 
     /**
-     * CASPaxos phase 1: a gateway asks a member to promise a ballot. A promise ceiling at or above the ballot's clock
-     * reading is durable before the answer (protocol.md R3), and so is the record that the answer shows
-     * (protocol.md R5). Answer: {@link Response.Promised} or a {@link Response.Refusal}.
+     * CASPaxos phase 1: a gateway asks a member to promise a ballot. Before the response, a promise ceiling at or above
+     * the ballot's timestamp is durable (protocol.md R3), as is the returned record (protocol.md R5). Response:
+     * {@link Response.Promised} or a {@link Response.Refusal}.
      */
     record Prepare(SlotEpoch where, Key key, Ballot ballot, Bodies bodies) implements KeyRequest {
 
@@ -165,9 +166,9 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * CASPaxos phase 2: a gateway asks a member to accept a record at the record's ballot. Repair asks its own replica
-     * (protocol.md R16). The record is durable before the answer (protocol.md R5). Answer: {@link Response.Accepted} or
-     * a {@link Response.Refusal}.
+     * CASPaxos phase 2: a gateway asks a member to accept a record at the record's ballot. Repair sends this request to
+     * its own replica (protocol.md R16). The record is durable before the response (protocol.md R5). Response:
+     * {@link Response.Accepted} or a {@link Response.Refusal}.
      */
     record Accept(SlotEpoch where, Key key, StoredRecord record) implements KeyRequest {
 
@@ -178,12 +179,12 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * Repair asks another member which slots have other contents there than these digests stand for. Answer:
+     * Sent by repair to find the slots whose contents at another member differ from these digests. Response:
      * {@link Response.DifferingSlots}.
      */
     record CompareSlots(List<SlotDigest> digests) implements Request {
 
-        /** The most slots that one question may compare. */
+        /** Maximum number of slots per request. */
         public static final int MAX_SLOTS = 4_096;
 
         /** Copies the digests and checks their number. */
@@ -193,20 +194,20 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A gateway, repair, a warm-up or a leaving node asks a member for the keys and ballots of a slot's rows, in row
-     * order. Answer: {@link Response.Rows} or a {@link Response.Refusal}.
+     * Lists the keys and ballots of a slot's rows, in row order. Sent by a gateway, repair, a pre-copy or a draining
+     * node. Response: {@link Response.Rows} or a {@link Response.Refusal}.
      *
-     * @param after the list begins behind this key; null for the beginning of the slot
+     * @param after the list starts after this key; null for the start of the slot
      */
     record ListRows(SlotEpoch where, @Nullable Key after) implements SlotRequest, RowsQuestion {}
 
     /**
-     * A gateway asks a node for keys of a range, whichever slots that it serves they lie in (protocol.md R21). What the
-     * answer shows is durable. Answer: {@link Response.KeysListed}, or {@link Response.NotActive} without an index.
+     * Sent by a gateway to list a key range across all slots that a node serves (protocol.md R21). The returned rows
+     * are durable. Response: {@link Response.KeysListed}, or {@link Response.NotActive} if the node has no index.
      *
-     * @param limit the most keys with a value, folders counted as one each
-     * @param believed the {@link SlotDigest#of digest} of the slots that the node serves, as the gateway knows it
-     * @param since rows whose ballot has an earlier clock reading may be left out (protocol.md R22); 0 for none
+     * @param limit the maximum number of keys with a value, counting each folder as one
+     * @param believed the {@link SlotDigest#of digest} of the slots that the gateway expects the node to serve
+     * @param since rows whose ballot has an earlier timestamp may be omitted (protocol.md R22); 0 for none
      */
     record ListKeys(KeyRange range, int limit, long believed, long since) implements Request {
 
@@ -218,18 +219,19 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A gateway whose clients follow keys asks each node what its replicas accept (protocol.md R22). The node answers
-     * when it has something to tell, at the latest after {@link KeyChanges#HELD}. Answer: {@link Response.KeysChanged}.
+     * A long poll for the changes that a node's replicas accept, sent to every node by a gateway with subscribers
+     * (protocol.md R22). The node responds when it has changes, or after {@link KeyChanges#HELD} at the latest.
+     * Response: {@link Response.KeysChanged}.
      */
     record FollowKeys(ChangePoint behind, KeyPrefixes followed, long believed) implements Request {}
 
-    /** The most slots, successions or disks that one message may name. */
+    /** Maximum number of slots, transitions or disks per message. */
     int MAX_BATCH = 256;
 
     /**
-     * Phase 1 of a change: the proposer asks a present member, and a recovery every node that is left, to promise a
-     * ballot. The slots of one change have the same present members, and each slot is decided apart from the others
-     * (protocol.md C4). Every promise is durable before the answer (protocol.md C5). Answer:
+     * Phase 1 of a reconfiguration: the proposer asks a current member to promise a ballot; a recovery asks every
+     * remaining node. The slots in one request have the same current members, but each slot is decided independently
+     * (protocol.md C4). Every promise is durable before the response (protocol.md C5). Response:
      * {@link Response.ChangeVerdicts}.
      */
     record PrepareChange(List<SlotEpoch> slots, Ballot ballot) implements Request {
@@ -246,9 +248,9 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * Phase 2 of a change: the proposer of phase 1 asks the same nodes to accept a decree about slots that are to have
-     * the same next members. Every accepted decree, and with it the seal (protocol.md C6), is durable before the answer
-     * (protocol.md C5). Answer: {@link Response.ChangeVerdicts}.
+     * Phase 2 of a reconfiguration: the proposer asks the same nodes to accept a decree for slots that will have the
+     * same next members. Every accepted decree, and with it the seal (protocol.md C6), is durable before the response
+     * (protocol.md C5). Response: {@link Response.ChangeVerdicts}.
      */
     record AcceptChange(List<SlotEpoch> slots, Decree decree) implements Request {
 
@@ -264,27 +266,27 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * The proposer of a change, a retiring replica or a recovery tells a node which successions are decided. All of
-     * them are durable before the answer (protocol.md C5). From then on the node's replica refuses every message about
-     * data of an older epoch (protocol.md C3). Answer: {@link Response.Standings}.
+     * Announces decided configuration transitions. Sent by the proposer of a reconfiguration, a retiring replica or a
+     * recovery. All transitions are durable before the response (protocol.md C5). From then on, the node's replica
+     * rejects every data request for an older epoch (protocol.md C3). Response: {@link Response.Standings}.
      */
     record TellSuccessions(List<SlotTransition> transitions) implements Request {
 
-        /** Copies the successions and checks their number. */
+        /** Copies the transitions and checks their number. */
         public TellSuccessions {
             transitions = Bounds.atMost(MAX_BATCH, transitions, "successions");
         }
     }
 
     /**
-     * A node asks a random other node from time to time, and the first ones that it meets after a start, for newer
-     * configurations than its own. Answer: {@link Response.Successions}.
+     * Requests configurations newer than the caller's. Sent periodically to a random node, and to the first peers after
+     * a start. Response: {@link Response.Successions}.
      *
-     * @param digests one for the asker's configurations of each group of slots
+     * @param digests one digest of the caller's configurations per group of slots
      */
     record CompareConfigurations(List<Long> digests) implements Request {
 
-        /** The most groups. */
+        /** Maximum number of groups. */
         public static final int MAX_GROUPS = 64;
 
         /** Copies the digests and checks their number. */
@@ -294,10 +296,11 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A proposer asks a newcomer to fetch the rows of these slots before the decision, so that the takeover has little
-     * left to do (protocol.md T9). It asks again until the newcomer has them all. Answer: {@link Response.Warm}.
+     * Asks a joining replica to pre-copy these slots before the reconfiguration is decided, so that little remains for
+     * the state transfer (protocol.md T9). The proposer repeats the request until the replica has all rows. Response:
+     * {@link Response.Warm}.
      *
-     * @param members the present members of the slots
+     * @param members the current members of the slots
      */
     record WarmUp(List<SlotEpoch> slots, List<Member> members) implements Request {
 
@@ -309,36 +312,36 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A next member asks a member of the previous or the new epoch, page by page, for the rows that it hands over
-     * (protocol.md T1). The succession in the question, and every row written before it, is durable before the answer.
-     * Answer: {@link Response.TakeoverPage} or a {@link Response.Refusal}.
+     * Lists one page of rows for a state transfer. Sent by a new member to a member of the previous or the new epoch
+     * (protocol.md T1). The transition in the request, and every row written before it, is durable before the response.
+     * Response: {@link Response.TakeoverPage} or a {@link Response.Refusal}.
      *
-     * @param after the page begins behind this key; null for the beginning of the slot
+     * @param after the page starts after this key; null for the start of the slot
      */
     record ListTakeover(SlotTransition taking, @Nullable Key after) implements RowsQuestion {}
 
     /**
-     * A takeover, a warm-up or a leaving node asks a member about several slots at once. The member answers each
-     * question as if it had come alone. Answer: {@link Response.SlotsListed}.
+     * Batches listing requests for several slots. Sent by a state transfer, a pre-copy or a draining node. The member
+     * handles each subrequest as if it had arrived alone. Response: {@link Response.SlotsListed}.
      */
     record ListSlots(List<RowsQuestion> questions) implements Request {
 
-        /** The most questions in one message. */
+        /** Maximum number of subrequests per message. */
         public static final int MAX_QUESTIONS = 64;
 
-        /** Copies the questions and checks their number. */
+        /** Copies the subrequests and checks their number. */
         public ListSlots {
             questions = Bounds.atMost(MAX_QUESTIONS, questions, "questions");
             if (questions.isEmpty()) {
-                throw new IllegalArgumentException("no question");
+                throw new IllegalArgumentException("the list of requests must not be empty");
             }
         }
     }
 
     /**
-     * A takeover or a warm-up asks the node that listed these keys for their records. The node answers if its replica
-     * is or was active in this epoch or a later one. Every record is durable before the answer (protocol.md R5).
-     * Answer: {@link Response.Records} with as many of them as fit, or a {@link Response.Refusal}.
+     * Fetches records from the node that listed their keys, for a state transfer or pre-copy. The node serves the
+     * request if its replica is or was active in this epoch or a later one. Every record is durable before the response
+     * (protocol.md R5). Response: {@link Response.Records} with as many records as fit, or a {@link Response.Refusal}.
      */
     record FetchRecords(SlotEpoch where, List<Key> keys) implements SlotRequest {
 
@@ -349,15 +352,15 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A node asks a witness, after a start, whether the witness saw its disk with more edits than this
-     * (protocol.md B1); later it tells how many there are by now. The witness remembers the number. Only a node with
-     * the disk that is named as the witness may confirm, because a witness is a member (protocol.md B3). Answer:
-     * {@link Response.DiskSeen} or {@link Response.Disagrees}.
+     * The rollback check. After a start, a node asks a verifier whether it has seen the node's disk with a higher write
+     * sequence number (protocol.md B1); later requests report the current number. The verifier remembers the number.
+     * Only a node that has the named verifier disk may confirm, because a verifier must be a member (protocol.md B3).
+     * Response: {@link Response.DiskSeen} or {@link Response.Disagrees}.
      *
-     * @param witness the disk of the node that is asked
-     * @param disk the asker's disk
-     * @param edits how many edits of the asker's disk are durable; until its start is confirmed, how many were durable
-     *     at the first unconfirmed start (protocol.md B2)
+     * @param witness the verifier's disk
+     * @param disk the caller's disk
+     * @param edits the durable write sequence number of the caller's disk; until its start is confirmed, the number at
+     *     the first unconfirmed start (protocol.md B2)
      */
     record CompareDisk(DiskId witness, DiskId disk, long edits) implements Request {
 
@@ -368,27 +371,27 @@ public sealed interface Request extends Message {
     }
 
     /**
-     * A node that has drained asks a member whether it may leave with this disk (protocol.md T12). Answer:
-     * {@link Response.Released}, or {@link Response.Disagrees} while a slot of the member may need it.
+     * Sent by a drained node to ask a member whether it may leave with this disk (protocol.md T12). Response:
+     * {@link Response.Released}, or {@link Response.Disagrees} while one of the member's slots may need the disk.
      */
     record AskRelease(DiskId disk) implements Request {}
 
-    /** A node asks another one for its routing table, for an operator. Answer: {@link Response.RoutingTable}. */
+    /** Fetches another node's routing table for an operator. Response: {@link Response.RoutingTable}. */
     record AskRoutingTable() implements Request {}
 
     /**
-     * A recovery asks every node that is left what it knows and holds of {@link #MAX_BATCH} slots at most
-     * (protocol.md V1). Answer: {@link Response.Surveyed}, or {@link Response.Disagrees} from a node whose disk is
-     * contradicted.
+     * Sent by a recovery to every remaining node, to collect its state for up to {@link #MAX_BATCH} slots
+     * (protocol.md V1). Response: {@link Response.Surveyed}, or {@link Response.Disagrees} from a node whose disk
+     * failed the rollback check.
      *
      * @param first the first of the slots
      */
     record SurveySlots(Slot first) implements Request {}
 
     /**
-     * A recovery tells every node that is left which disks an operator gave up for good. The node contradicts each of
-     * these disks from then on (protocol.md B7). The marks of the disks are durable before the answer (protocol.md V5).
-     * Answer: {@link Response.DisksGivenUp}.
+     * Sent by a recovery to notify every remaining node of force-removed disks. From then on, the node fails the
+     * rollback check of each of these disks (protocol.md B7). The disks' write watermarks are durable before the
+     * response (protocol.md V5). Response: {@link Response.DisksGivenUp}.
      */
     record GiveUpDisks(List<Member> lost) implements Request {
 

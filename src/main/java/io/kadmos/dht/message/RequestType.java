@@ -6,9 +6,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The types of requests. Each type has a byte on the wire, 0x01 to 0x7f, and a name in metrics, traces and logs.
- * Dashboards of operators and other releases rely on both: no release changes either, or gives it to another type
- * (protocol.md §11).
+ * The request types. Each type has a wire code, 0x01 to 0x7f, and a name for metrics, traces and logs. Other releases
+ * and operators' dashboards depend on both, so neither may ever be changed or reused (protocol.md §11).
  */
 public enum RequestType {
     // @formatter:off: one type a line

@@ -21,9 +21,9 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 
 /**
- * An answer of one node to a {@link Request} of another, or a refusal (protocol.md §3). An answer that shows or
- * confirms a state is sent after that state is durable; what has to be durable stands with the request. Answers are
- * immutable; their constructors check the bounds and throw {@link IllegalArgumentException}.
+ * A response to a {@link Request}, or a refusal (protocol.md §3). A response that reveals or confirms state is sent
+ * only after that state is durable; each request type documents what must be durable. Responses are immutable; their
+ * constructors check limits and throw {@link IllegalArgumentException}.
  */
 public sealed interface Response extends Message {
 
@@ -37,39 +37,39 @@ public sealed interface Response extends Message {
         return type().typeName();
     }
 
-    /** A text for logs: the reason if the answer gives one, else the name of its type. */
+    /** A summary for logs: the reason if the response has one, otherwise the type name. */
     default String summary() {
         return typeName();
     }
 
-    /** The most contacts that one answer may name. */
+    /** Maximum number of contacts per response. */
     int MAX_CONTACTS = 20;
 
-    /** Answers {@link Request.Hello}: the answerer introduces itself, which proves its address (protocol.md W12). */
+    /** Response to {@link Request.Hello}: the peer's introduction, which validates its address (protocol.md W12). */
     record Welcome(Introduction introduction) implements Response {}
 
     /**
-     * Answers {@link Request.Ping}: the answerer is alive.
+     * Response to {@link Request.Ping}: the responder is alive.
      *
-     * @param wallMillis its time of day, in milliseconds since 1970
-     * @param agreedMillis the time that it counts on, which is another one while its time of day has stepped
+     * @param wallMillis its wall clock, in milliseconds since 1970
+     * @param agreedMillis the time that it trusts, which differs from its wall clock after a clock step
      */
     record Pong(long wallMillis, long agreedMillis) implements Response {
 
-        /** A node that counts on its time of day. */
+        /** The response of a node that trusts its wall clock. */
         public Pong(long wallMillis) {
             this(wallMillis, wallMillis);
         }
     }
 
     /**
-     * Answers {@link Request.ProbePath} with a message of the same length: the question got through.
+     * Response to {@link Request.ProbePath}, of the same length: the probe got through.
      *
      * @param paddingBytes the number of zeros at the end of the message
      */
     record PathProbed(int paddingBytes) implements Response {}
 
-    /** Answers {@link Request.FindNode}: the contacts closest to the target that the answerer knows, nearest first. */
+    /** Response to {@link Request.FindNode}: the known contacts closest to the target, nearest first. */
     record Nodes(List<Contact> closest) implements Response {
 
         /** Copies the contacts and checks their number. */
@@ -79,8 +79,8 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.FindSlot}: the newest succession that the answerer knows, if any, and the contacts closest
-     * to the slot's point, nearest first.
+     * Response to {@link Request.FindSlot}: the newest transition that the responder knows, if any, and the contacts
+     * closest to the slot's point, nearest first.
      */
     record SlotFound(@Nullable ConfigurationTransition transition, List<Contact> closest) implements Response {
 
@@ -91,47 +91,44 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.ProposeForming}: the answerer is an initial member with the same settings, and belongs to
-     * no cluster yet. The initiator's disk id is durable at the answerer (protocol.md F2).
+     * Response to {@link Request.ProposeForming}: the responder is an initial member with the same settings and belongs
+     * to no cluster yet. It has persisted the bootstrap coordinator's disk ID (protocol.md F2).
      *
-     * @param disk the answerer's disk
+     * @param disk the responder's disk
      */
     record Blank(DiskId disk) implements Response {}
 
-    /**
-     * Answers the questions of forming: the answerer belongs to the cluster that began so. The formation is durable.
-     */
+    /** Response to bootstrap requests: the responder belongs to the cluster with this durable bootstrap record. */
     record AlreadyFormed(Formation formation) implements Response {}
 
     /**
-     * The answerer does not do or take what the question asks for. It is an answer to a greeting, to a question of
-     * forming, leaving or recovery, or to one about a disk.
+     * The responder rejects a handshake, or a request about bootstrap, leaving, recovery or a disk.
      *
-     * @param cause for the node that asked, which may act on it
-     * @param reason for operators
+     * @param cause a code on which the caller may act
+     * @param reason a message for operators
      */
     record Disagrees(Cause cause, String reason) implements Response {
 
         /** The longest reason, in characters. */
         public static final int MAX_REASON = 500;
 
-        /** Why the answerer disagrees, as far as it makes a difference to the node that asked. */
+        /** The cause of the rejection, where it matters to the caller. */
         public enum Cause {
             /** A cause on which no node acts, or one that this version does not know. */
             OTHER,
-            /** Another living node bears the name of the node that asked. */
+            /** Another live node has the caller's name. */
             NAME_TAKEN,
-            /** Another living process has the disk of the node that asked, or a copy of it (protocol.md B8). */
+            /** Another live process has the caller's disk, or a copy of it (protocol.md B8). */
             DISK_TAKEN
         }
 
-        /** Requires the cause, and cuts a reason that is too long. */
+        /** Requires a cause, and truncates a reason that is too long. */
         public Disagrees {
             Objects.requireNonNull(cause);
             reason = reason.substring(0, Math.min(reason.length(), MAX_REASON));
         }
 
-        /** A disagreement on whose cause no node acts. */
+        /** A rejection with no specific cause. */
         public Disagrees(String reason) {
             this(Cause.OTHER, reason);
         }
@@ -143,28 +140,28 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.Query}: the record of the key, which is durable.
+     * Response to {@link Request.Query}: the key's durable record.
      *
-     * @param header null where the replica holds no record of the key
-     * @param body null where there is no record, or where the question wants no body of this size
+     * @param header null if the replica has no record of the key
+     * @param body null if there is no record, or if the request excludes bodies of this size
      */
     record Current(@Nullable RecordHeader header, @Nullable Body body) implements Response {}
 
     /**
-     * Answers {@link Request.Prepare}: the replica promises not to take part in lower ballots (protocol.md R2), and
-     * shows its record of the key as in {@link Current}.
+     * Response to {@link Request.Prepare}: the replica promises to reject lower ballots (protocol.md R2), and returns
+     * its record of the key as in {@link Current}.
      *
      * @param full whether the disk is above its high-water mark, so that the gateway applies no write that needs more
      *     space
      */
     record Promised(@Nullable RecordHeader header, @Nullable Body body, boolean full) implements Response {}
 
-    /** Answers {@link Request.Accept}: the record is accepted and durable at the answerer. */
+    /** Response to {@link Request.Accept}: the record is accepted and durable. */
     record Accepted() implements Response {}
 
     /**
-     * Answers {@link Request.CompareSlots}: those of the slots whose digest differs and which the answerer serves in
-     * the same epoch.
+     * Response to {@link Request.CompareSlots}: the slots whose digests differ and that the responder serves in the
+     * same epoch.
      */
     record DifferingSlots(List<Slot> slots) implements Response {
 
@@ -175,13 +172,13 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.ListRows}: keys and ballots in row order.
+     * Response to {@link Request.ListRows}: keys and ballots in row order.
      *
-     * @param more whether the answerer has more rows behind these
+     * @param more whether the responder has more rows after these
      */
     record Rows(List<RowDigest> rows, boolean more) implements Response {
 
-        /** The most rows that one answer may list. */
+        /** Maximum number of rows per response. */
         public static final int MAX_ROWS = 128;
 
         /** Copies the rows and checks their number. */
@@ -191,10 +188,10 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.ListRows} where a part of the rows cannot be read: what is left of them. Rows may be
-     * missing.
+     * Response to {@link Request.ListRows} if part of the range is unreadable: the rows that could be salvaged. Rows
+     * may be missing.
      *
-     * @param more whether the answerer has more rows behind these
+     * @param more whether the responder has more rows after these
      */
     record SalvagedRows(List<RowDigest> rows, boolean more) implements Response {
 
@@ -205,8 +202,8 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers both phases of a change: what the answerer says about each slot that it was asked about. The state behind
-     * each verdict is durable (protocol.md C5).
+     * Response to both phases of a reconfiguration: one verdict per requested slot. The state that each verdict reports
+     * is durable (protocol.md C5).
      */
     record ChangeVerdicts(List<ChangeVerdict> verdicts) implements Response {
 
@@ -221,7 +218,7 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Answers {@link Request.TellSuccessions}: how the slots that the answerer was told about stand there. */
+    /** Response to {@link Request.TellSuccessions}: the responder's status for each announced slot. */
     record Standings(List<SlotStanding> standings) implements Response {
 
         /** Copies the standings and checks their number. */
@@ -231,20 +228,20 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.CompareConfigurations}: the newest successions that the answerer knows of slots in groups
+     * Response to {@link Request.CompareConfigurations}: the responder's newest transitions for the slots in groups
      * whose digests differ.
      *
-     * @param more whether there are more of them than one answer takes
+     * @param more whether there are more transitions than fit into one response
      */
     record Successions(List<SlotTransition> transitions, boolean more) implements Response {
 
-        /** Copies the successions and checks their number. */
+        /** Copies the transitions and checks their number. */
         public Successions {
             transitions = Bounds.atMost(Request.MAX_BATCH, transitions, "successions");
         }
     }
 
-    /** Answers {@link Request.WarmUp}: those of the slots of which the newcomer has all rows that it could fetch. */
+    /** Response to {@link Request.WarmUp}: the slots for which the joining replica has every row it could fetch. */
     record Warm(List<Slot> slots) implements Response {
 
         /** Copies the slots and checks their number. */
@@ -254,14 +251,13 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.ListTakeover}: keys and ballots that the answerer hands over, in row order.
+     * Response to {@link Request.ListTakeover}: the keys and ballots to transfer, in row order.
      *
-     * @param active whether the answerer is already active in the epoch that takes over, so that its page alone is
-     *     enough (protocol.md T1)
-     * @param damaged keys in the same range whose rows the answerer cannot read: neither present nor absent
-     *     (protocol.md T4)
-     * @param more whether the answerer has more rows behind these
-     * @param cutoff the answerer's, which binds the next members too (protocol.md R22)
+     * @param active whether the responder is already active in the new epoch, so that its page alone is sufficient
+     *     (protocol.md T1)
+     * @param damaged keys in the same range whose rows are corrupt: neither present nor absent (protocol.md T4)
+     * @param more whether the responder has more rows after these
+     * @param cutoff the responder's closed timestamp, which also binds the new members (protocol.md R22)
      */
     record TakeoverPage(boolean active, List<RowDigest> rows, List<Key> damaged, boolean more, Cutoff cutoff)
             implements
@@ -272,37 +268,39 @@ public sealed interface Response extends Message {
             rows = List.copyOf(rows);
             damaged = List.copyOf(damaged);
             if (rows.size() + damaged.size() > Rows.MAX_ROWS || (more && rows.isEmpty() && damaged.isEmpty())) {
-                throw new IllegalArgumentException(rows.size() + " rows and " + damaged.size() + " damaged ones");
+                throw new IllegalArgumentException(
+                        "invalid row count: " + rows.size() + " intact, " + damaged.size() + " corrupt");
             }
         }
     }
 
     /**
-     * Answers {@link Request.ListSlots}: the answers to its questions in their order, as many as fit. The asker asks
-     * again what is left.
+     * Response to {@link Request.ListSlots}: the responses to its subrequests, in order, as many as fit. The caller
+     * resends the rest.
      */
     record SlotsListed(List<Response> answers) implements Response {
 
-        /** Copies the answers and checks their number. */
+        /** Copies the responses and checks their number. */
         public SlotsListed {
             answers = Bounds.atMost(Request.ListSlots.MAX_QUESTIONS, answers, "answers");
         }
     }
 
     /**
-     * Answers {@link Request.ListKeys}: rows of the range in the order of their keys, tombstones included. Behind the
-     * first key of a folder that may have a value, the answerer leaves the folder out.
+     * Response to {@link Request.ListKeys}: the rows of the range in key order, including tombstones. After the first
+     * key of a folder that may have a value, the rest of the folder is skipped.
      *
-     * @param served the slots that the answerer speaks for, ascending; null if they are those that the gateway believes
-     * @param until the answer says nothing about keys from this point on; null if it is complete
+     * @param served the slots that the responder reports on, in ascending order; null if they are as the gateway
+     *     expects
+     * @param until the response does not cover keys from this position on; null if it is complete
      */
     record KeysListed(@Nullable List<SlotEpoch> served, List<KeyEntry> rows, @Nullable Bytes until)
             implements
                 Response {
 
-        /** The most rows with a value: those of a page of 1 000, and one more. */
+        /** Maximum number of rows with a value: a page of 1,000, plus one. */
         public static final int MAX_VALUES = 1_001;
-        /** The most rows. */
+        /** Maximum number of rows. */
         public static final int MAX_ROWS = 4_096;
 
         /** Copies both lists and checks their numbers. */
@@ -312,14 +310,14 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Answers {@link Request.FollowKeys}: all that is told is durable. */
+    /** Response to {@link Request.FollowKeys}. All reported changes are durable. */
     record KeysChanged(KeyChanges changes) implements Response {}
 
     /**
-     * Answers {@link Request.CompareDisk}.
+     * Response to {@link Request.CompareDisk}.
      *
-     * @param edits the most durable edits with which the witness saw the asker's disk before this question; 0 if it
-     *     never saw that disk
+     * @param edits the verifier's write watermark for the caller's disk before this request; 0 if it has never seen
+     *     that disk
      */
     record DiskSeen(long edits) implements Response {
 
@@ -330,8 +328,8 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Answers {@link Request.FetchRecords}: records that were asked for, all durable. The asker asks again for those
-     * that do not fit.
+     * Response to {@link Request.FetchRecords}: the requested records, all durable. The caller requests any that did
+     * not fit again.
      */
     record Records(List<KeyedRecord> records) implements Response {
 
@@ -341,10 +339,10 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Answers {@link Request.AskRoutingTable}: the contacts that the answerer knows, by bucket. */
+    /** Response to {@link Request.AskRoutingTable}: the responder's contacts, by bucket. */
     record RoutingTable(RoutingReport report) implements Response {}
 
-    /** Answers {@link Request.SurveySlots}: what the answerer knows and holds of the slots, ascending. */
+    /** Response to {@link Request.SurveySlots}: the responder's state of each slot, in ascending order. */
     record Surveyed(List<SlotSurvey> slots) implements Response {
 
         /** Copies the slots and checks their number. */
@@ -353,13 +351,13 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Answers {@link Request.AskRelease}: no slot of the answerer needs the asker, or will (protocol.md T12). */
+    /** Response to {@link Request.AskRelease}: no slot of the responder needs the caller, or will (protocol.md T12). */
     record Released() implements Response {}
 
-    /** Answers {@link Request.GiveUpDisks}: the answerer's marks of the disks are durable (protocol.md B7). */
+    /** Response to {@link Request.GiveUpDisks}: the disks' write watermarks are durable (protocol.md B7). */
     record DisksGivenUp() implements Response {}
 
-    /** Why a replica does not do what it was asked. The request changed nothing at the replica. */
+    /** The reason why a replica rejected a request. The request changed nothing at the replica. */
     sealed interface Refusal extends Response {}
 
     /**
@@ -376,24 +374,24 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * The slot is in a later epoch than the question (protocol.md C3).
+     * The slot is in a later epoch than the request (protocol.md C3).
      *
-     * @param newer the newest succession that the answerer knows
+     * @param newer the newest transition that the responder knows
      */
     record WrongEpoch(ConfigurationTransition newer) implements Refusal {}
 
     /**
-     * The answerer does not serve the slot in that epoch and knows no later one, or its disk is not believed
+     * The responder does not serve the slot in that epoch and knows no later epoch, or its disk is not trusted
      * (protocol.md C3).
      */
     record NotActive() implements Refusal {}
 
-    /** The answerer cannot read its row of this key, which is neither present nor absent there (protocol.md R14). */
+    /** The responder's row for this key is corrupt, and therefore neither present nor absent (protocol.md R14). */
     record Damaged() implements Refusal {}
 
-    /** The answerer cannot answer now: it has too much to do, or is not ready for the question. */
+    /** The responder is overloaded, or not yet ready for the request. */
     record Busy() implements Refusal {}
 
-    /** The answerer's version does not know the question (protocol.md W5). */
+    /** The responder's version does not support the request (protocol.md W5). */
     record Unsupported() implements Refusal {}
 }

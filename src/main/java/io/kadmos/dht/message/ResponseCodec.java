@@ -39,7 +39,7 @@ import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
 
-/** Writes and reads the fields of each type of answer, in order. */
+/** Writes and reads the fields of each response type, in order. */
 final class ResponseCodec {
 
     private static final int MAX_REASON_BYTES = 3 * Disagrees.MAX_REASON;
@@ -141,7 +141,7 @@ final class ResponseCodec {
         ResponseType type = ResponseType.ofCode(in.u8());
         return switch (type) {
             case ROWS, SALVAGED_ROWS, TAKEOVER_PAGE, WRONG_EPOCH, NOT_ACTIVE, BUSY, UNSUPPORTED -> read(type, in);
-            default -> throw new IllegalArgumentException(type.typeName() + " lists no rows");
+            default -> throw new IllegalArgumentException(type.typeName() + " is not a response with rows");
         };
     }
 

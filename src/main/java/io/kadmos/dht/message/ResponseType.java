@@ -6,9 +6,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The types of answers. Each type has a byte on the wire, 0x80 to 0xff, and a name in metrics, traces and logs.
- * Dashboards of operators and other releases rely on both: no release changes either, or gives it to another type
- * (protocol.md §11).
+ * The response types. Each type has a wire code, 0x80 to 0xff, and a name for metrics, traces and logs. Other releases
+ * and operators' dashboards depend on both, so neither may ever be changed or reused (protocol.md §11).
  */
 public enum ResponseType {
     // @formatter:off: one type a line
@@ -116,7 +115,7 @@ public enum ResponseType {
     static ResponseType ofCode(int code) {
         ResponseType type = BY_CODE.get(code);
         if (type == null) {
-            throw new MessageCodec.UnknownPartException("answer type " + code);
+            throw new MessageCodec.UnknownPartException("response type " + code);
         }
         return type;
     }

@@ -6,8 +6,8 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 
 /**
- * A row that a replica lists: its key and the accepted ballot of its record. A damaged row is neither present nor
- * absent (protocol.md R14). A replica lists it with the ballot (0, 0, 0), at which no replica ever accepts a record.
+ * A listed row: its key and its record's accepted ballot. A corrupt row is neither present nor absent
+ * (protocol.md R14). It is listed with the ballot (0, 0, 0), at which no replica ever accepts a record.
  */
 public record RowDigest(Key key, Ballot accepted) {
 

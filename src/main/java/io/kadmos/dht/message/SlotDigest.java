@@ -6,13 +6,13 @@ import java.util.Objects;
 import io.kadmos.dht.record.SlotEpoch;
 
 /**
- * What a replica holds in a slot in one epoch, as one number. Equal rows have equal digests.
+ * A digest of a replica's contents for one slot and epoch. Equal rows have equal digests.
  *
  * @param digest the sum of the hashes of all rows
  */
 public record SlotDigest(SlotEpoch where, long digest) {
 
-    /** That of SplitMix64, an odd number with bits all over. */
+    /** The SplitMix64 constant: an odd number with well-distributed bits. */
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     /** The slot is required. */
@@ -20,7 +20,7 @@ public record SlotDigest(SlotEpoch where, long digest) {
         Objects.requireNonNull(where);
     }
 
-    /** One number for slots and their epochs, in this order. */
+    /** An order-dependent digest of slots and their epochs. */
     public static long of(Collection<SlotEpoch> slots) {
         long digest = 0;
         for (SlotEpoch each : slots) {

@@ -5,10 +5,10 @@ import java.util.Objects;
 import io.kadmos.dht.record.SlotEpoch;
 
 /**
- * How a slot stands at a node that was told a succession.
+ * A node's status for a slot, after a transition was announced to it.
  *
- * @param where the newest epoch of the slot that the node knows
- * @param active whether the node's replica is active in this epoch and its disk is believed (protocol.md C3)
+ * @param where the slot's newest epoch that the node knows
+ * @param active whether the node's replica is active in this epoch and its disk is trusted (protocol.md C3)
  */
 public record SlotStanding(SlotEpoch where, boolean active) {
 

@@ -7,11 +7,11 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 
 /**
- * What a node tells a recovery about one slot (protocol.md V1).
+ * A node's report on one slot for a recovery (protocol.md V1).
  *
- * @param transition the newest succession that the node knows
+ * @param transition the newest transition that the node knows
  * @param replica the state of the node's own replica
- * @param replicaEpoch the epoch in which that replica is or was active; it has no meaning while the replica is inactive
+ * @param replicaEpoch the epoch in which that replica is or was active; meaningless while the replica is inactive
  */
 public record SlotSurvey(Slot slot, ConfigurationTransition transition, ReplicaState replica, int replicaEpoch) {
 

@@ -28,7 +28,7 @@ final class VerdictCodec {
             case OUTBID -> new ChangeVerdict.Outbid(slot, in.ballot());
             case MOVED -> new ChangeVerdict.Moved(slot, in.transition());
             case NO_SAY -> new ChangeVerdict.NoSay(slot);
-            default -> throw new IllegalArgumentException("verdict " + tag);
+            default -> throw new IllegalArgumentException("unknown verdict tag " + tag);
         };
     }
 }

@@ -31,7 +31,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 
-/** Appends values to a buffer, which grows as needed and serves for the next message again. One thread only. */
+/** Appends values to a buffer that grows as needed and is reused for the next message. Not thread-safe. */
 final class Writer {
 
     /** A longer buffer is dropped after its message. This is enough for all messages without values or long lists. */

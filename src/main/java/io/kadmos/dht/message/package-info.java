@@ -1,7 +1,7 @@
 /**
- * The messages between nodes, and their bytes on the wire (protocol.md §3, §11). Messages are immutable values, safe
- * on any thread. The codec belongs to the event loop; it turns any bytes into a valid message or a reason why they are
- * none, and allocates nothing by a length that it has not checked.
+ * The messages between nodes and their wire format (protocol.md §3, §11). {@code Request} and {@code Response} list all
+ * message types, which are immutable and thread-safe. {@code MessageCodec} belongs to the event loop. It decodes
+ * arbitrary bytes into either a valid message or an error, and never allocates memory based on an unchecked length.
  */
 @NullMarked
 package io.kadmos.dht.message;

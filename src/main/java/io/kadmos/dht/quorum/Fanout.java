@@ -9,9 +9,9 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * One question to the members of a slot in two waves: first to as many as must answer, the quickest ones, then to the
- * others. The second wave starts when an answer of the first is overdue, or when the first wave has answered and the
- * caller has not cancelled (protocol.md W9). Event loop only.
+ * Sends a hedged request to the members of a slot in two waves: first to the fastest members, as many as must respond,
+ * then to the rest. The second wave starts when a first-wave response is overdue, or when the first wave has completed
+ * and the caller has not cancelled (protocol.md W9). Event loop only.
  */
 public final class Fanout {
 
@@ -25,11 +25,11 @@ public final class Fanout {
     private boolean cancelled;
 
     /**
-     * A question that is not asked yet.
+     * Creates a fan-out that has not started.
      *
-     * @param members the members to ask, in this order
-     * @param answered called with the end of each member's question, in the order in which they end
-     * @param overdue called once if an answer of the first wave is overdue
+     * @param members the members to call, in order
+     * @param answered called with each member's result, in completion order
+     * @param overdue called once if a first-wave response is overdue
      */
     public Fanout(List<Member> members, Gather.Question<CallResult> question, BiConsumer<Member, CallResult> answered,
             Runnable overdue) {
@@ -39,7 +39,7 @@ public final class Fanout {
         this.overdue = overdue;
     }
 
-    /** Asks the first wave, and the second one after this delay at the latest. */
+    /** Sends the first wave now, and the second wave after this delay at the latest. */
     public void start(int firstWave, EventLoop loop, Duration delay) {
         hedge = loop.schedule(delay, () -> {
             overdue.run();
@@ -48,13 +48,13 @@ public final class Fanout {
         ask(firstWave);
     }
 
-    /** Asks every member that was not asked yet. */
+    /** Sends the request to all remaining members. */
     private void widen() {
         hedge.cancel();
         ask(members.size());
     }
 
-    /** Ends the question: the caller hears of no further answer. */
+    /** Cancels the fan-out. No further results are reported. */
     public void cancel() {
         cancelled = true;
         hedge.cancel();

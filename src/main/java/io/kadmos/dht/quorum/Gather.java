@@ -7,11 +7,10 @@ import java.util.function.Consumer;
 import io.kadmos.dht.record.Member;
 
 /**
- * Asks some members at once, each of them one question. It reports every result as it arrives, and the end after the
- * last one. After {@link #cancel} it reports nothing. Event loop only.
+ * Sends one request to each of several members concurrently. It reports each result as it arrives, and signals
+ * completion after the last result. Nothing is reported after {@link #cancel}. Event loop only.
  *
- * @param <R> the result of one member's question: a {@link io.kadmos.dht.rpc.CallResult}, or what the caller makes of
- *     several calls
+ * @param <R> one member's result: a {@link io.kadmos.dht.rpc.CallResult}, or a value derived from several calls
  */
 public final class Gather<R> {
 
@@ -23,15 +22,15 @@ public final class Gather<R> {
     private boolean cancelled;
 
     /**
-     * A gather that has not begun.
+     * Creates a gather that has not started.
      *
-     * @param members the members to ask, at least one
-     * @param heard called with the result of each question, in the order in which they end
-     * @param ended called once after the last of them, unless the gather is cancelled before
+     * @param members the members to call, at least one
+     * @param heard called with each result, in completion order
+     * @param ended called once after the last result, unless the gather was cancelled
      */
     public Gather(List<Member> members, Question<R> question, BiConsumer<Member, R> heard, Runnable ended) {
         if (members.isEmpty()) {
-            throw new IllegalArgumentException("no members to ask");
+            throw new IllegalArgumentException("the list of members must not be empty");
         }
         this.members = members;
         this.question = question;
@@ -39,7 +38,7 @@ public final class Gather<R> {
         this.ended = ended;
     }
 
-    /** How the gather asks one member. */
+    /** Sends the request to one member. */
     @FunctionalInterface
     public interface Question<R> {
 
@@ -47,7 +46,7 @@ public final class Gather<R> {
         void ask(Member member, Consumer<R> done);
     }
 
-    /** Asks every member, in this order. */
+    /** Calls every member, in order. */
     public void start() {
         open = members.size();
         for (Member member : members) {
@@ -55,7 +54,7 @@ public final class Gather<R> {
         }
     }
 
-    /** Ends the gather: the caller hears of no further result. */
+    /** Cancels the gather. No further results are reported. */
     public void cancel() {
         cancelled = true;
     }

@@ -15,13 +15,16 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Puts the questions for the rows of slots that this node has for one member at one time into one message, because a
- * change moves many slots together (protocol.md §6). A question that the answer leaves out, for lack of room, goes to
- * the member alone, and so do all if an older release refuses the message. Event loop only.
+ * Batches concurrent row-listing requests for the same member into one message, because a reconfiguration moves many
+ * slots at once (protocol.md §6). A request whose result does not fit into the batched response is resent individually.
+ * If an older release rejects the batch, all its requests are resent individually. Event loop only.
  */
 final class ListingCalls {
 
-    /** Slots of one change come to their questions within about this time: little beside a round trip and a disk. */
+    /**
+     * The slots of one reconfiguration issue their requests within about this time, which is short compared with a
+     * round trip and a disk access.
+     */
     private static final Duration GATHERED_FOR = Duration.ofMillis(1);
 
     private final MemberCalls calls;
@@ -35,7 +38,7 @@ final class ListingCalls {
 
     private record Open(RowsQuestion question, Duration timeout, Consumer<CallResult> done) {}
 
-    /** Asks a member together with whatever else this node has to ask it within a millisecond. */
+    /** Sends a request, batched with other requests for the same member within one millisecond. */
     void ask(Member member, RowsQuestion question, Duration timeout, Consumer<CallResult> done) {
         if (waiting.isEmpty()) {
             loop.schedule(GATHERED_FOR, this::send);
@@ -66,7 +69,7 @@ final class ListingCalls {
         calls.ask(member, open.question(), open.timeout(), open.done());
     }
 
-    /** Each question ends in a turn of its own: a bug in what one of them leads to does not leave others waiting. */
+    /** Completes each request in its own task, so that an exception in one callback cannot block the others. */
     private void ended(Member member, List<Open> open, CallResult result) {
         switch (result) {
             case CallResult.Answered(Response.SlotsListed(var answers), var roundTrip) -> {

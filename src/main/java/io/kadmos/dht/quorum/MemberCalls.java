@@ -16,8 +16,8 @@ import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Calls to the members of a slot. A member has no address (protocol.md §2), so the call goes to the address at which
- * this node knows the member's node now. Event loop only.
+ * Sends requests to the members of a slot. A member has no fixed address (protocol.md §2), so each call uses the node's
+ * currently known address. Event loop only.
  */
 public final class MemberCalls {
 
@@ -26,7 +26,7 @@ public final class MemberCalls {
     private final Function<Id, Optional<Contact>> contacts;
     private final ListingCalls listings;
 
-    /** Calls through an address book, which also has this node itself. */
+    /** Resolves addresses through an address book, which includes this node. */
     public MemberCalls(Caller rpc, EventLoop loop, Function<Id, Optional<Contact>> contacts) {
         this.rpc = rpc;
         this.loop = loop;
@@ -35,31 +35,32 @@ public final class MemberCalls {
     }
 
     /**
-     * Asks a member for the rows of a slot, in one message with all that this turn of the loop has to ask it. Ends like
-     * {@link #ask}, but within twice the timeout, because a question that finds no room in the answer is asked again.
+     * Requests the rows of a slot, batched with other listing requests for the same member. Completes like
+     * {@link #ask}, but within twice the timeout, because a request that does not fit into the batched response is
+     * resent.
      */
     public void list(Member member, RowsQuestion question, Duration timeout, Consumer<CallResult> done) {
         listings.ask(member, question, timeout, done);
     }
 
     /**
-     * Asks a member; {@code done} runs once, within the timeout, and never before this method returns. The call is
-     * refused if no address is known.
+     * Sends a request to a member. {@code done} runs once, within the timeout, and never before this method returns.
+     * The call is refused if the member's address is unknown.
      */
     public void ask(Member member, Request request, Duration timeout, Consumer<CallResult> done) {
         ask(member, request, Call.within(timeout), done);
     }
 
     /**
-     * Asks a member; {@code done} runs once, within the timeout of the call, and never before this method returns. The
-     * call is refused if no address is known.
+     * Sends a request to a member. {@code done} runs once, within the call's timeout, and never before this method
+     * returns. The call is refused if the member's address is unknown.
      */
     public void ask(Member member, Request request, Call call, Consumer<CallResult> done) {
         Optional<Contact> contact = contacts.apply(member.node());
         if (contact.isPresent()) {
             rpc.call(contact.get(), request, call, done);
         } else {
-            loop.execute(() -> done.accept(new CallResult.Refused("no address is known")));
+            loop.execute(() -> done.accept(new CallResult.Refused("the node's address is unknown")));
         }
     }
 }

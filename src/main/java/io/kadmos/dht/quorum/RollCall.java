@@ -11,7 +11,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
 
-/** Asks some members the same question, and every one of them must answer (protocol.md V1). Event loop only. */
+/** Sends the same request to several members and requires all of them to respond (protocol.md V1). Event loop only. */
 public final class RollCall {
 
     private final Map<Member, Response> answers = new LinkedHashMap<>();
@@ -26,17 +26,14 @@ public final class RollCall {
     /** The result of a roll call. */
     public sealed interface Heard {
 
-        /** Every member answered. */
+        /** Every member responded. */
         record All(Map<Member, Response> answers) implements Heard {}
 
-        /** This member did not answer, or refused. */
+        /** This member did not respond, or refused the request. */
         record Silent(Member member) implements Heard {}
     }
 
-    /**
-     * Asks all of these members. Calls {@code done} once: at the first member that does not answer, or when all have
-     * answered.
-     */
+    /** Calls all these members. Calls {@code done} once: at the first failure, or when all have responded. */
     public static void ask(MemberCalls calls, List<Member> members, Request question, Duration timeout,
             Consumer<Heard> done) {
         new RollCall(members, (member, ended) -> calls.ask(member, question, timeout, ended), done).gather.start();

@@ -10,13 +10,14 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 
 /**
- * The votes of some members on one question, of which a certain number is needed (protocol.md C1). Every member has one
- * vote, the senior one of an even number has two where they decide on the next members (protocol.md C11), and only its
- * first answer counts. A node that is not a member, or has another disk, has none (protocol.md C2). Pure.
+ * Counts the votes of a set of members against a required number (protocol.md C1). Each member has one vote, and only
+ * its first response counts. When an even number of members decides on a reconfiguration, the tie-breaker has two votes
+ * (protocol.md C11). A node that is not a member, or that has a different disk, has no vote (protocol.md C2). Performs
+ * no I/O.
  */
 public final class Votes {
 
-    /** How many members fit, with one bit each; more than those of an epoch and the next one together. */
+    /** Maximum number of members, one bit each. More than two consecutive configurations have together. */
     private static final int MAX_MEMBERS = Long.SIZE - 1;
 
     private final List<Member> members;
@@ -38,22 +39,22 @@ public final class Votes {
 
     /** The outcome of the votes so far. */
     public enum Outcome {
-        /** Open: it depends on the members that have not voted. */
+        /** The outcome depends on the members that have not voted yet. */
         PENDING,
-        /** As many members as needed have granted; further votes change nothing. */
+        /** Enough members have granted their vote; further votes change nothing. */
         WON,
         /** So many members have denied that the needed number cannot be reached. */
         LOST
     }
 
-    /** No vote yet, of the members of a configuration, of which a quorum is needed. */
+    /** Starts a count that requires a quorum of the configuration. */
     public static Votes of(Configuration configuration) {
         return new Votes(configuration.members(), configuration.quorum(), 0);
     }
 
     /**
-     * No vote yet, of the present members about the next ones: a majority of them is needed, or one half with the
-     * senior member (protocol.md C11).
+     * Starts a count for a reconfiguration, which requires a majority of the current members, or half of them including
+     * the tie-breaker (protocol.md C11).
      */
     public static Votes deciding(ConfigurationTransition present) {
         List<Member> members = present.current().members();
@@ -61,7 +62,7 @@ public final class Votes {
         return new Votes(members, present.current().quorum(), isEven ? 1L << members.indexOf(present.senior()) : 0);
     }
 
-    /** No vote yet, of these members, of which {@code needed} must grant. */
+    /** Starts a count that requires {@code needed} of these members. */
     public static Votes of(List<Member> members, int needed) {
         return new Votes(List.copyOf(members), needed, 0);
     }
@@ -78,8 +79,8 @@ public final class Votes {
     }
 
     /**
-     * The votes on a narrower question: a member that granted this one and for which the predicate does not hold denies
-     * the narrower one.
+     * Derives the votes under a stricter condition: a granted vote becomes a denial if the member does not satisfy the
+     * predicate.
      */
     public Votes narrowed(Predicate<Member> grants) {
         Votes votes = new Votes(members, needed, twice);
@@ -106,7 +107,7 @@ public final class Votes {
         return vote != 0;
     }
 
-    /** A member denies, or can vote no more; returns whether this vote counts. */
+    /** Records that a member denies or can no longer vote. Returns whether the vote counts. */
     public boolean deny(Member member) {
         long vote = vote(member);
         denied |= vote;

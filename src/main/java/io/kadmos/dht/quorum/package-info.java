@@ -1,6 +1,7 @@
 /**
- * How a node asks the members of a slot and counts their answers: for reads, proposals, slot changes, listings, roll
- * calls and read-backs. A quorum is a majority of the members of one configuration (protocol.md C1). Event loop only.
+ * Sends requests to the members of a slot and counts their responses, for reads, proposals, reconfigurations, listings,
+ * roll calls and read-backs. {@code MemberCalls} reaches one member, {@code Gather} and {@code Fanout} call several,
+ * and {@code Votes} counts. A quorum is a majority of one configuration's members (protocol.md C1). Event loop only.
  */
 @NullMarked
 package io.kadmos.dht.quorum;

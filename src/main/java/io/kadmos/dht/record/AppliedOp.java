@@ -3,26 +3,26 @@ package io.kadmos.dht.record;
 import java.util.Objects;
 
 /**
- * A write that a record remembers: its id, the version that it set, and whether it created the value or replaced one. A
- * gateway recognises its own write by it (protocol.md R11).
+ * One entry of a record's write history: the operation ID, the version that the write set, and whether it created or
+ * replaced the value. A gateway uses the entry to recognize its own write (protocol.md R11).
  *
- * @param writes how many writes of clients it stands for, made together in one round; mostly 1 (protocol.md R20)
+ * @param writes how many client writes were combined in this round; usually 1 (protocol.md R20)
  */
 public record AppliedOp(OpId op, Version version, boolean created, int writes) {
 
-    /** The most writes that one round makes. */
+    /** Maximum number of writes combined in one round. */
     public static final int MAX_WRITES = 128;
 
-    /** Checks that all parts are there and the number is in its bounds. */
+    /** Checks that no component is null and that the write count is in range. */
     public AppliedOp {
         Objects.requireNonNull(op);
         Objects.requireNonNull(version);
         if (writes < 1 || writes > MAX_WRITES) {
-            throw new IllegalArgumentException(writes + " writes in one round");
+            throw new IllegalArgumentException("writes per round must be 1.." + MAX_WRITES + ": " + writes);
         }
     }
 
-    /** One write of a client. */
+    /** Creates the entry for a single client write. */
     public AppliedOp(OpId op, Version version, boolean created) {
         this(op, version, created, 1);
     }

@@ -1,10 +1,10 @@
 package io.kadmos.dht.record;
 
 /**
- * A proposal number of CASPaxos: (epoch, reading of the hybrid logical clock, proposer), compared lexicographically as
- * unsigned numbers. The proposer is a random number of the process, so no two proposals share a ballot
- * (protocol.md R1). Because the epoch comes first, the implicit ballot (e, 0, 0) of a key that is absent in epoch e is
- * greater than every ballot of an older epoch (protocol.md R6).
+ * A CASPaxos proposal number: (epoch, HLC timestamp, proposer), compared lexicographically as unsigned numbers. The
+ * proposer is a random per-process number, so no two proposals share a ballot (protocol.md R1). Because the epoch comes
+ * first, the implicit ballot (e, 0, 0) of a key that is absent in epoch e is greater than every ballot of an older
+ * epoch (protocol.md R6).
  */
 public record Ballot(int epoch, long hlc, long proposer) implements Comparable<Ballot> {
 
@@ -13,7 +13,7 @@ public record Ballot(int epoch, long hlc, long proposer) implements Comparable<B
         return new Ballot(epoch, 0, 0);
     }
 
-    /** The greatest ballot of an epoch whose clock reading is {@code hlc}. */
+    /** The greatest ballot of an epoch with the timestamp {@code hlc}. */
     public static Ballot ceiling(int epoch, long hlc) {
         return new Ballot(epoch, hlc, -1L);
     }

@@ -3,25 +3,24 @@ package io.kadmos.dht.record;
 import java.util.Objects;
 
 /**
- * The value that a client stored, with the content type and the content encoding that the client gave it. All three are
- * bounded.
+ * A stored value with the content type and content encoding that the client supplied. All three have size limits.
  *
- * @param contentEncoding as a header carries it, for instance {@code gzip}; empty if the client gave none
+ * @param contentEncoding the header value, such as {@code gzip}; empty if the client sent none
  */
 public record Body(String contentType, String contentEncoding, Bytes value) {
 
     /** The longest content type, in US-ASCII characters. */
     public static final int MAX_CONTENT_TYPE = 127;
-    /** The longest content encoding, in US-ASCII characters: room for some codings on top of each other. */
+    /** The longest content encoding, in US-ASCII characters: enough for several stacked codings. */
     public static final int MAX_CONTENT_ENCODING = 64;
     /** The largest value, in bytes. */
     public static final int MAX_VALUE_BYTES = 1 << 20;
-    /** The content encoding of a value that was given none. */
+    /** The content encoding of an unencoded value. */
     public static final String NOT_ENCODED = "";
     /** The body of a tombstone. */
     public static final Body NONE = new Body("", Bytes.EMPTY);
 
-    /** Stands between content type and encoding where they share a field, and so in neither of them. */
+    /** Separates the content type from the encoding where they share a field, so neither may contain it. */
     static final char SEPARATOR = 0x1f;
 
     /** Checks the bounds, and that both texts are US-ASCII, the encoding in which they are stored and sent. */
@@ -31,7 +30,7 @@ public record Body(String contentType, String contentEncoding, Bytes value) {
         check("encoding", contentEncoding, MAX_CONTENT_ENCODING);
         if (value.length() > MAX_VALUE_BYTES) {
             throw new IllegalArgumentException(
-                    "a value has at most " + MAX_VALUE_BYTES + " bytes, not " + value.length());
+                    "value must be at most " + MAX_VALUE_BYTES + " bytes, not " + value.length());
         }
     }
 
@@ -43,7 +42,7 @@ public record Body(String contentType, String contentEncoding, Bytes value) {
     private static void check(String what, String text, int limit) {
         if (text.length() > limit) {
             throw new IllegalArgumentException(
-                    "a content " + what + " has at most " + limit + " characters, not " + text.length());
+                    "content " + what + " must be at most " + limit + " characters, not " + text.length());
         }
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= 0x80 || text.charAt(i) == SEPARATOR) {

@@ -3,7 +3,7 @@ package io.kadmos.dht.record;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** An immutable string of bytes, compared by content. It shares its array with the caller instead of copying it. */
+/** An immutable byte string, compared by content. It shares the caller's array instead of copying it. */
 public final class Bytes {
 
     /** No bytes. */

@@ -3,18 +3,18 @@ package io.kadmos.dht.record;
 import java.time.Duration;
 
 /**
- * A point in the changes that a node has logged (protocol.md R22).
+ * A position in a node's change log (protocol.md R22).
  *
- * @param log a random number of the log, which is forgotten when the node stops
- * @param number of the last change before the point
+ * @param log a random number that identifies the log, which is lost when the node stops
+ * @param number the sequence number of the last change before this position
  */
 public record ChangePoint(long log, long number) {
 
     /**
-     * Replicas accept nothing that lies longer before what their node has told than this. A longer pause of a gateway
-     * between the two phases of a write costs it another round.
+     * Replicas reject any ballot that is more than this much older than their node's closed timestamp. A gateway that
+     * pauses longer between the two phases of a write needs another round.
      */
     public static final Duration LATENESS = Duration.ofSeconds(5);
-    /** A gateway that has heard nothing of a log. */
+    /** The position of a gateway that has not read from the log yet. */
     public static final ChangePoint NONE = new ChangePoint(0, 0);
 }

@@ -7,16 +7,16 @@ import java.util.List;
 import io.kadmos.dht.id.Id;
 
 /**
- * The bytes of configurations and of their parts, in messages and on the disk. Sizes, errors and threading are those of
+ * Encodes configurations and their parts, for messages and for the disk. Sizes, errors and thread safety are as in
  * {@link RecordCodec}.
  *
  * <pre>
  * slot epoch     slot u16, epoch u32
  * member         node id 20 bytes, disk id u128
  * configuration  epoch u32, n u8 ≤ 15, n × member
- * succession     flag u8, previous configuration if it is set, current configuration
+ * transition     flag u8, previous configuration if it is set, current configuration
  * decree         ballot, n u8 ≤ 15, n × member
- * formation      replication factor u8, slot bits u8, n u8, n × member
+ * bootstrap      replication factor u8, slot bits u8, n u8, n × member
  * </pre>
  */
 public final class ConfigurationCodec {
@@ -30,7 +30,7 @@ public final class ConfigurationCodec {
 
     private ConfigurationCodec() {}
 
-    /** The bytes that a configuration takes. */
+    /** The encoded size of a configuration. */
     public static int size(Configuration configuration) {
         return 4 + 1 + configuration.members().size() * MEMBER_BYTES;
     }
@@ -46,13 +46,13 @@ public final class ConfigurationCodec {
         return new Configuration(in.getInt(), readMembers(in));
     }
 
-    /** The bytes that a succession takes. */
+    /** The encoded size of a configuration transition. */
     public static int size(ConfigurationTransition transition) {
         Configuration previous = transition.previous();
         return 1 + (previous == null ? 0 : size(previous)) + size(transition.current());
     }
 
-    /** Appends a succession. */
+    /** Appends a configuration transition. */
     public static void write(ConfigurationTransition transition, ByteBuffer out) {
         Configuration previous = transition.previous();
         out.put((byte) (previous == null ? 0 : 1));
@@ -62,13 +62,13 @@ public final class ConfigurationCodec {
         write(transition.current(), out);
     }
 
-    /** Reads a succession. */
+    /** Reads a configuration transition. */
     public static ConfigurationTransition readTransition(ByteBuffer in) {
         Configuration previous = in.get() == 0 ? null : readConfiguration(in);
         return new ConfigurationTransition(previous, readConfiguration(in));
     }
 
-    /** The bytes that a decree takes. */
+    /** The encoded size of a decree. */
     public static int size(Decree decree) {
         return RecordCodec.BALLOT_BYTES + 1 + decree.members().size() * MEMBER_BYTES;
     }
@@ -84,18 +84,18 @@ public final class ConfigurationCodec {
         return new Decree(RecordCodec.readBallot(in), readMembers(in));
     }
 
-    /** The bytes that a formation takes. */
+    /** The encoded size of a bootstrap record. */
     public static int size(Formation formation) {
         return 2 + 1 + formation.members().size() * MEMBER_BYTES;
     }
 
-    /** Appends a formation. */
+    /** Appends a bootstrap record. */
     public static void write(Formation formation, ByteBuffer out) {
         out.put((byte) formation.replicationFactor()).put((byte) formation.slots().bits());
         writeMembers(formation.members(), out);
     }
 
-    /** Reads a formation. */
+    /** Reads a bootstrap record. */
     public static Formation readFormation(ByteBuffer in) {
         int replicationFactor = in.get();
         SlotSpace slots = new SlotSpace(in.get());
@@ -148,7 +148,7 @@ public final class ConfigurationCodec {
     private static List<Member> readMembers(ByteBuffer in) {
         int count = Byte.toUnsignedInt(in.get());
         if (count * MEMBER_BYTES > in.remaining()) {
-            throw new IllegalArgumentException(count + " members in " + in.remaining() + " bytes");
+            throw new IllegalArgumentException("invalid member count " + count + " for " + in.remaining() + " bytes");
         }
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

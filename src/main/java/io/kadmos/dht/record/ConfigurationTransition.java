@@ -3,17 +3,18 @@ package io.kadmos.dht.record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration of a slot, and the previous configuration, from whose members it takes over the rows
+ * A slot's current configuration and the previous one, whose members are the source of the state transfer
  * (protocol.md §6).
  *
- * @param previous the configuration before; null if the cluster began with the current one
+ * @param previous the previous configuration; null if the current one dates from the bootstrap
  */
 public record ConfigurationTransition(@Nullable Configuration previous, Configuration current) {
 
     /** Checks that the epoch is greater than the previous one. */
     public ConfigurationTransition {
         if (previous != null && Integer.compareUnsigned(previous.epoch(), current.epoch()) >= 0) {
-            throw new IllegalArgumentException("epoch " + current.epoch() + " does not follow " + previous.epoch());
+            throw new IllegalArgumentException(
+                    "epoch " + current.epoch() + " must be greater than " + previous.epoch());
         }
     }
 
@@ -23,16 +24,16 @@ public record ConfigurationTransition(@Nullable Configuration previous, Configur
     }
 
     /**
-     * Whether an operator had the slot begin anew (protocol.md V3): a recovery leaps over epochs, every other change
-     * begins the next one.
+     * Whether an operator recovered the slot (protocol.md V3). A recovery skips epochs; every other reconfiguration
+     * increments the epoch by one.
      */
     public boolean isOfRecovery() {
         return previous != null && epoch() != previous.epoch() + 1;
     }
 
     /**
-     * The member whose vote decides between two halves of the present members when they decide on the next ones
-     * (protocol.md C11): the nearest one that was a member before.
+     * The tie-breaker, whose vote decides an even split in a reconfiguration (protocol.md C11): the nearest member that
+     * was also in the previous configuration.
      */
     public Member senior() {
         return current.members().stream().filter(member -> previous == null || previous.contains(member)).findFirst()
@@ -44,7 +45,7 @@ public record ConfigurationTransition(@Nullable Configuration previous, Configur
         return isAfter(other.epoch());
     }
 
-    /** Whether it begins a later epoch than this one; epochs are unsigned. */
+    /** Whether the current epoch is later than the given one. Epochs are unsigned. */
     public boolean isAfter(int epoch) {
         return Integer.compareUnsigned(epoch(), epoch) > 0;
     }

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A proposal for the members of a slot's next epoch. The members of the present epoch accept it at a ballot of the
- * single-decree Paxos that they run about the next members (protocol.md C4). The epoch part of the ballot is 0 for an
- * ordinary change and 1 for a recovery. So a recovery outbids every change (protocol.md V2). An operator starts a
- * recovery when the members cannot decide any more.
+ * A proposal for the members of a slot's next epoch. The current members decide on it with single-decree Paxos
+ * (protocol.md C4). The ballot's epoch field is 0 for an ordinary reconfiguration and 1 for a recovery, so a recovery
+ * preempts every reconfiguration (protocol.md V2). An operator starts a recovery when the members can no longer reach a
+ * decision.
  */
 public record Decree(Ballot ballot, List<Member> members) {
 
@@ -20,21 +20,21 @@ public record Decree(Ballot ballot, List<Member> members) {
         members = List.copyOf(members);
         if (members.isEmpty() || members.size() > Configuration.MAX_MEMBERS) {
             throw new IllegalArgumentException(
-                    "members must be 1.." + Configuration.MAX_MEMBERS + ": " + members.size());
+                    "member count must be 1.." + Configuration.MAX_MEMBERS + ": " + members.size());
         }
     }
 
-    /** A ballot about the next members of any slot. */
+    /** Creates a ballot for an ordinary reconfiguration of any slot. */
     public static Ballot ballot(long hlc, long proposer) {
         return new Ballot(ORDINARY, hlc, proposer);
     }
 
-    /** A ballot about the members with which a slot is recovered. */
+    /** Creates a ballot for a recovery. */
     public static Ballot recoveryBallot(long hlc, long proposer) {
         return new Ballot(RECOVERY, hlc, proposer);
     }
 
-    /** Whether a ballot is one of a recovery. */
+    /** Whether a ballot belongs to a recovery. */
     public static boolean isOfRecovery(Ballot ballot) {
         return ballot.epoch() == RECOVERY;
     }

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id of one data directory: 128 random bits, drawn when the directory is created. A node with a new disk id is a
+ * Identifies a data directory: 128 random bits, generated when the directory is created. A node with a new disk ID is a
  * new member (protocol.md C2).
  */
 public record DiskId(long high, long low) implements Comparable<DiskId> {
@@ -12,7 +12,7 @@ public record DiskId(long high, long low) implements Comparable<DiskId> {
     /** Reads {@link #hex()} back. @throws IllegalArgumentException if the text is anything else */
     public static DiskId parse(String hex) {
         if (hex.length() != 32) {
-            throw new IllegalArgumentException("a disk id has 32 hexadecimal characters: " + hex);
+            throw new IllegalArgumentException("disk ID must be 32 hexadecimal digits: " + hex);
         }
         return new DiskId(HexFormat.fromHexDigitsToLong(hex, 0, 16), HexFormat.fromHexDigitsToLong(hex, 16, 32));
     }
@@ -22,7 +22,7 @@ public record DiskId(long high, long low) implements Comparable<DiskId> {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
     }
 
-    /** Written out for the reason of {@link io.kadmos.dht.id.Id#equals}. */
+    /** Implemented explicitly for speed; see {@link io.kadmos.dht.id.Id#equals}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DiskId that && high == that.high && low == that.low;

@@ -1,25 +1,25 @@
 package io.kadmos.dht.record;
 
 /**
- * How far the drain of a node has come.
+ * The progress of a node's drain.
  *
- * @param total the number of slots that the node held when the drain began
- * @param moved how many of these slots the node does not hold any more
- * @param endangered how many slots would be without a majority if this node and all others that drain stopped now
- * @param underReplicated how many slots are handed over but not yet complete at all of their new members
+ * @param total the number of slots that the node held when the drain started
+ * @param moved how many of those slots the node no longer holds
+ * @param endangered how many slots would lose their majority if this node and all other draining nodes stopped now
+ * @param underReplicated how many slots are handed over but not yet complete on all their new members
  * @param awaited how many members have yet to release the node, once it holds no slot (protocol.md T12)
- * @param readBack what the node read back from the new members before it let the rows go (protocol.md T11)
- * @param detail a sentence for an operator
+ * @param readBack the result of verifying the rows on the new members before deleting them (protocol.md T11)
+ * @param detail a message for the operator
  */
 public record DrainStatus(State state, int total, int moved, int endangered, int underReplicated, int awaited,
         ReadBack readBack, String detail) {
 
     /**
-     * Values that the node held when it handed their slots over.
+     * Counts the values that the node held when it handed over their slots.
      *
-     * @param confirmed how many of these values the new members have
-     * @param missing how many of these values the new members do not have, which stay on this node's disk: writes that
-     *     were never acknowledged, or values that were deleted meanwhile
+     * @param confirmed how many were found on the new members
+     * @param missing how many were not found, and stay on this node's disk: writes that were never acknowledged, or
+     *     values that were deleted in the meantime
      */
     public record ReadBack(long confirmed, long missing) {}
 
@@ -29,7 +29,7 @@ public record DrainStatus(State state, int total, int moved, int endangered, int
         IDLE,
         /** The node is handing its slots over. */
         DRAINING,
-        /** The node holds no slot any more: an operator can stop it without a loss. */
+        /** The node holds no more slots and can be stopped without data loss. */
         DRAINED,
         /** No slot has moved for a while; the detail says why. The drain continues as soon as it can. */
         FAILED

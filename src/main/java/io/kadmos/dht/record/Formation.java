@@ -8,26 +8,27 @@ import java.util.List;
 import io.kadmos.dht.id.Id;
 
 /**
- * The beginning of a cluster: its first members, the replication factor (1 to 15) and the slot space. Every
- * configuration of epoch 1 follows from it, so it is all that the initial members have to agree on (protocol.md §9).
+ * The bootstrap record of a cluster: its initial members, replication factor (1 to 15) and slot space. Every
+ * configuration of epoch 1 is derived from it, so it is all that the initial members must agree on (protocol.md §9).
  *
- * @param members 1 to 255 members, ascending by node id, no node twice
+ * @param members 1 to 255 distinct nodes, in ascending order of node ID
  */
 public record Formation(List<Member> members, int replicationFactor, SlotSpace slots) {
 
-    /** The epoch that a formation defines. */
+    /** The epoch that a bootstrap record defines. */
     public static final int EPOCH = 1;
-    /** The most members a cluster may begin with. */
+    /** Maximum number of initial members. */
     public static final int MAX_MEMBERS = 255;
 
     /** Sorts the members and checks every bound. */
     public Formation {
         members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
         if (members.isEmpty() || members.size() > MAX_MEMBERS) {
-            throw new IllegalArgumentException("initial members must be 1.." + MAX_MEMBERS + ": " + members.size());
+            throw new IllegalArgumentException(
+                    "initial member count must be 1.." + MAX_MEMBERS + ": " + members.size());
         }
         if (members.stream().map(Member::node).distinct().count() < members.size()) {
-            throw new IllegalArgumentException("a node is named twice");
+            throw new IllegalArgumentException("initial members must be distinct nodes");
         }
         if (replicationFactor < 1 || replicationFactor > Configuration.MAX_MEMBERS) {
             throw new IllegalArgumentException("the replication factor must be 1.." + Configuration.MAX_MEMBERS + ": "
@@ -35,7 +36,7 @@ public record Formation(List<Member> members, int replicationFactor, SlotSpace s
         }
     }
 
-    /** The first configuration of a slot: the members closest to its point, as many as the replication factor says. */
+    /** A slot's first configuration: the {@code replicationFactor} members closest to the slot's point. */
     public Configuration configuration(Slot slot) {
         List<Member> closest = new ArrayList<>(members);
         Comparator<Id> nearestFirst = slots.point(slot).nearestFirst();
@@ -43,7 +44,7 @@ public record Formation(List<Member> members, int replicationFactor, SlotSpace s
         return new Configuration(EPOCH, closest.subList(0, Math.min(replicationFactor, closest.size())));
     }
 
-    /** The id of the cluster: the hash of the whole formation, whatever the name of the cluster is. */
+    /** The cluster ID: the hash of the whole bootstrap record, independent of the cluster name. */
     public Id clusterId() {
         ByteBuffer buffer = ByteBuffer.allocate(2 + members.size() * (Id.BYTES + 16));
         buffer.put((byte) replicationFactor).put((byte) slots.bits());

@@ -6,84 +6,85 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hybrid logical clock (Kulkarni et al., 2014). A reading has 48 bits of milliseconds since 1970 and a 16-bit
- * counter. Readings only rise, and are never behind a reading of another node that this clock has adopted
- * (protocol.md R1, W11). A counter that overflows carries into the milliseconds.
+ * A hybrid logical clock (HLC; Kulkarni et al., 2014). A timestamp, called a reading in this API, has 48 bits of
+ * milliseconds since 1970 and a 16-bit counter that overflows into the milliseconds. Timestamps only increase, and are
+ * never lower than a timestamp adopted from another node (protocol.md R1, W11).
  *
- * <p>The clock does not follow any number (protocol.md W14). It keeps the greatest reading that the node has reason to
- * believe: where the promises of the last start ended, the time of day, and what most other nodes show. It refuses
- * readings more than {@link #MAX_LEAD} above that. A refused reading does not raise what is believed, so many small
- * leaps lead no further than one. Not thread-safe: event loop only.
+ * <p>
+ * The clock does not adopt arbitrary timestamps (protocol.md W14). It tracks the greatest trusted timestamp, based on
+ * the previous run's promise ceiling, the wall clock, and the timestamps of most other nodes. It rejects timestamps
+ * more than {@link #MAX_LEAD} above that. A rejected timestamp does not raise the trusted one, so many small jumps
+ * advance the clock no further than a single jump. Not thread-safe: event loop only.
  */
 public final class HybridClock {
 
     /**
-     * How far a reading may be ahead of what the node has reason to believe: more than a time zone that was taken for
-     * another one. A node that was stopped for longer learns the time from the others within seconds.
+     * How far a timestamp may be ahead of the trusted timestamp: more than the error from a wrong time zone. A node
+     * that was stopped for longer learns the time from its peers within seconds.
      */
     public static final Duration MAX_LEAD = Duration.ofDays(1);
-    /** The greatest reading that a message may carry, in the year 4199. */
+    /** The greatest timestamp that a message may carry, in the year 4199. */
     public static final long MAX_READING = (1L << 62) - 1;
     /**
-     * No clock is set further than this, the year 3084, whatever it hears. Up to {@link #MAX_READING} it has enough
-     * readings left for a million in each second of seventy thousand years.
+     * The greatest timestamp that a clock ever adopts, in the year 3084. The range up to {@link #MAX_READING} leaves
+     * enough timestamps for a million per second for 70,000 years.
      */
     static final long MAX_ADOPTED = 1L << 61;
 
     private static final int LOGICAL_BITS = 16;
     private static final Instant END = Instant.ofEpochMilli(MAX_ADOPTED >>> LOGICAL_BITS);
 
-    /** The greatest reading that the node has reason to believe; it only rises. */
+    /** The greatest trusted timestamp. Never decreases. */
     private long believed;
     private long latest;
     private @Nullable Evidence evidence;
 
-    /** What a node knows of the time beside its own time of day, which may be wrong. Event loop only. */
+    /** Sources of time other than the local wall clock, which may be wrong. Event loop only. */
     public interface Evidence {
 
-        /** The time of day as the nodes of the cluster have it; empty while this node cannot tell. */
+        /** The wall-clock time that the cluster agrees on; empty while this node cannot determine it. */
         Optional<Instant> time();
 
-        /** The greatest reading that most of the other nodes have come to, if it was refused here; else 0. */
+        /** The greatest timestamp that most other nodes have reached, if this node rejected it; otherwise 0. */
         long shown();
     }
 
-    /** A clock whose first tick is greater than {@code floor}. It believes the time of day until it has evidence. */
+    /** Creates a clock whose first tick exceeds {@code floor}. It trusts the wall clock until it has evidence. */
     public HybridClock(long floor) {
         latest = Math.clamp(floor, 0, MAX_READING);
         believed = latest;
     }
 
-    /** Believes this from now on, instead of any time of day. */
+    /** Trusts this evidence instead of the wall clock from now on. */
     public void heed(Evidence from) {
         evidence = from;
     }
 
-    /** The smallest reading in the millisecond of an instant; of one beyond all clocks, the nearest that there is. */
+    /** The smallest timestamp in an instant's millisecond, clamped to the valid range. */
     public static long at(Instant instant) {
         Instant possible = instant.isBefore(Instant.EPOCH) ? Instant.EPOCH : instant;
         return possible.isAfter(END) ? MAX_ADOPTED : possible.toEpochMilli() << LOGICAL_BITS;
     }
 
-    /** A duration as the difference of two readings, in whole milliseconds. */
+    /** A duration as the difference between two timestamps, in whole milliseconds. */
     public static long span(Duration duration) {
         return duration.toMillis() << LOGICAL_BITS;
     }
 
-    /** The wall-clock time of a reading, to the millisecond. */
+    /** The wall-clock time of a timestamp, to the millisecond. */
     public static Instant time(long hlc) {
         return Instant.ofEpochMilli(hlc >>> LOGICAL_BITS);
     }
 
-    /** Whether a number can be a reading at all. */
+    /** Whether a number is a valid timestamp. */
     public static boolean isReading(long hlc) {
         return hlc >= 0 && hlc <= MAX_READING;
     }
 
     /**
-     * Returns a reading that is greater than all readings returned or adopted before. While the node cannot tell the
-     * time, it only counts on. Readings that followed a wrong time of day would stay ahead of all others for ever, and
-     * each start would lead them further.
+     * Returns a timestamp greater than all timestamps returned or adopted before. While the node has no trusted time,
+     * the clock only increments. Timestamps based on a wrong wall clock would stay ahead of all other nodes
+     * permanently, and each restart would push them further.
      */
     public long tick(Instant wall) {
         Optional<Instant> time = evidence == null ? Optional.of(wall) : evidence.time();
@@ -93,7 +94,7 @@ public final class HybridClock {
         return latest;
     }
 
-    /** Adopts a reading of another node, if it is greater. Returns false and adopts nothing if it is too far ahead. */
+    /** Adopts a peer's timestamp if it is greater. Returns false, and adopts nothing, if it is too far ahead. */
     public boolean observe(long hlc) {
         if (!reaches(hlc)) {
             return false;
@@ -102,7 +103,7 @@ public final class HybridClock {
         return true;
     }
 
-    /** Whether this node may promise, accept or adopt a reading: it is not too far ahead. */
+    /** Whether a timestamp is close enough for this node to promise, accept or adopt it. */
     public boolean reaches(long hlc) {
         if (hlc >= 0 && hlc <= Math.max(latest, horizon())) {
             return true;
@@ -112,8 +113,8 @@ public final class HybridClock {
     }
 
     /**
-     * Whether this clock is too far ahead both of the time and of another node that shows this reading, so that the
-     * other one refuses what this node shows. A reading that is merely old is not: time has passed since.
+     * Whether this clock is too far ahead of both the current time and a peer's timestamp, so that the peer rejects
+     * this node's timestamps. A timestamp that is merely old does not count, because time has passed since.
      */
     public boolean outruns(long hlc) {
         return isTooFar(hlc) && evidence != null && evidence.time().filter(time -> isTooFar(at(time))).isPresent();
@@ -123,12 +124,12 @@ public final class HybridClock {
         return latest - behind > span(MAX_LEAD);
     }
 
-    /** Adopts a reading of this node itself, for example its own promise ceiling. */
+    /** Adopts one of this node's own timestamps, such as its promise ceiling. */
     public void resume(long own) {
         latest = Math.max(latest, Math.min(own, MAX_READING));
     }
 
-    /** The greatest reading returned or adopted so far. */
+    /** The greatest timestamp returned or adopted so far. */
     public long latest() {
         return latest;
     }

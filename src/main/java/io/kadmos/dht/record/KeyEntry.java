@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 
 /**
- * A row that a replica lists by its key.
+ * One row of a replica's key listing.
  *
- * @param summary of its record; null if the replica cannot read the row, which is neither present nor absent then
+ * @param summary the record's summary; null if the row is corrupt, and therefore neither present nor absent
  *     (protocol.md R14)
  */
 public record KeyEntry(Key key, @Nullable Summary summary) {
@@ -18,7 +18,7 @@ public record KeyEntry(Key key, @Nullable Summary summary) {
         Objects.requireNonNull(key);
     }
 
-    /** Whether there may be a value: the replica has one, or cannot tell. */
+    /** Whether the key may have a value: the replica has one, or the row is corrupt. */
     public boolean mayHaveValue() {
         return summary == null || summary.hasValue();
     }

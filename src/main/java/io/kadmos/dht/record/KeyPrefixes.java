@@ -8,14 +8,14 @@ import java.util.TreeSet;
 import io.kadmos.dht.id.Key;
 
 /**
- * Few prefixes that stand for the keys that clients follow: a node tells what happens to keys that begin with one of
- * them, and the gateway picks what its clients follow. Immutable.
+ * A small set of prefixes that covers all keys that a gateway's subscribers watch. Nodes report changes to keys with
+ * these prefixes, and the gateway filters the changes for each subscriber. Immutable.
  *
- * @param prefixes in the order of their bytes; none begins with another one
+ * @param prefixes in byte order; no prefix starts with another
  */
 public record KeyPrefixes(List<Bytes> prefixes) {
 
-    /** Enough for a few ranges each of their own, few enough to compare with every key that is written. */
+    /** Enough to keep several ranges separate, but few enough to compare with every written key. */
     public static final int MOST = 32;
     /** No key at all. */
     public static final KeyPrefixes NONE = new KeyPrefixes(List.of());
@@ -23,14 +23,13 @@ public record KeyPrefixes(List<Bytes> prefixes) {
     /** Copies the prefixes and checks their number and length. */
     public KeyPrefixes {
         if (prefixes.size() > MOST || prefixes.stream().anyMatch(prefix -> prefix.length() > Key.MAX_BYTES)) {
-            throw new IllegalArgumentException(prefixes.size() + " prefixes, or a long one");
+            throw new IllegalArgumentException("at most " + MOST + " prefixes of at most " + Key.MAX_BYTES
+                    + " bytes are allowed; got " + prefixes.size() + " prefixes");
         }
         prefixes = List.copyOf(prefixes);
     }
 
-    /**
-     * The longest prefixes of one length, or shorter ones, that cover all of these. There may be any number of these.
-     */
+    /** Covers any number of prefixes by truncating them to the greatest length at which few enough remain. */
     public static KeyPrefixes covering(Collection<Bytes> wanted) {
         int fits = 0;
         int tooLong = Key.MAX_BYTES + 1;

@@ -8,18 +8,17 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 
 /**
- * Keys that begin with the same bytes, in the order of their bytes, from a point on. Keys that have a delimiter behind
- * the prefix that a client asked for may be folded: then all that are the same up to that delimiter count as one
- * folder, as in object stores.
+ * The keys with a common prefix, in byte order, from a start position. If a delimiter is set, all keys that are equal
+ * up to the first delimiter after the client's prefix are grouped into one folder, as in object stores.
  *
- * @param prefix all keys begin with it
- * @param from the first key is this one, or greater
- * @param delimiter ends the name of a folder; empty if there are none
- * @param foldedFrom how many bytes at the begin of a key are not searched for the delimiter
+ * @param prefix the prefix of all keys
+ * @param from the inclusive lower bound
+ * @param delimiter terminates a folder name; empty for no folders
+ * @param foldedFrom how many leading bytes of a key are not searched for the delimiter
  */
 public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom) {
 
-    /** The longest point: the one behind the longest key. */
+    /** The longest position: the one directly after the longest key. */
     public static final int MAX_BYTES = Key.MAX_BYTES + 1;
     /** Occurs in no key, since these are UTF-8. */
     private static final byte NEVER = (byte) 0xff;
@@ -29,24 +28,25 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         boolean isBounded = prefix.length() <= Key.MAX_BYTES && from.length() <= MAX_BYTES
                 && delimiter.length() <= Key.MAX_BYTES && foldedFrom >= 0 && foldedFrom <= Key.MAX_BYTES;
         if (!isBounded || endsWithNever(prefix) || endsWithNever(delimiter)) {
-            throw new IllegalArgumentException("a range with " + prefix + ", " + from + ", " + delimiter);
+            throw new IllegalArgumentException(
+                    "invalid key range: prefix=" + prefix + " from=" + from + " delimiter=" + delimiter);
         }
     }
 
-    /** The keys with a prefix, folded behind it unless the delimiter is empty. */
+    /** The keys with a prefix, grouped into folders after the prefix unless the delimiter is empty. */
     public static KeyRange of(String prefix, String delimiter) {
         Bytes begin = utf8(prefix);
         return new KeyRange(begin, begin, utf8(delimiter), begin.length());
     }
 
-    /** What is left of this range behind a key or a folder, which need not exist. */
+    /** The rest of this range after a key or folder, which need not exist. */
     public KeyRange after(String keyOrFolder) {
         Bytes last = utf8(keyOrFolder);
         Bytes folder = folder(last);
         return from(folder != null && folder.equals(last) ? behindAll(last) : behind(last));
     }
 
-    /** The key or the folder that a point lies right behind: what is left {@link #after} it begins at this point. */
+    /** The key or folder that directly precedes a position; the inverse of {@link #after}. */
     public static String lastBefore(Bytes point) {
         byte[] last = point.array();
         if (last[last.length - 1] == 0) {
@@ -58,12 +58,12 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         return new String(last, StandardCharsets.UTF_8);
     }
 
-    /** What is left of this range from a point on. */
+    /** The rest of this range, starting at a position. */
     public KeyRange from(Bytes point) {
         return new KeyRange(prefix, max(from, point), delimiter, foldedFrom);
     }
 
-    /** The part of this range whose keys begin with another prefix as well, if there is one. The folders stay. */
+    /** The part of this range whose keys also start with another prefix, if any. Folders are unchanged. */
     public Optional<KeyRange> within(String otherPrefix) {
         Bytes other = utf8(otherPrefix);
         if (beginsWith(prefix, other)) {
@@ -79,7 +79,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
                 && Arrays.equals(bytes.array(), 0, begin.length(), begin.array(), 0, begin.length());
     }
 
-    /** The first point behind this range. */
+    /** The first position after this range. */
     public Bytes end() {
         return behindAll(prefix);
     }
@@ -89,7 +89,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         return compare(from, end()) >= 0;
     }
 
-    /** Whether keys are folded. */
+    /** Whether keys are grouped into folders. */
     public boolean isFolded() {
         return delimiter.length() > 0;
     }
@@ -109,7 +109,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         return null;
     }
 
-    /** The first point behind a key. */
+    /** The first position after a key. */
     public static Bytes behind(Key key) {
         return behind(bytes(key));
     }
@@ -118,7 +118,7 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         return Bytes.wrap(Arrays.copyOf(key.array(), key.length() + 1));
     }
 
-    /** The first point behind all keys with a prefix. */
+    /** The first position after all keys with a prefix. */
     public static Bytes behindAll(Bytes prefix) {
         if (prefix.length() == 0) {
             return Bytes.wrap(new byte[]{NEVER});
@@ -128,12 +128,12 @@ public record KeyRange(Bytes prefix, Bytes from, Bytes delimiter, int foldedFrom
         return Bytes.wrap(next);
     }
 
-    /** The order of keys and points. */
+    /** The order of keys and positions. */
     public static int compare(Bytes a, Bytes b) {
         return Arrays.compareUnsigned(a.array(), b.array());
     }
 
-    /** The later one of two points. */
+    /** The later of two positions. */
     public static Bytes max(Bytes a, Bytes b) {
         return compare(a, b) >= 0 ? a : b;
     }

@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a client lists: a range of keys, or those parts of it that the client may read. Immutable.
+ * The scope of a listing: a key range, or the parts of it that the client may read. Immutable.
  *
- * @param parts in the order of keys; none has keys of another one, or can have none
+ * @param parts disjoint, non-empty ranges in key order
  */
 public record KeyRanges(List<KeyRange> parts) {
 
-    /** Leaves out what is empty. */
+    /** Omits empty ranges. */
     public KeyRanges {
         parts = parts.stream().filter(part -> !part.isEmpty()).toList();
     }
@@ -39,12 +39,12 @@ public record KeyRanges(List<KeyRange> parts) {
         return parts.getFirst();
     }
 
-    /** What is left from a point on. */
+    /** The rest of these ranges, starting at a position. */
     public KeyRanges from(Bytes point) {
         return new KeyRanges(parts.stream().map(part -> part.from(point)).toList());
     }
 
-    /** What is left behind a key or a folder, which need not exist. */
+    /** The rest of these ranges after a key or folder, which need not exist. */
     public KeyRanges after(String keyOrFolder) {
         return new KeyRanges(parts.stream().map(part -> part.after(keyOrFolder)).toList());
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Id;
 
 /**
- * A replica of a slot: a node together with its disk (protocol.md C2). A member has no address: the node may move to
- * another one and stays the same member.
+ * Identifies a replica of a slot: a node together with its disk (protocol.md C2). A member has no address, so a node
+ * that changes its address remains the same member.
  */
 public record Member(Id node, DiskId disk) {
 
@@ -17,7 +17,7 @@ public record Member(Id node, DiskId disk) {
         Objects.requireNonNull(disk);
     }
 
-    /** Written out for the reason of {@link Id#equals}. */
+    /** Implemented explicitly for speed; see {@link Id#equals}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Member that && node.equals(that.node) && disk.equals(that.disk);

@@ -2,20 +2,20 @@ package io.kadmos.dht.record;
 
 /** The state of a node in its cluster, as the node reports it or as another node sees it. */
 public enum NodeState {
-    /** The node is forming a cluster or joining one, or its disk keeps it from serving. */
+    /** The node is bootstrapping or joining a cluster, or a disk problem prevents it from serving. */
     JOINING,
-    /** The node takes part. */
+    /** The node is serving. */
     ACTIVE,
-    /** The node hands its slots over in order to leave for good. */
+    /** The node is handing over its slots in order to leave permanently. */
     DRAINING,
-    /** The node is known but does not answer. */
+    /** The node is known but does not respond. */
     SUSPECT,
-    /** The node has left for good. */
+    /** The node has left permanently. */
     GONE;
 
     /**
-     * Whether such a node answers for its slots. One whose disk hangs or is not believed still answers other questions,
-     * as {@link #JOINING}.
+     * Whether a node in this state serves its slots. A node whose disk is stalled or untrusted still responds to other
+     * requests, and reports {@link #JOINING}.
      */
     public boolean serves() {
         return this == ACTIVE || this == DRAINING;

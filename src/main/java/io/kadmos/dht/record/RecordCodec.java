@@ -6,24 +6,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a record and its parts, the same in a message and on a disk. The code that stores them adds a format
- * version. Numbers are big-endian. A writer needs {@code size} free bytes. A reader takes hostile bytes: it checks
+ * Encodes a record and its parts, identically for messages and for the disk. The code that stores records adds a format
+ * version. Numbers are big-endian. A writer needs {@code size} free bytes. A reader accepts untrusted input: it checks
  * every length before it allocates, and throws {@link IllegalArgumentException} or
- * {@link java.nio.BufferUnderflowException} for bytes that are not a value. Safe on any thread.
+ * {@link java.nio.BufferUnderflowException} for invalid bytes. Thread-safe.
  *
  * <pre>
  * ballot   epoch u32, hlc u64, proposer u64
  * version  hlc u64, writer u64
- * lineage  chain count u64, created epoch u32, n u8 ≤ 8, n × (op u128, version, created u8)
- * outline  flags u8 (1 tombstone, 2 expires), accepted ballot, version, expiry u64 if flagged, lineage
+ * history  chain count u64, created epoch u32, n u8 ≤ 8, n × (op u128, version, created u8)
+ * header   flags u8 (1 tombstone, 2 expires), accepted ballot, version, expiry u64 if flagged, history
  * body     n u8 ≤ 192, n characters of label, m u32 ≤ 1 MiB, m bytes
  * label    content type ≤ 127, and if the value has a content encoding: 0x1f, content encoding ≤ 64
- * record   outline, body unless it is a tombstone
- * summary  outline, and unless it is a tombstone: n u8 ≤ 127, n characters of content type, length of the value u32
+ * record   header, body unless it is a tombstone
+ * summary  header, and unless it is a tombstone: n u8 ≤ 127, n characters of content type, length of the value u32
  * </pre>
  *
- * The release before knows no content encoding. It takes the whole label, of up to 127 characters, for the content
- * type, so its replicas keep what they do not understand (protocol.md W5).
+ * A release without content encodings treats the whole label, up to 127 characters, as the content type, so its
+ * replicas preserve an encoding that they do not understand (protocol.md W5).
  */
 public final class RecordCodec {
 
@@ -40,7 +40,7 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** The bytes that a record takes. */
+    /** The encoded size of a record. */
     public static int size(StoredRecord stored) {
         return size(stored.header()) + (stored.header().tombstone() ? 0 : size(stored.body()));
     }
@@ -59,13 +59,13 @@ public final class RecordCodec {
         return new StoredRecord(header, header.tombstone() ? Body.NONE : readBody(in));
     }
 
-    /** The bytes that an outline takes. */
+    /** The encoded size of a record header. */
     public static int size(RecordHeader header) {
         int expiryBytes = header.expiresAtMillis() == RecordHeader.NEVER ? 0 : Long.BYTES;
         return 1 + BALLOT_BYTES + VERSION_BYTES + expiryBytes + size(header.history());
     }
 
-    /** Appends an outline. */
+    /** Appends a record header. */
     public static void write(RecordHeader header, ByteBuffer out) {
         boolean expires = header.expiresAtMillis() != RecordHeader.NEVER;
         out.put((byte) ((header.tombstone() ? TOMBSTONE : 0) | (expires ? EXPIRES : 0)));
@@ -77,11 +77,11 @@ public final class RecordCodec {
         write(header.history(), out);
     }
 
-    /** Reads an outline. */
+    /** Reads a record header. */
     public static RecordHeader readHeader(ByteBuffer in) {
         int flags = in.get();
         if ((flags & ~(TOMBSTONE | EXPIRES)) != 0) {
-            throw new IllegalArgumentException("outline flags " + flags);
+            throw new IllegalArgumentException("unknown record header flags: " + flags);
         }
         Ballot accepted = readBallot(in);
         Version version = readVersion(in);
@@ -89,14 +89,14 @@ public final class RecordCodec {
         return new RecordHeader(accepted, version, (flags & TOMBSTONE) != 0, expiresAtMillis, readHistory(in));
     }
 
-    /** The bytes that a lineage takes. */
+    /** The encoded size of a write history. */
     public static int size(WriteHistory history) {
         return LINEAGE_HEAD_BYTES + history.newest().size() * APPLIED_OP_BYTES;
     }
 
     /**
-     * Appends a lineage. The last byte of a write tells whether it created the value, and for how many writes it
-     * stands; the release before reads only whether it is 0.
+     * Appends a write history. The last byte of an entry encodes whether it created the value and how many writes it
+     * combines. Older releases only check whether that byte is 0.
      */
     public static void write(WriteHistory history, ByteBuffer out) {
         List<AppliedOp> newest = history.newest();
@@ -108,13 +108,13 @@ public final class RecordCodec {
         }
     }
 
-    /** Reads a lineage. */
+    /** Reads a write history. */
     public static WriteHistory readHistory(ByteBuffer in) {
         long chainCount = in.getLong();
         int createdEpoch = in.getInt();
         int count = Byte.toUnsignedInt(in.get());
         if (count > WriteHistory.REMEMBERED) {
-            throw new IllegalArgumentException(count + " remembered writes");
+            throw new IllegalArgumentException("write history has too many entries: " + count);
         }
         List<AppliedOp> newest = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -126,7 +126,7 @@ public final class RecordCodec {
         return new WriteHistory(chainCount, createdEpoch, newest);
     }
 
-    /** The bytes that a body takes. */
+    /** The encoded size of a body. */
     public static int size(Body body) {
         return 1 + label(body).length() + Integer.BYTES + body.value().length();
     }
@@ -143,7 +143,7 @@ public final class RecordCodec {
     public static Body readBody(ByteBuffer in) {
         Bytes bytes = Bytes.read(in, checked(Byte.toUnsignedInt(in.get()), MAX_LABEL, in));
         int valueBytes = checked(in.getInt(), Body.MAX_VALUE_BYTES, in);
-        // Latin-1 keeps a byte that is not US-ASCII, so that the body refuses it.
+        // Latin-1 preserves non-ASCII bytes, so that Body rejects them.
         String label = new String(bytes.array(), StandardCharsets.ISO_8859_1);
         int separator = label.indexOf(Body.SEPARATOR);
         if (separator < 0) {
@@ -151,7 +151,7 @@ public final class RecordCodec {
         }
         String contentEncoding = label.substring(separator + 1);
         if (contentEncoding.isEmpty()) {
-            throw new IllegalArgumentException("a label with an empty content encoding");
+            throw new IllegalArgumentException("content encoding after the separator must not be empty");
         }
         return new Body(label.substring(0, separator), contentEncoding, Bytes.read(in, valueBytes));
     }
@@ -162,7 +162,7 @@ public final class RecordCodec {
                 : body.contentType() + Body.SEPARATOR + body.contentEncoding();
     }
 
-    /** The bytes that a summary takes. */
+    /** The encoded size of a summary. */
     public static int size(Summary summary) {
         return size(summary.header()) + (summary.hasValue() ? 1 + summary.contentType().length() + Integer.BYTES : 0);
     }
@@ -208,7 +208,8 @@ public final class RecordCodec {
 
     private static int checked(int length, int limit, ByteBuffer in) {
         if (length < 0 || length > limit || length > in.remaining()) {
-            throw new IllegalArgumentException("length " + length + ", at most " + limit + ", left " + in.remaining());
+            throw new IllegalArgumentException(
+                    "invalid length " + length + ": limit " + limit + ", remaining " + in.remaining());
         }
         return length;
     }

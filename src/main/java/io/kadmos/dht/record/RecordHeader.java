@@ -3,11 +3,11 @@ package io.kadmos.dht.record;
 import java.util.Objects;
 
 /**
- * A record without its body: what a gateway needs in order to decide (protocol.md §4).
+ * A record without its body: all that a gateway needs to decide on an operation (protocol.md §4).
  *
  * @param accepted the ballot at which a replica accepted the record
- * @param version names the write that set the value
- * @param expiresAtMillis milliseconds since 1970 at which the value expires, or {@link #NEVER}
+ * @param version identifies the write that set the value
+ * @param expiresAtMillis when the value expires, in milliseconds since 1970, or {@link #NEVER}
  */
 public record RecordHeader(Ballot accepted, Version version, boolean tombstone, long expiresAtMillis,
         WriteHistory history) {
@@ -27,19 +27,19 @@ public record RecordHeader(Ballot accepted, Version version, boolean tombstone, 
     }
 
     /**
-     * Whether the value has expired. A gateway that sees this sets the tombstone before it answers (protocol.md G5). By
-     * an unknown time it has not.
+     * Whether the value has expired; always false if the time is unknown. A gateway that finds an expired value commits
+     * a tombstone before it responds (protocol.md G5).
      */
     public boolean isExpiredAt(TrustedTime now) {
         return expiresAtMillis != NEVER && now.hasCome(expiresAtMillis);
     }
 
-    /** The same outline with another history. */
+    /** Returns this header with a different history. */
     public RecordHeader with(WriteHistory other) {
         return new RecordHeader(accepted, version, tombstone, expiresAtMillis, other);
     }
 
-    /** The same outline, accepted at another ballot. */
+    /** Returns this header with a different accepted ballot. */
     public RecordHeader at(Ballot ballot) {
         return new RecordHeader(ballot, version, tombstone, expiresAtMillis, history);
     }

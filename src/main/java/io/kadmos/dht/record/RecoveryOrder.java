@@ -3,22 +3,22 @@ package io.kadmos.dht.record;
 import java.util.Set;
 
 /**
- * What an operator orders about disks that are lost for good (protocol.md §8).
+ * An operator's request concerning permanently lost disks (protocol.md §8).
  *
- * @param lost the members whose disks are lost; a {@link Intent#PREVIEW} without any means all missing members
+ * @param lost the members whose disks are lost; for a {@link Intent#PREVIEW}, an empty set means all missing members
  * @param intent whether to act, or only to report
  */
 public record RecoveryOrder(Set<Member> lost, Intent intent) {
 
-    /** What the operator wants. */
+    /** The requested action. */
     public enum Intent {
-        /** To learn what a recovery would do. */
+        /** Report what a recovery would do. */
         PREVIEW,
-        /** To learn which slots stand in the way of {@link #GIVE_UP}. */
+        /** Report which slots would prevent {@link #GIVE_UP}. */
         PREVIEW_GIVE_UP,
-        /** To have every node that is left give up these disks, if each of their slots has a majority that answers. */
+        /** Force-remove these disks on every remaining node, provided that each of their slots has a live majority. */
         GIVE_UP,
-        /** To give up these disks, and to begin the slots anew that lose their majority by that. */
+        /** Force-remove these disks, and recover the slots that lose their majority as a result. */
         ACT
     }
 

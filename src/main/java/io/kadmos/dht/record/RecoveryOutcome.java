@@ -8,12 +8,12 @@ import io.kadmos.dht.id.Id;
 public sealed interface RecoveryOutcome {
 
     /**
-     * What is lost, and how much of it was recovered.
+     * Reports what is lost and how much was recovered.
      *
-     * @param missing the members of any slot that do not answer with the disk of that membership, and the former
-     * ones as long as none of the next members has taken the slot over
-     * @param losses the slots that cannot continue without the disks that are given up, ascending
-     * @param recovered how many of these slots continue with the survivors; 0 in a preview
+     * @param missing the members of any slot that do not respond with that member's disk, plus previous members as long
+     *     as no new member has completed the state transfer
+     * @param losses the slots that cannot continue without the force-removed disks, in ascending order
+     * @param recovered how many of those slots continue with the survivors; 0 in a preview
      */
     record Report(Id clusterId, List<Member> missing, List<Loss> losses, int recovered) implements RecoveryOutcome {
 
@@ -24,7 +24,7 @@ public sealed interface RecoveryOutcome {
         }
     }
 
-    /** The recovery was refused, or stopped before its end, for this reason. */
+    /** The recovery was refused or is incomplete, for this reason. */
     record Refused(String reason) implements RecoveryOutcome {}
 
     /**

@@ -9,9 +9,9 @@ import io.kadmos.dht.id.Id;
 /** A snapshot of the routing table of a node, for the operator interface. All numbers are bounded. */
 public record RoutingReport(Id self, List<Bucket> buckets) {
 
-    /** The most buckets: one for every length of a prefix that an id can share with another id. */
+    /** Maximum number of buckets: one for each possible length of a shared ID prefix. */
     public static final int MAX_BUCKETS = 8 * Id.BYTES + 1;
-    /** The most contacts, and the most replacements, of one bucket. */
+    /** Maximum number of contacts per bucket, and also of replacements. */
     public static final int MAX_ENTRIES = 256;
 
     /** Copies the buckets and checks their number. */

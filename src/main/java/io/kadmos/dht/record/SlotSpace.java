@@ -2,10 +2,10 @@ package io.kadmos.dht.record;
 
 import io.kadmos.dht.id.Id;
 
-/** The key space, cut by prefix into 2^bits slots. The number is fixed when the cluster forms (protocol.md §9). */
+/** The key space, partitioned by prefix into 2^bits slots. The number is fixed at bootstrap (protocol.md §9). */
 public record SlotSpace(int bits) {
 
-    /** 4 096 slots: at 100 nodes all keys of a slot have the same N closest nodes. */
+    /** 4,096 slots: with 100 nodes, all keys of a slot have the same N closest nodes. */
     public static final SlotSpace DEFAULT = new SlotSpace(12);
 
     /** The greatest number of slots. */

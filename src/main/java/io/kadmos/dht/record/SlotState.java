@@ -3,14 +3,13 @@ package io.kadmos.dht.record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node knows about a slot, and the state of its own replica. Which states of a replica follow each
- * other stands in protocol.md §5. Immutable: a step of the protocol makes a new state. The new state must be durable
- * before another node learns of it (protocol.md C5).
+ * One node's knowledge of a slot, and the state of its own replica. protocol.md §5 lists the state transitions.
+ * Immutable: each protocol step returns a new state, which must be durable before another node learns of it
+ * (protocol.md C5).
  *
- * @param replicaEpoch the epoch in which the replica is or was active; without meaning while it is inactive
- * @param promised the greatest ballot about the next members that this node promised in this epoch
- * @param accepted the proposal for the next members that this node accepted in this epoch and whose decision it does
- * not know
+ * @param replicaEpoch the epoch in which the replica is or was active; meaningless while it is inactive
+ * @param promised the greatest reconfiguration ballot that this node promised in this epoch
+ * @param accepted the decree that this node accepted in this epoch and whose outcome it does not know
  */
 public record SlotState(ConfigurationTransition transition, ReplicaState replica, int replicaEpoch,
         @Nullable Ballot promised,
@@ -28,12 +27,12 @@ public record SlotState(ConfigurationTransition transition, ReplicaState replica
         return transition.current();
     }
 
-    /** Whether the replica answers for an epoch. */
+    /** Whether the replica serves this epoch. */
     public boolean isActiveIn(int epoch) {
         return replica == ReplicaState.ACTIVE && replicaEpoch == epoch;
     }
 
-    /** Whether the replica answers for the newest epoch that this node knows. */
+    /** Whether the replica serves the newest epoch that this node knows. */
     public boolean isActive() {
         return isActiveIn(current().epoch());
     }
@@ -43,13 +42,13 @@ public record SlotState(ConfigurationTransition transition, ReplicaState replica
         return replica == ReplicaState.SEALED && replicaEpoch == current().epoch();
     }
 
-    /** Whether the replica is sealed in the epoch whose rows a succession takes over. */
+    /** Whether the replica is sealed in the epoch from which a transition transfers its rows. */
     public boolean isSealedFor(ConfigurationTransition taking) {
         return replica == ReplicaState.SEALED && taking.previous() != null
                 && replicaEpoch == taking.previous().epoch();
     }
 
-    /** The state after a promise about the next members. */
+    /** The state after promising a reconfiguration ballot. */
     public SlotState promising(Ballot ballot) {
         return new SlotState(transition, replica, replicaEpoch, ballot, accepted);
     }
@@ -60,10 +59,9 @@ public record SlotState(ConfigurationTransition transition, ReplicaState replica
     }
 
     /**
-     * The state after this node accepted the members with which the slot is recovered (protocol.md V6). The replica is
-     * sealed if this node is one of them. A recovery chooses an inactive replica only if no node holds rows; that
-     * replica counts as sealed in the current epoch, and hands over whatever rows an earlier membership or a warm-up
-     * left.
+     * The state after this node accepted a recovery decree (protocol.md V6). The replica is sealed if this node is one
+     * of the decree's members. A recovery chooses an inactive replica only if no node holds rows. That replica counts
+     * as sealed in the current epoch, and transfers any rows left by an earlier membership or a pre-copy.
      */
     public SlotState recovering(Decree decree, Member self) {
         if (!decree.members().contains(self)) {
@@ -74,9 +72,9 @@ public record SlotState(ConfigurationTransition transition, ReplicaState replica
     }
 
     /**
-     * The state after this node learned a newer succession (protocol.md C6, C8). A replica of the epoch that the
-     * succession takes over is sealed. A replica of an older epoch becomes inactive: its rows are not needed, because a
-     * majority of every epoch in between was active.
+     * The state after this node learned a newer transition (protocol.md C6, C8). A replica of the transition's previous
+     * epoch is sealed. A replica of an older epoch becomes inactive: its rows are not needed, because a majority of
+     * every epoch in between was active.
      */
     public SlotState learning(ConfigurationTransition newer) {
         boolean hands = replica != ReplicaState.INACTIVE && newer.previous() != null

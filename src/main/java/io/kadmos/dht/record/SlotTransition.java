@@ -2,7 +2,7 @@ package io.kadmos.dht.record;
 
 import java.util.Objects;
 
-/** A slot and the newest succession of it that a node knows. */
+/** A slot and its newest configuration transition known to a node. */
 public record SlotTransition(Slot slot, ConfigurationTransition transition) {
 
     /** Both parts are required. */

@@ -2,14 +2,14 @@ package io.kadmos.dht.record;
 
 import java.util.Objects;
 
-/** What a replica holds for a key: the state of its register (the outline) and the body that belongs to it. */
+/** What a replica stores for a key: the register state (the record header) and its body. */
 public record StoredRecord(RecordHeader header, Body body) {
 
     /** A tombstone has no body. */
     public StoredRecord {
         Objects.requireNonNull(header);
         if (header.tombstone() && !body.equals(Body.NONE)) {
-            throw new IllegalArgumentException("a tombstone with a body of " + body.value());
+            throw new IllegalArgumentException("a tombstone must not have a body: " + body.value());
         }
     }
 

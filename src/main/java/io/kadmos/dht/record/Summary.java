@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a listing tells about a record: everything but its lineage and its value.
+ * A record as it appears in a listing: everything except its write history and value.
  *
- * @param header without a lineage
+ * @param header without a write history
  * @param contentType empty for a tombstone
  * @param bytes the length of the value
  */
@@ -19,7 +19,7 @@ public record Summary(RecordHeader header, String contentType, int bytes) {
         Objects.requireNonNull(header);
         contentType = new Body(contentType, Bytes.EMPTY).contentType();
         if (bytes < 0 || bytes > Body.MAX_VALUE_BYTES || (header.tombstone() && bytes > 0)) {
-            throw new IllegalArgumentException("a value of " + bytes + " bytes");
+            throw new IllegalArgumentException("invalid value length: " + bytes + " bytes");
         }
     }
 

@@ -1,12 +1,12 @@
 package io.kadmos.dht.record;
 
 /**
- * What a node takes over or hands over because slots change their members. The counts start anew when rows begin to
- * move after a time in which none did.
+ * The progress of a node's incoming or outgoing state transfers. The counts are reset when rows start to move after an
+ * idle period.
  *
  * @param slotsToGo slots that are not complete yet
  * @param slots slots that are complete
- * @param keys rows that were moved
- * @param bytes the size of these rows in bytes
+ * @param keys rows transferred
+ * @param bytes the size of those rows in bytes
  */
 public record TransferStatus(int slotsToGo, int slots, long keys, long bytes) {}

@@ -5,12 +5,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Names the operation that set a value: a reading of the hybrid logical clock and a random number of the process that
- * ran the operation. The version is fixed for the life of the operation (protocol.md R1). A read or a retry that has
- * the record accepted again at a higher ballot keeps it. So an ETag changes with a write and with nothing else.
+ * Identifies the operation that set a value: an HLC timestamp and the random number of the process that ran the
+ * operation. The version is fixed for the life of the operation (protocol.md R1), and is preserved when a read or retry
+ * has the record accepted again at a higher ballot. An ETag therefore changes only with a write.
  *
- * @param writer the random number. Its last 16 bits are 0 if the process could not tell the time: then the reading may
- *     be far behind (protocol.md W14)
+ * @param writer the random number. Its last 16 bits are 0 if the process had no trusted time, in which case the
+ *     timestamp may be far in the past (protocol.md W14)
  */
 public record Version(long hlc, long writer) implements Comparable<Version> {
 
@@ -18,17 +18,17 @@ public record Version(long hlc, long writer) implements Comparable<Version> {
     private static final int TEXT_LENGTH = 32;
     private static final long DATED = 0xffff;
 
-    /** The version of a write that a process takes while it cannot tell the time. */
+    /** The version of a write made while the process has no trusted time. */
     public static Version undated(long hlc, long writer) {
         return new Version(hlc, writer & ~DATED);
     }
 
-    /** The version of the tombstone in place of a value whose time was over: no process wrote it. */
+    /** The version of the tombstone that replaces an expired value. It has no writer. */
     public static Version ofExpiry(long hlc) {
         return new Version(hlc, 0);
     }
 
-    /** Whether this is the version of a tombstone that took the place of an expired value. */
+    /** Whether this is the version of a tombstone that replaced an expired value. */
     public boolean isOfExpiry() {
         return writer == 0;
     }
@@ -52,7 +52,7 @@ public record Version(long hlc, long writer) implements Comparable<Version> {
         return HybridClock.time(hlc);
     }
 
-    /** Whether {@link #time} was right by the time on which the process counted. */
+    /** Whether {@link #time} comes from a trusted clock. */
     public boolean isDated() {
         return (writer & DATED) != 0;
     }

@@ -7,24 +7,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of a record: the number of writes in its chain, the epoch in which the chain began, and the up to 8
- * newest writes, newest first; each may stand for several that were made together. By it a gateway recognises its own
- * write (protocol.md R11), and knows when a record could not show that write any more (protocol.md R12, G3, G7).
+ * The write history of a record: the number of writes in its chain, the epoch in which the chain began, and up to 8
+ * recent entries, newest first. One entry may combine several writes. A gateway uses the history to recognize its own
+ * write (protocol.md R11), and to detect when the history is too short to show that write (protocol.md R12, G3, G7).
  */
 public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> newest) {
 
-    /** The number of writes that a record remembers. */
+    /** The number of entries that a record retains. */
     public static final int REMEMBERED = 8;
 
-    /** For the number of a write: enough for 35 years of a thousand writes a second. */
+    /** The bits for the write number: enough for 1,000 writes per second for 35 years. */
     private static final int FENCE_BITS = 40;
     /** No chain reaches this count by writes alone, so a count from here on marks a timed chain. */
     private static final long MIN_TIMED_COUNT = 1L << 48;
     /** In microseconds since 1970, the year 2112. */
     private static final long MAX_TIMED_COUNT = (1L << 52) - 1;
-    /** Above the fences of every ordinary chain whose slot has had fewer than 64 recoveries. */
+    /** Greater than the fencing tokens of every ordinary chain whose slot has had fewer than 64 recoveries. */
     private static final long TIMED_FENCES = 1L << 62;
-    /** The spacing of doubles above 2^62, so that JavaScript can still tell two timed fences apart. */
+    /** The spacing of doubles above 2^62, so that JavaScript can still distinguish two timed fencing tokens. */
     private static final long TIMED_FENCE_STEP = 1L << 10;
     private static final long MICROS_PER_MILLI = 1_000;
 
@@ -32,37 +32,36 @@ public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> ne
     public WriteHistory {
         newest = List.copyOf(newest);
         if (newest.size() > REMEMBERED || chainCount < count(newest)) {
-            throw new IllegalArgumentException(newest.size() + " remembered writes in a chain of " + chainCount);
+            throw new IllegalArgumentException(
+                    "invalid write history: " + newest.size() + " entries, chain count " + chainCount);
         }
     }
 
-    /** The lineage of a key that has no record in an epoch: the chain begins in that epoch. */
+    /** The history of a key that has no record in an epoch: the chain begins in that epoch. */
     public static WriteHistory beginningIn(int epoch) {
         return new WriteHistory(0, epoch, List.of());
     }
 
-    /** The remembered write with this id. */
+    /** The entry with this operation ID. */
     public Optional<AppliedOp> find(OpId op) {
         return newest.stream().filter(applied -> applied.op().equals(op)).findFirst();
     }
 
-    /** The number of writes in the chain before a remembered one. */
+    /** The number of writes in the chain before an entry. */
     public long countBefore(AppliedOp applied) {
         return chainCount - count(newest.subList(0, newest.indexOf(applied) + 1));
     }
 
-    /**
-     * The number in the chain up to which writes are not remembered; 0 until the record remembers as many writes as it
-     * can.
-     */
+    /** The number of writes that have dropped out of the history; 0 until the history is full. */
     public long forgotten() {
         return isTimed() && newest.size() < REMEMBERED ? 0 : chainCount - count(newest);
     }
 
     /**
-     * The fence of the write with this number in the chain: greater than that of every write before it, those of
-     * earlier chains of the key included, because a chain is forgotten in a later epoch only (protocol.md G3, R20). The
-     * fences of a timed chain depend on the number alone, and exceed those of ordinary chains (protocol.md R24).
+     * The fencing token of the write with this number in the chain. It exceeds the token of every earlier write,
+     * including those of the key's earlier chains, because a chain is dropped only in a later epoch (protocol.md G3,
+     * R20). The tokens of a timed chain depend on the number alone, and exceed those of ordinary chains
+     * (protocol.md R24).
      */
     public long fence(long number) {
         return isTimed()
@@ -70,14 +69,14 @@ public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> ne
                 : Integer.toUnsignedLong(createdEpoch) << FENCE_BITS | Math.min(number, (1L << FENCE_BITS) - 1);
     }
 
-    /** The difference between the fences of two consecutive writes. */
+    /** The difference between the fencing tokens of two consecutive writes. */
     public long fenceStep() {
         return isTimed() ? TIMED_FENCE_STEP : 1;
     }
 
     /**
-     * This lineage as a timed chain, whose count continues from the microseconds since 1970 (protocol.md R24). A chain
-     * that is already timed is unchanged.
+     * Returns this history as a timed chain, whose count continues from the microseconds since 1970 (protocol.md R24).
+     * A chain that is already timed is unchanged.
      */
     public WriteHistory timedFrom(Instant now) {
         long micros = Math.clamp(now.toEpochMilli() * MICROS_PER_MILLI, MIN_TIMED_COUNT,
@@ -89,12 +88,12 @@ public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> ne
         return chainCount >= MIN_TIMED_COUNT;
     }
 
-    /** The write that the next one will make the record forget; null while there is room for both. */
+    /** The entry that the next write will evict; null while the history is not full. */
     public @Nullable AppliedOp leaving() {
         return newest.size() < REMEMBERED ? null : newest.getLast();
     }
 
-    /** This lineage with one more write in front. The oldest remembered write is dropped at the bound. */
+    /** Returns this history with a new first entry. If the history is full, the oldest entry is evicted. */
     public WriteHistory push(AppliedOp applied) {
         List<AppliedOp> ops = new ArrayList<>(REMEMBERED);
         ops.add(applied);

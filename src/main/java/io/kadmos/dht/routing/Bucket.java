@@ -8,15 +8,13 @@ import java.util.Optional;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 
-/**
- * A k-bucket: up to k contacts, least recently seen first, and the replacement cache behind them (Kademlia §2.2, §4.1).
- */
+/** A k-bucket: up to k contacts, least recently seen first, plus a replacement cache (Kademlia §2.2, §4.1). */
 final class Bucket {
 
     private final int capacity;
     private final int replacementCapacity;
     private final List<Contact> contacts = new ArrayList<>();
-    /** Most recently seen last. Every one of them has answered, and none is among the contacts. */
+    /** Most recently seen last. Every replacement has responded, and none is also a contact. */
     private final List<Contact> replacements = new ArrayList<>();
 
     private Duration refreshed;
@@ -51,7 +49,7 @@ final class Bucket {
         return indexOf(contacts, id) >= 0;
     }
 
-    /** Takes a contact that answered: to the end of the contacts, or into the replacement cache if there is no room. */
+    /** Moves a contact that responded to the tail, or into the replacement cache if the bucket is full. */
     Insertion answered(Contact contact) {
         if (remove(contacts, contact.id())) {
             contacts.add(contact);
@@ -69,9 +67,7 @@ final class Bucket {
         return new Insertion.Full(contacts.getFirst());
     }
 
-    /**
-     * Drops a contact that did not answer. Returns the replacement that takes its place, the most recently seen one.
-     */
+    /** Removes an unresponsive contact. Returns the promoted replacement, which is the most recently seen one. */
     Optional<Contact> failed(Id id) {
         remove(replacements, id);
         if (!remove(contacts, id) || replacements.isEmpty()) {

@@ -2,20 +2,19 @@ package io.kadmos.dht.routing;
 
 import io.kadmos.dht.id.Contact;
 
-/** What the routing table did with a contact that answered. */
+/** The result of inserting a responsive contact into the routing table. */
 public sealed interface Insertion {
 
     /** The contact is new in its bucket. */
     record Added() implements Insertion {}
 
-    /** The contact was in its bucket. It is now the most recently seen one, at the endpoint where it answered. */
+    /** The contact was already in its bucket. It is now the most recently seen, with its latest endpoint. */
     record Refreshed() implements Insertion {}
 
     /**
-     * The bucket of the contact is full, so the contact waits in the replacement cache.
+     * The bucket is full, so the contact waits in the replacement cache.
      *
-     * @param candidate the least recently seen contact of the bucket, which keeps its place if it answers a ping
-     *     (Kademlia §2.2)
+     * @param candidate the bucket's least recently seen contact, which stays if it responds to a ping (Kademlia §2.2)
      */
     record Full(Contact candidate) implements Insertion {}
 

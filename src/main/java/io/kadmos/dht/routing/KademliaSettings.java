@@ -3,14 +3,13 @@ package io.kadmos.dht.routing;
 import java.time.Duration;
 
 /**
- * The constants of Kademlia (protocol.md §11).
+ * The Kademlia parameters (protocol.md §11).
  *
- * @param k contacts of a bucket, and results of a lookup (Kademlia §2.2: any k nodes are unlikely to fail within an
- * hour)
- * @param alpha questions that one lookup has under way at a time (Kademlia §2.3)
- * @param replacements contacts that wait behind each full bucket (Kademlia §4.1)
- * @param bucketRefresh how long a bucket may stay without a lookup before the node refreshes it (Kademlia §2.3)
- * @param callTimeout how long a lookup waits for one answer; a silent contact delays it by at most this time
+ * @param k the bucket size and lookup result size (Kademlia §2.2: any k nodes are unlikely to fail within an hour)
+ * @param alpha the number of concurrent requests per lookup (Kademlia §2.3)
+ * @param replacements the size of each bucket's replacement cache (Kademlia §4.1)
+ * @param bucketRefresh how long a bucket may go without a lookup before the node refreshes it (Kademlia §2.3)
+ * @param callTimeout how long a lookup waits for one response, and thus the longest delay that a silent contact causes
  */
 public record KademliaSettings(
         int k, int alpha, int replacements, Duration bucketRefresh, Duration callTimeout) {

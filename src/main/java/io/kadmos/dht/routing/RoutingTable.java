@@ -11,13 +11,14 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 
 /**
- * The k-buckets of one node (protocol.md §11). A full bucket splits only if it covers the own id (Kademlia §2.4,
- * without the relaxation for unbalanced trees). So bucket i holds the ids that share exactly i bits with the own id,
- * and the last bucket holds all that share more: at most 160 buckets of k contacts. The table sends nothing: it returns
- * which contact to ping. Times are uptimes. Event loop only.
+ * A node's k-buckets (protocol.md §11). A full bucket splits only if it covers the node's own ID (Kademlia §2.4,
+ * without the relaxation for unbalanced trees). Bucket i therefore holds the IDs that share exactly i bits with the
+ * node's ID, and the last bucket holds all that share more: at most 160 buckets of k contacts. The table sends nothing;
+ * it returns which contact to ping. Times are uptimes. Event loop only.
  *
- * <p>A departure from the paper: a contact that other nodes only named does not enter the table, not even as a
- * replacement; it must answer first. So a replacement that is promoted has proved its address (protocol.md W12).
+ * <p>
+ * Unlike in the paper, a contact that other nodes merely reported does not enter the table, even as a replacement,
+ * until it has responded. A promoted replacement therefore has a validated address (protocol.md W12).
  */
 public final class RoutingTable {
 
@@ -33,7 +34,7 @@ public final class RoutingTable {
         buckets.add(new Bucket(settings, now));
     }
 
-    /** Takes a contact that answered at its endpoint. {@link Insertion.Full} asks the caller to ping its candidate. */
+    /** Inserts a contact that responded. {@link Insertion.Full} asks the caller to ping its candidate. */
     public Insertion answered(Contact contact) {
         if (contact.id().equals(self)) {
             return new Insertion.Ignored();
@@ -44,12 +45,12 @@ public final class RoutingTable {
         return bucketOf(contact.id()).answered(contact);
     }
 
-    /** Drops a contact that did not answer. Returns the replacement that took its place. */
+    /** Removes an unresponsive contact. Returns the promoted replacement. */
     public Optional<Contact> failed(Id id) {
         return bucketOf(id).failed(id);
     }
 
-    /** Whether a contact with this id would enter a bucket at once if it answered. */
+    /** Whether a contact with this ID would enter a bucket immediately if it responded. */
     public boolean hasRoomFor(Id id) {
         return !id.equals(self) && !contains(id) && (!bucketOf(id).isFull() || needsSplit(id));
     }
@@ -93,7 +94,7 @@ public final class RoutingTable {
         bucketOf(target).refresh(now);
     }
 
-    /** The buckets into which no lookup went for the refresh time of the settings. */
+    /** The buckets that have had no lookup for the refresh interval. */
     public List<BucketView> stale(Duration now) {
         return buckets().stream()
                 .filter(bucket -> now.minus(bucket.refreshed()).compareTo(settings.bucketRefresh()) >= 0)

@@ -2,5 +2,5 @@ package io.kadmos.dht.rpc;
 
 import io.kadmos.dht.id.Id;
 
-/** Names one request of one node. A node's request ids start at random, so a restart does not repeat them. */
+/** Identifies one request of one node. Request IDs start at a random value, so a restart does not reuse them. */
 record ExchangeId(Id caller, long requestId) {}

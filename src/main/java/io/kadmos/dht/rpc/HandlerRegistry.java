@@ -2,7 +2,7 @@ package io.kadmos.dht.rpc;
 
 import io.kadmos.dht.message.Request;
 
-/** Where a package registers the requests that it answers: {@link Rpc}, or a simulated network. */
+/** Registers request handlers. Implemented by {@link Rpc} and by simulated networks. */
 @FunctionalInterface
 public interface HandlerRegistry {
 

@@ -11,37 +11,36 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 
 /**
- * The answers to the questions of one {@link io.kadmos.dht.message.Request.ListSlots}, until all are there. Event loop
- * only.
+ * Collects the responses to the subrequests of one {@link io.kadmos.dht.message.Request.ListSlots}. Event loop only.
  */
 final class ListedSlots {
 
-    /** The size in bytes at which the common answer is full, so that it leaves room for the messages of clients. */
+    /** The size in bytes at which the combined response is full, so that it does not crowd out client traffic. */
     static final int FULL_BYTES = 128 << 10;
-    /** What a row takes besides its key. */
+    /** The size of a row excluding its key. */
     private static final int ROW_BYTES = 24;
-    /** More than an answer without rows takes. */
+    /** An upper bound on the size of a response without rows. */
     private static final int OTHER_BYTES = 2 << 10;
 
-    /** By the index of the question. */
+    /** Keyed by subrequest index. */
     private final Map<Integer, Response> answers = new TreeMap<>();
     private final int questions;
     private final Consumer<Response> done;
 
-    /** Waits for so many answers, at least one, and then calls {@code done} once. */
+    /** Waits for the given number of responses, at least one, and then calls {@code done} once. */
     ListedSlots(int questions, Consumer<Response> done) {
         this.questions = questions;
         this.done = done;
     }
 
-    /** Takes the answer to a question; a second one to the same question changes nothing. */
+    /** Records the response to a subrequest. A second response to the same subrequest is ignored. */
     void answered(int question, Response answer) {
         if (answers.putIfAbsent(question, answer) == null && answers.size() == questions) {
             done.accept(new Response.SlotsListed(thatFit()));
         }
     }
 
-    /** The first answers that fit, at least one. */
+    /** The leading responses that fit, at least one. */
     private List<Response> thatFit() {
         List<Response> fitting = new ArrayList<>();
         int bytes = 0;

@@ -13,9 +13,9 @@ import io.kadmos.dht.message.Message;
 import io.kadmos.dht.message.Request;
 
 /**
- * One call that has not ended, and when it must be checked: to send the request again, or to end at its deadline
- * (protocol.md W9). Ordered by the time of the next check, then by request id; this time must not change while the call
- * is in an ordered set. Times are uptime in nanoseconds.
+ * One pending call and the time of its next check, at which the request is retransmitted or times out (protocol.md W9).
+ * Calls are ordered by that time, then by request ID, so the time must not change while the call is in a sorted set.
+ * Times are uptime in nanoseconds.
  */
 final class OpenCall implements Comparable<OpenCall> {
 
@@ -26,7 +26,7 @@ final class OpenCall implements Comparable<OpenCall> {
     private final Consumer<CallResult> done;
     private final long sinceNanos;
     private final long deadlineNanos;
-    /** The sending of the last copy; null if the call is to this node itself. */
+    /** The latest transmission; null for a call to this node itself. */
     private @Nullable Sending sending;
     private boolean arrived;
     private int sends;
@@ -53,7 +53,7 @@ final class OpenCall implements Comparable<OpenCall> {
         return envelope;
     }
 
-    /** Whether a message of that node is the only reason for the question (protocol.md W15). */
+    /** Whether the request was triggered only by a message from the peer (protocol.md W15). */
     boolean isReaction() {
         return isReaction;
     }
@@ -92,33 +92,33 @@ final class OpenCall implements Comparable<OpenCall> {
         return sends;
     }
 
-    /** How long the client waits for an answer to the last copy. */
+    /** How long the client waits for a response to the latest transmission. */
     long timeoutNanos() {
         return timeoutNanos;
     }
 
     /**
-     * Whether a node may answer: only the node that was asked. If it was asked without its id, a matching request id is
-     * enough.
+     * Whether a response from this node is acceptable: it must be the addressed node. For an unaddressed request, a
+     * matching request ID is enough.
      */
     boolean mayBeAnsweredBy(Id node) {
         return to.id().equals(node) || !to.isIdentified();
     }
 
     /**
-     * Whether the answer measures the round trip: only one copy was sent, in one datagram (Karn's algorithm,
-     * protocol.md W9), and the answerer had nothing to wait for, as a PREPARE may for its turn (protocol.md R23).
+     * Whether the response is a valid round-trip sample: the request was sent once, in one datagram (Karn's algorithm,
+     * protocol.md W9), and the peer cannot have queued it, as it may a PREPARE (protocol.md R23).
      */
     boolean wasSentOnce() {
         return sends == 1 && leftInOneDatagram() && heldNanos() == 0 && !(request() instanceof Request.Prepare);
     }
 
-    /** How long the answerer may wait with its answer until it has something to tell. */
+    /** How long the peer may hold the request until it has something to report. */
     private long heldNanos() {
         return request() instanceof Request.FollowKeys ? KeyChanges.HELD.toNanos() : 0;
     }
 
-    /** Whether the last copy left in one datagram, so that a loss of it goes unnoticed. */
+    /** Whether the latest transmission was a single datagram, whose loss the channel does not detect. */
     boolean leftInOneDatagram() {
         return is(Sending.State.SENT);
     }
@@ -133,7 +133,7 @@ final class OpenCall implements Comparable<OpenCall> {
         return arrived || is(Sending.State.DELIVERED);
     }
 
-    /** A copy was sent. The client waits for it twice as long as for the one before (RFC 6298 §5.5). */
+    /** Records a transmission. Each timeout is twice as long as the previous one (RFC 6298 §5.5). */
     void sent(Sending copy, long nowNanos) {
         arrived = hasArrived();
         sending = copy;

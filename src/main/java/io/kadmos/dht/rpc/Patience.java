@@ -3,18 +3,18 @@ package io.kadmos.dht.rpc;
 import java.time.Duration;
 
 /**
- * How long a caller should wait for the answer of a peer to a small request.
+ * How long to wait for a peer's response to a small request.
  *
- * @param overdue later than this, few answers still come: the caller may ask another node meanwhile
- * @param hopeless later than this, few answers come even to a second copy of the request: the peer is probably down;
- *     not less than {@code overdue}
+ * @param overdue the hedge delay: few responses take longer, so the caller may query another node in parallel
+ * @param hopeless the timeout: few responses take longer even after one retransmission, so the peer is probably down;
+ *     at least {@code overdue}
  */
 public record Patience(Duration overdue, Duration hopeless) {
 
     /** Checks the order. */
     public Patience {
         if (hopeless.compareTo(overdue) < 0) {
-            throw new IllegalArgumentException("hopeless after " + hopeless + ", overdue after " + overdue);
+            throw new IllegalArgumentException("timeout " + hopeless + " must be at least the hedge delay " + overdue);
         }
     }
 }

@@ -2,14 +2,14 @@ package io.kadmos.dht.rpc;
 
 import io.kadmos.dht.channel.RoundTripEstimator;
 
-/** The round trips of one peer, the number of calls that are open to it, and whether it keeps this node waiting. */
+/** Per-peer RPC state: the round-trip estimate, the number of calls in flight, and whether a response is overdue. */
 final class PeerTiming {
 
     private final RoundTripEstimator roundTrip;
     private int inFlight;
     private boolean isOverdue;
 
-    /** A peer from which the client expects what it measured of the others (RFC 9040). */
+    /** Seeds the estimate with the round-trip times measured for other peers (RFC 9040). */
     PeerTiming(RoundTripEstimator others) {
         roundTrip = RoundTripEstimator.expecting(others);
     }
@@ -22,7 +22,7 @@ final class PeerTiming {
         return inFlight;
     }
 
-    /** Whether a request had to be sent again, and the peer has answered nothing since. */
+    /** Whether a request had to be retransmitted and the peer has not responded since. */
     boolean isOverdue() {
         return isOverdue;
     }

@@ -9,26 +9,26 @@ import io.kadmos.dht.channel.Sending;
 import io.kadmos.dht.record.Bytes;
 
 /**
- * The answers of the last ten seconds, for requests that are repeated (protocol.md W8). A small answer is kept whole.
- * Of a large one only the sending is kept: the channel sends it until it has arrived. Times are uptime in nanoseconds.
- * Event loop only.
+ * Caches the responses of the last ten seconds for retransmitted requests (protocol.md W8). A small response is stored
+ * in full. For a large response only the delivery status is stored, because the channel retransmits its parts. Times
+ * are uptime in nanoseconds. Event loop only.
  */
 final class ResponseCache {
 
-    /** Longer than a retransmission of a request may be late. */
+    /** Longer than the latest time at which a retransmission can arrive. */
     static final Duration KEPT_FOR = Duration.ofSeconds(10);
     /**
-     * How many answers are kept, about 1.6 MiB besides their bytes; the oldest is removed first. Under full load that
-     * is one second, and most repetitions arrive within milliseconds. A request that is repeated later runs again.
+     * Maximum number of cached responses, with about 1.6 MiB of overhead; the oldest is evicted first. Under full load
+     * this covers one second, and most retransmissions arrive within milliseconds. A later one is executed again.
      */
     static final int MAX_COUNT = 8_192;
-    /** How many bytes of answers are kept; the oldest is removed first. */
+    /** Maximum total size of cached responses; the oldest is evicted first. */
     static final int MAX_BYTES = 4 << 20;
 
     private final SequencedMap<ExchangeId, Answer> oldestFirst = new LinkedHashMap<>();
     private int bytes;
 
-    /** What is known of the answer to a request. */
+    /** Looks up the response to a request. */
     Found find(ExchangeId id, long nowNanos) {
         Answer answer = oldestFirst.get(id);
         if (answer == null || answer.isPast(nowNanos)) {
@@ -41,7 +41,7 @@ final class ResponseCache {
         };
     }
 
-    /** Keeps an answer that was just sent. */
+    /** Caches a response that was just sent. */
     void remember(ExchangeId id, Bytes answer, Sending sending, long nowNanos) {
         forget(oldestFirst.remove(id));
         Bytes kept = sending.state() == Sending.State.SENT ? answer : Bytes.EMPTY;
@@ -70,22 +70,22 @@ final class ResponseCache {
         }
     }
 
-    /** What the server does about a repeated request. */
+    /** How the server handles a retransmitted request. */
     sealed interface Found {
 
-        /** Runs it: no answer to it is kept, or it could not be delivered. */
+        /** Execute the request: no response is cached, or the response could not be delivered. */
         record Unknown() implements Found {
 
             static final Unknown INSTANCE = new Unknown();
         }
 
-        /** Nothing: the channel is sending the answer, or it has arrived. */
+        /** Do nothing: the channel is sending the response or has delivered it. */
         record OnItsWay() implements Found {
 
             static final OnItsWay INSTANCE = new OnItsWay();
         }
 
-        /** Sends this answer again. */
+        /** Resend this response. */
         record Repeat(Bytes answer) implements Found {}
     }
 

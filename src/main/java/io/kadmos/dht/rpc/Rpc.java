@@ -25,9 +25,9 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Calls between this node and the others (protocol.md §11). A received request goes to the server of this node, a
- * received response to its client; every call of this node goes through the client. This class adopts the clock of
- * every message (protocol.md W11), and drops what is malformed, or unaddressed and no {@code Handshake}
+ * The RPC endpoint of a node (protocol.md §11). It dispatches incoming requests to {@link RpcServer} and incoming
+ * responses to {@link RpcClient}, through which all outgoing calls pass. It merges every message's HLC timestamp into
+ * the local clock (protocol.md W11). It drops malformed messages, and unaddressed messages other than a handshake
  * (protocol.md W6). Event loop only.
  */
 public final class Rpc implements Caller, HandlerRegistry {
@@ -42,25 +42,25 @@ public final class Rpc implements Caller, HandlerRegistry {
     private @Nullable Readings readings;
     private Predicate<Contact> hasLost = contact -> false;
 
-    /** What hears of the clock readings that other nodes show. */
+    /** A listener for the HLC timestamps that other nodes send. */
     public interface Readings {
 
-        /** A reading of another node was taken. */
+        /** A peer's timestamp was accepted. */
         void taken(Id node);
 
-        /** A reading of another node was taken, and this node's own is too far ahead for that one. */
+        /** A peer's timestamp was accepted, but this node's clock is too far ahead for that peer. */
         void outrun(Id node);
 
-        /** A reading of another node was too far ahead. */
+        /** A peer's timestamp was rejected because it is too far ahead. */
         void refused(Id node, long reading);
     }
 
     /**
-     * Sets the rule about contacts whose place another process took (protocol.md B8).
+     * Sets how to treat processes that lost an identity conflict (protocol.md B8).
      *
-     * @param losers these contacts; this node answers only their greetings
-     * @param ignoredBy hears of a node that answers only greetings of this one. It may mean an earlier process at this
-     *     address, so this node then greets it
+     * @param losers matches those processes; this node serves only their handshakes
+     * @param ignoredBy notified of a peer that serves only this node's handshakes. The peer may mean an earlier process
+     *     at this address, so this node then repeats the handshake
      */
     public void onContest(Predicate<Contact> losers, Consumer<Contact> ignoredBy) {
         hasLost = losers;
@@ -77,7 +77,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         this.client = new RpcClient(channel, server, loop, random, clock, events);
     }
 
-    /** Sets what hears of the clock readings of other nodes. */
+    /** Sets the listener for the HLC timestamps of other nodes. */
     public void onReading(Readings listener) {
         readings = listener;
     }
@@ -109,22 +109,22 @@ public final class Rpc implements Caller, HandlerRegistry {
     }
 
     /**
-     * How long after a request an answer of a peer is overdue: few answers take longer. For this node itself, whose
-     * answers measure no round trip, it is the shortest delay.
+     * The time after which a peer's response is overdue: few responses take longer. For this node itself, which has no
+     * round-trip samples, this is the minimum delay.
      */
     public Duration hedgeDelay(Id peer) {
         return client.hedgeDelay(peer);
     }
 
     /**
-     * Whether an answer of a peer is so late that a request was sent again, and the peer has answered nothing since. So
-     * a node that has died is told from the others within moments, and a node that was only slow when it answers.
+     * Whether a request to the peer had to be retransmitted and the peer has not responded since. This flags a dead
+     * node within moments, and clears as soon as a slow node responds.
      */
     public boolean isOverdue(Id peer) {
         return client.isOverdue(peer);
     }
 
-    /** How long to wait for an answer of a peer to a small request. */
+    /** How long to wait for a peer's response to a small request. */
     public Patience patience(Id peer) {
         return client.patience(peer);
     }
@@ -141,7 +141,7 @@ public final class Rpc implements Caller, HandlerRegistry {
             case Decoded.Reminder(var requestId) -> server.reminded(from, requestId);
             case Decoded.UnknownRequest(var requestId) -> server.unknown(from, requestId);
             case Decoded.Malformed(var reason) -> {
-                LOG.debug("Malformed message: peer={} reason={}", from, reason);
+                LOG.debug("dropped a malformed message: peer={} reason={}", from, reason);
                 drop(DropReason.MALFORMED);
             }
         }
@@ -167,14 +167,14 @@ public final class Rpc implements Caller, HandlerRegistry {
         }
     }
 
-    /** A process that lost its place may answer a greeting, and has no other say (protocol.md B8). */
+    /** A process that lost an identity conflict may respond only to a handshake (protocol.md B8). */
     private boolean counts(Contact from, Response response) {
         return !hasLost.test(from) || response instanceof Response.Welcome || response instanceof Response.Disagrees;
     }
 
-    /** The rest of the message counts: by it a node with a wrong clock learns what is wrong (protocol.md W14). */
+    /** The rest of the message is still processed: it lets a node detect that its clock is wrong (protocol.md W14). */
     private void refuse(Contact from, long reading) {
-        LOG.debug("Clock reading refused: peer={} reading={}", from, reading);
+        LOG.debug("rejected an HLC timestamp that is too far ahead: peer={} timestamp={}", from, reading);
         events.accept(new NodeEvent.ReadingRefused());
         if (readings != null) {
             readings.refused(from.id(), reading);

@@ -30,24 +30,38 @@ import io.kadmos.dht.record.TraceContext;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Asks other nodes, and takes their answers (protocol.md W8, W9, W10). It sends a request up to {@value #MAX_SENDS}
- * times within its deadline, when the answer is later than RFC 6298 expects of that peer. While the parts of a large
- * request are being sent, it does not send the request again; when they have arrived, it sends a reminder instead.
- * Event loop only.
+ * Sends requests to other nodes and matches their responses by request ID (protocol.md W8, W9, W10). Event loop only.
+ *
+ * <p>
+ * The channel may lose a request or its response, and the client cannot distinguish a loss from a slow or dead peer.
+ * Retransmitting too early adds load to a busy peer; retransmitting too late adds latency to every loss. The client
+ * therefore estimates each peer's round-trip time as TCP does (RFC 6298), retransmits when the response is later than
+ * that estimate allows, and doubles the wait each time. After {@value #MAX_SENDS} transmissions it waits for the
+ * deadline. Duplicates are harmless: requests are idempotent, and the server caches recent responses.
+ *
+ * <p>
+ * The channel retransmits the parts of a large request itself, so the client does not resend such a request while its
+ * parts are in flight. Once the peer has acknowledged all parts, only the response can be missing, and the client sends
+ * a short reminder instead of the request.
+ *
+ * <p>
+ * Every call completes exactly once. A timeout or refusal does not mean that the request had no effect, because the
+ * peer may have executed any copy of it.
  */
 final class RpcClient {
 
-    /** How many calls to one peer may be open; a further call is refused at once (protocol.md W10). */
+    /** Maximum number of calls in flight to one peer. Further calls are refused immediately (protocol.md W10). */
     static final int MAX_IN_FLIGHT_PER_PEER = 256;
-    /** How many times a request is sent at most. */
+    /** Maximum number of transmissions per request. */
     static final int MAX_SENDS = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcClient.class);
     private static final long MAX_DEADLINE_MILLIS = 3_600_000;
 
-    private static final CallResult TOO_MANY = new CallResult.Refused("too many calls to this node are open");
+    private static final CallResult TOO_MANY = new CallResult.Refused("too many requests to the node are in flight");
     private static final CallResult BUSY = new CallResult.Refused("busy");
-    private static final CallResult CONTESTED = new CallResult.Refused("another process has this node's disk");
+    private static final CallResult CONTESTED = new CallResult.Refused(
+            "another process is using this node's disk identity");
 
     private final Channel channel;
     private final RpcServer server;
@@ -63,7 +77,7 @@ final class RpcClient {
     private long nextRequestId;
     private boolean closed;
 
-    /** A client that asks other nodes over a channel, and its own node through the server directly. */
+    /** Creates a client that calls other nodes over the channel, and this node directly through its server. */
     RpcClient(Channel channel, RpcServer server, EventLoop loop, RandomGenerator random, HybridClock clock,
             Consumer<NodeEvent> events) {
         this.channel = channel;
@@ -75,12 +89,12 @@ final class RpcClient {
         this.nextRequestId = random.nextLong();
     }
 
-    /** Sets what hears of a node that answers nothing but greetings; see {@link Rpc#onContest}. */
+    /** Sets the listener for peers that serve only this node's handshakes; see {@link Rpc#onContest}. */
     void onContest(Consumer<Contact> listener) {
         ignoredBy = listener;
     }
 
-    /** Asks a node; see {@link Caller#call}. */
+    /** Sends a request; see {@link Caller#call}. */
     void call(Contact to, Request request, Call call, Consumer<CallResult> done) {
         RequestTrace trace = call.trace();
         if (trace == null) {
@@ -114,17 +128,17 @@ final class RpcClient {
         return peer.equals(channel.self()) ? Duration.ZERO : Duration.ofNanos(peers.roundTrip(peer).smoothedNanos());
     }
 
-    /** How long after a request an answer of a peer is overdue; see {@link Rpc#hedgeDelay}. */
+    /** The time after which a peer's response is overdue; see {@link Rpc#hedgeDelay}. */
     Duration hedgeDelay(Id peer) {
         return peer.equals(channel.self()) ? PeerTimings.MIN_HEDGE : peers.hedgeDelay(peer);
     }
 
-    /** Whether a peer keeps this node waiting; see {@link Rpc#isOverdue}. */
+    /** Whether a response from the peer is overdue; see {@link Rpc#isOverdue}. */
     boolean isOverdue(Id peer) {
         return peers.isOverdue(peer);
     }
 
-    /** How long to wait for an answer of a peer to a small request. */
+    /** How long to wait for a peer's response to a small request. */
     Patience patience(Id peer) {
         return peers.patience(peer);
     }
@@ -151,7 +165,7 @@ final class RpcClient {
         lookAgain(call);
     }
 
-    /** Takes a response; ignores one to which no call is open. */
+    /** Handles a response. Ignores it if no pending call matches. */
     void received(Contact from, long requestId, Response response, boolean small) {
         OpenCall call = open.get(requestId);
         if (call != null && call.mayBeAnsweredBy(from.id())) {
@@ -195,9 +209,9 @@ final class RpcClient {
         try {
             done.accept(result);
         } catch (RuntimeException e) {
-            // The edge of the loop for callers: a bug ends its own operation, not the other calls due now.
-            LOG.error("Bug caught: where=answer to {}", type, e);
-            events.accept(new NodeEvent.BugCaught("answer to " + type));
+            // Top-level handler for callbacks: an exception aborts only its own operation, not other due calls.
+            LOG.error("unexpected exception: where=response to {}", type, e);
+            events.accept(new NodeEvent.BugCaught("response to " + type));
         }
     }
 
@@ -217,7 +231,7 @@ final class RpcClient {
         }
     }
 
-    /** Sends a request again that may be lost, unless its parts are being sent or it was sent often enough. */
+    /** Retransmits a request that may be lost, unless its parts are in flight or the limit is reached. */
     private void overdue(OpenCall call, long nowNanos) {
         if (call.isBeingMoved()) {
             call.lookAgainAt(nowNanos + call.peer().roundTrip().timeoutNanos());

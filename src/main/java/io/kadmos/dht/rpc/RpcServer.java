@@ -28,20 +28,20 @@ import io.kadmos.dht.record.TraceContext;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Answers the requests of other nodes, by one handler for each type (protocol.md W8, W10). A request that is repeated
- * while a handler works on it does not run twice; a request that is repeated afterwards gets the same answer again, if
- * the answer is kept. With too many requests the server answers {@code Busy}. Event loop only.
+ * Serves requests from other nodes, with one handler per request type (protocol.md W8, W10). A duplicate that arrives
+ * while the handler is running is ignored. A duplicate that arrives later gets the cached response, if there is one.
+ * When overloaded, the server responds with {@code Busy}. Event loop only.
  */
 final class RpcServer {
 
     /**
-     * How many requests the server works on at once; a further one is answered {@code Busy}. Several peers may each
-     * have all their calls open.
+     * Maximum number of concurrent requests; further requests get {@code Busy}. This is enough for several peers to
+     * reach their in-flight limits at the same time.
      */
     static final int MAX_WORKING = 2_048;
     /**
-     * A handler that has not answered after this time will not answer; the server drops its request to make room for
-     * others.
+     * A handler that has not responded after this time is assumed to be stuck, and its request is dropped to free
+     * capacity.
      */
     static final Duration ABANDONED_AFTER = Duration.ofSeconds(60);
 
@@ -69,11 +69,11 @@ final class RpcServer {
     <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
         RequestHandler<Request> typed = (request, caller, answer) -> handler.handle(type.cast(request), caller, answer);
         if (handlers.putIfAbsent(type, typed) != null) {
-            throw new IllegalStateException("two handlers for " + type.getSimpleName());
+            throw new IllegalStateException("a handler is already registered for " + type.getSimpleName());
         }
     }
 
-    /** Takes a request of another node. */
+    /** Handles a request from another node. */
     void received(Contact caller, Envelope envelope, Request request) {
         long nowNanos = nowNanos();
         ExchangeId id = new ExchangeId(caller.id(), envelope.requestId());
@@ -93,30 +93,30 @@ final class RpcServer {
         }
     }
 
-    /** Takes the reminder of a request: sends the answer again if it is kept, and does nothing otherwise. */
+    /** Handles a reminder: resends the response if it is cached, and otherwise does nothing. */
     void reminded(Contact caller, long requestId) {
         repeatAnswer(caller, new ExchangeId(caller.id(), requestId), nowNanos());
     }
 
-    /** Takes a request that this version does not understand. */
+    /** Handles a request that this version does not support. */
     void unknown(Contact caller, long requestId) {
         respond(caller, new ExchangeId(caller.id(), requestId), new Response.Unsupported());
     }
 
-    /** Does not take a request for now, and keeps no answer to it: a later copy may be taken. */
+    /** Rejects a request temporarily. The response is not cached, so a retransmission may be accepted. */
     void refuse(Contact caller, long requestId) {
         respond(caller, new ExchangeId(caller.id(), requestId), new Response.Busy());
     }
 
-    /** Answers a process that lost its place to another one with the same disk (protocol.md B8). */
+    /** Responds to a process that lost an identity conflict to another process with the same disk (protocol.md B8). */
     void contest(Contact caller, long requestId) {
         respond(caller, new ExchangeId(caller.id(), requestId), new Response.Disagrees(Cause.DISK_TAKEN,
-                "another process, which took its place"));
+                "another process, which replaced it"));
     }
 
     /**
-     * Runs a request of this node itself, or a part of another one. The answer comes once at most, and may come before
-     * this method returns.
+     * Executes a local request or a subrequest. The response is delivered at most once, possibly before this method
+     * returns.
      */
     void handleOwn(Contact caller, Request request, Consumer<Response> answer) {
         RequestHandler<Request> handler = handlers.get(request.getClass());
@@ -140,13 +140,13 @@ final class RpcServer {
         try {
             handler.handle(request, caller, answer);
         } catch (RuntimeException e) {
-            // The edge of the loop for handlers: a bug ends its own request and nothing else.
+            // Top-level exception handler: a bug in a request handler aborts only its own request.
             reportBug(request.typeName() + " handler", e);
             answer.accept(new Response.Busy());
         }
     }
 
-    /** A replay takes no place from a peer: half of the places are not for strangers (protocol.md W15). */
+    /** Half of the capacity is reserved for validated addresses, so replays cannot starve peers (protocol.md W15). */
     private int room(Contact caller) {
         return channel.isStranger(caller.endpoint()) ? MAX_WORKING / 2 : MAX_WORKING;
     }
@@ -203,7 +203,7 @@ final class RpcServer {
     }
 
     private void reportBug(String where, RuntimeException cause) {
-        LOG.error("Bug caught: where={}", where, cause);
+        LOG.error("unexpected exception: where={}", where, cause);
         events.accept(new NodeEvent.BugCaught(where));
     }
 
@@ -211,7 +211,7 @@ final class RpcServer {
         return loop.uptime().toNanos();
     }
 
-    /** A request on which a handler works, and where its answer goes. */
+    /** A request in progress and the destination of its response. */
     private final class Exchange implements Consumer<Response> {
 
         private final ExchangeId id;
@@ -232,7 +232,7 @@ final class RpcServer {
             this.deadlineNanos = nowNanos + envelope.deadlineMillis() * 1_000_000L;
         }
 
-        /** Takes the first answer; ignores any other. */
+        /** Accepts the first response and ignores any other. */
         @Override
         public void accept(Response response) {
             answered(this, response);

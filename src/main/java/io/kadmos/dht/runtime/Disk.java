@@ -7,22 +7,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A durable, ordered map from bytes to bytes. All methods are called on the event loop, and all answers come on the
- * event loop. A read sees every batch that was handed over before it. A disk that cannot write ends the process; it
- * never reports a batch as durable that is not. So a node reveals only what is durable (protocol.md R5).
+ * A durable, ordered map from byte keys to byte values. All methods and callbacks run on the event loop. A read sees
+ * every batch that was submitted before it. If the disk cannot write, the process exits; a batch is never falsely
+ * reported as durable. A node therefore reveals only durable state (protocol.md R5).
  */
 public interface Disk {
 
-    /**
-     * Applies all edits of a batch or none. Batches become durable, and are reported as durable, in the order in which
-     * they were handed over.
-     */
+    /** Applies a batch atomically. Batches become durable, and are reported as durable, in submission order. */
     void write(List<Edit> batch, Runnable durable);
 
-    /** Reads one value. The answer may come before this method returns. */
+    /** Reads one value. The callback may run before this method returns. */
     void get(byte[] key, Consumer<Reading> answer);
 
-    /** Reads several values, which are small, as {@link #get} does each of them. The answer has them in this order. */
+    /** Reads several small values, each like {@link #get}. The results are in the order of the keys. */
     default void getAll(List<byte[]> keys, Consumer<List<Reading>> answer) {
         Reading[] readings = new Reading[keys.size()];
         int[] open = {readings.length};
@@ -41,15 +38,13 @@ public interface Disk {
     }
 
     /**
-     * Reads entries from the key {@code from} up to but without {@code to}, in the unsigned order of keys, within
-     * bounds.
+     * Reads entries from {@code from} (inclusive) to {@code to} (exclusive), in unsigned key order, up to the limits.
      */
     void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer);
 
     /**
-     * Reads what can still be read of a range that a scan cannot read. A damaged entry has an empty value; damaged
-     * keys may be missing, or be other ones. So it is good for telling an operator what is left, and for nothing that
-     * counts.
+     * Reads whatever is still readable in a range where a scan fails. A corrupt entry has an empty value, and corrupt
+     * keys may be missing or altered. Use the result only to report to an operator, never for protocol decisions.
      */
     default void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
         scan(from, to, bounds, answer);
@@ -59,20 +54,20 @@ public interface Disk {
     boolean isFull();
 
     /**
-     * Whether the batches that wait for the disk take all the memory that they may. Writes still succeed; a caller that
-     * can refuse or put off a large one does.
+     * Whether the queued batches have used up their memory budget. Writes still succeed, but callers should reject or
+     * defer large writes if they can.
      */
     boolean isBehind();
 
     /**
-     * The number of edits that this disk has made durable since it was empty. The number falls only if the disk is put
-     * back to an earlier state (protocol.md B1).
+     * The write sequence number: the total number of batch entries that this disk has made durable. It decreases only
+     * if the disk is rolled back (protocol.md B1).
      */
     long durableEdits();
 
     /**
-     * One edit of a batch: sets a value, or deletes the key if the value is null. The disk does not copy the arrays, so
-     * the caller must not change them.
+     * One batch entry: sets a value, or deletes the key if the value is null. The disk does not copy the arrays, so the
+     * caller must not change them.
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Edit(byte[] key, byte @Nullable [] value) {}
@@ -98,15 +93,15 @@ public interface Disk {
     record Entry(byte[] key, byte[] value) {}
 
     /**
-     * How much one scan reads: it ends before the entry that would be one too many, and behind the one with which it
-     * has read so many bytes.
+     * The limits of one scan. The scan returns at most {@code entries} entries, and stops after the entry that reaches
+     * the byte limit.
      *
      * @param entries at least one
-     * @param bytes of keys and values
+     * @param bytes the total size of keys and values
      */
     record Bounds(int entries, long bytes) {
 
-        /** So many entries, which are small. */
+        /** Limits only the number of entries. For small entries. */
         public static Bounds of(int entries) {
             return new Bounds(entries, Long.MAX_VALUE);
         }
@@ -118,7 +113,7 @@ public interface Disk {
         /**
          * The entries that were read.
          *
-         * @param more whether a bound ended the scan, and not the range
+         * @param more whether the scan stopped at a limit rather than at the end of the range
          */
         record Entries(List<Entry> entries, boolean more) implements Scanned {
 

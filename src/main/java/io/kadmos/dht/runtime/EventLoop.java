@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The one thread of a node, and its two clocks. Tasks run one at a time. The tasks that one thread hands over run in
- * that order. A task that throws ends its own operation only.
+ * A node's single thread and its two clocks. Tasks run one at a time, and tasks submitted by the same thread run in
+ * submission order. A task that throws aborts only its own operation.
  */
 public interface EventLoop {
 
@@ -15,10 +15,10 @@ public interface EventLoop {
     /** Runs a task after a delay, unless the timer is cancelled before. Called on the event loop. */
     Timer schedule(Duration delay, Runnable task);
 
-    /** The time of day, for versions and expiry. It may step in either direction. */
+    /** The wall clock, for versions and expiry. It may jump in either direction. */
     Instant wallTime();
 
-    /** The time since a moment before the node started, for timeouts. It never falls. */
+    /** The monotonic clock, for timeouts: the time since an arbitrary point before the node started. */
     Duration uptime();
 
     /** A task that has not run yet. */

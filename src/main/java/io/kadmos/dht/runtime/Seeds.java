@@ -9,8 +9,6 @@ import io.kadmos.dht.id.Endpoint;
 @FunctionalInterface
 public interface Seeds {
 
-    /**
-     * Resolves every configured name to all addresses that it has at this moment. The answer comes on the event loop.
-     */
+    /** Resolves every configured name to all its current addresses. The callback runs on the event loop. */
     void resolve(Consumer<List<Endpoint>> found);
 }

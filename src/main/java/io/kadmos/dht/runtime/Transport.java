@@ -14,11 +14,11 @@ public interface Transport {
     /** Sets the receiver, which runs on the event loop. Called once, before the first datagram arrives. */
     void onReceive(Receiver receiver);
 
-    /** Takes arriving datagrams. The receiver owns the array. */
+    /** Receives incoming datagrams. The receiver owns the array. */
     @FunctionalInterface
     interface Receiver {
 
-        /** Takes a datagram that claims to come from an endpoint; the sender may have forged that. */
+        /** Handles a datagram. The source endpoint may be forged. */
         void receive(Endpoint from, byte[] datagram);
     }
 }

@@ -1,8 +1,8 @@
 /**
- * What the core needs from the machine: an event loop with two clocks, a datagram transport, a disk and the resolution
- * of seeds. The package holds ports only: {@code platform} implements them with Vert.x and RocksDB, the simulator of
- * the tests from a seed. The core uses everything here on the event loop unless the Javadoc
- * says otherwise.
+ * The interfaces through which the core reaches the machine: {@code EventLoop} with its two clocks, {@code Transport}
+ * for datagrams, {@code Disk} and {@code Seeds}. The {@code platform} package implements them with Vert.x and RocksDB,
+ * and the test simulator implements them deterministically from a seed. The core calls them on the event loop unless
+ * the Javadoc says otherwise.
  */
 @NullMarked
 package io.kadmos.dht.runtime;

@@ -25,8 +25,8 @@ final class KeyringFilesTest {
         write("new.key", NEW);
         write("primary", "old\n");
         write("README", "not a key");
-        assertThat(ring()).isEqualTo("seals with key 2f89, opens with [key 2f89, "
-                + Keyring.of(NEW).toString().substring("seals with ".length()).split(",", 2)[0] + "]");
+        assertThat(ring()).isEqualTo("encrypts with key 2f89, decrypts with [key 2f89, "
+                + Keyring.of(NEW).toString().substring("encrypts with ".length()).split(",", 2)[0] + "]");
     }
 
     @Test
@@ -49,7 +49,7 @@ final class KeyringFilesTest {
         refuses("at least 16 characters");
         write("old.key", OLD);
         write("twin.key", OLD);
-        refuses("same key id");
+        refuses("same key ID");
         Files.delete(directory.resolve("twin.key"));
         write("primary", "new");
         refuses("primary must name one of [old]");

@@ -40,14 +40,14 @@ final class FatalErrorHandlerTest {
             "caught and logged"})
     void endsTheProcessWithOneLineWhenTheHeapIsExhausted(String kind) throws Exception {
         Process process = start(kind);
-        assertThat(errors(process)).hasSize(1).first().asString().startsWith("Java has no memory left");
+        assertThat(errors(process)).hasSize(1).first().asString().startsWith("the JVM is out of memory");
         assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
     }
 
     @Test
     void endsTheProcessWhenAStackIsExhausted() throws Exception {
         Process process = start("stack");
-        assertThat(errors(process)).hasSize(1).first().asString().startsWith("Java has no stack left");
+        assertThat(errors(process)).hasSize(1).first().asString().startsWith("stack overflow in a JVM thread");
         assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
     }
 

@@ -61,7 +61,7 @@ class FormationTest {
     void aNodeIsNotNamedTwice() {
         Member again = new Member(FIVE.getFirst().node(), new DiskId(9, 9));
         assertThatThrownBy(() -> new Formation(List.of(FIVE.getFirst(), again), 3, SlotSpace.DEFAULT))
-                .hasMessageContaining("twice");
+                .hasMessageContaining("distinct");
     }
 
     @Test
