@@ -115,12 +115,16 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         agreed.forget(node);
     }
 
-    /** Ignores senders that are not nodes of this cluster. */
+    /**
+     * Ignores senders that are not nodes of this cluster. A new node rejects every timestamp until it has agreed on a
+     * time, so the warning is logged only if the timestamp is also far ahead of this node's wall clock.
+     */
     @Override
     public void refused(Id node, long hlc) {
         outrun.remove(node);
         Optional<Peer> peer = book.peer(node);
-        if (peer.isPresent() && refused.put(node, hlc) == null) {
+        if (peer.isPresent() && refused.put(node, hlc) == null
+                && HybridClock.time(hlc).isAfter(clock.get().wall().plus(HybridClock.MAX_LEAD))) {
             LOG.warn("clock-skew of a peer: rejected a timestamp that is too far ahead name={} peer={}"
                     + " reading={}; synchronise the clock of that node", peer.get().name(), peer.get().contact(),
                     HybridClock.time(hlc));

@@ -10,10 +10,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import io.kadmos.LogLines;
+import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.membership.MembershipFixture;
 import io.kadmos.dht.membership.peer.AddressBook;
 import io.kadmos.dht.membership.peer.Moment;
+import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TrustedTime;
 
 class ClusterTimeTest {
@@ -21,7 +28,19 @@ class ClusterTimeTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
     private Moment now = new Moment(Duration.ZERO, NOW);
-    private final ClusterTime time = new ClusterTime(new AddressBook(), () -> now);
+    private final AddressBook book = new AddressBook();
+    private final ClusterTime time = new ClusterTime(book, () -> now);
+
+    @ParameterizedTest
+    @CsvSource({"-PT2M, 0", "PT23H, 0", "PT25H, 1"})
+    void aRejectedTimestampIsLoggedOnlyIfItIsFarAheadOfTheWallClock(Duration ahead, int warnings) {
+        Contact peer = new Contact(Key.of("other").id(), MembershipFixture.endpoint(1));
+        book.answered(peer, new Introduction("other", new DiskId(1, 1), 1, peer.endpoint(), null, NodeState.ACTIVE, 0,
+                "test", 0, false), now);
+
+        assertThat(LogLines.warnings(ClusterTime.class.getName(),
+                () -> time.refused(peer.id(), HybridClock.at(NOW.plus(ahead))))).hasSize(warnings);
+    }
 
     /** The others may be set right a moment later, and what this node promises by their time binds it. */
     @Test
