@@ -30,7 +30,7 @@ final class FatalErrorHandlerTest {
      * native library that may not be there.
      */
     private static final Set<String> MAY_CATCH_ERRORS = Set.of("VertxEventLoop.java", "DiskWriter.java",
-            "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "RocksStore.java");
+            "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "RocksLibrary.java");
 
     @TempDir
     private Path directory;
