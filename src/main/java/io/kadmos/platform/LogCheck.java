@@ -59,7 +59,7 @@ final class LogCheck {
         }
         if (recoverable < acknowledged) {
             return Optional.of("its write-ahead log is corrupt or truncated: only " + recoverable + " of "
-                    + acknowledged + " durable writes can be recovered");
+                    + acknowledged + " durable storage records can be recovered");
         }
         if (log.unreadableBytes() > 0) {
             LOG.info("dropping an incomplete write of {} bytes at the end of the write-ahead log",
