@@ -36,11 +36,12 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.storage.StorageException;
 
 /**
- * A RocksDB database and the native objects that belong to it, which takes some 48 MiB of native memory beside its
- * cache. Callable from several threads, but no longer after {@link #close}. Blocks.
+ * A RocksDB database and its native objects, which take about 48 MiB of native memory in addition to the cache.
+ * Callable from several threads, but not after {@link #close}. Blocks.
  *
- * <p>A crash can leave an incomplete record at the end of the log. That record was never acknowledged and is dropped.
- * {@link LogCheck} refuses any other corruption of the log. A corrupt table is never taken for absence.
+ * <p>
+ * A crash can leave an incomplete record at the end of the log. That record was never acknowledged and is dropped.
+ * {@link LogCheck} rejects any other corruption of the log. A corrupt table is never mistaken for absent keys.
  */
 final class RocksStore implements AutoCloseable {
 

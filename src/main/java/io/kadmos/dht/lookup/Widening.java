@@ -31,9 +31,9 @@ final class Widening {
     private final Shortlist shortlist;
     private final int k;
     private final int alpha;
-    /** The bit of the first subtree that was asked for; negative before there was any. */
+    /** The bit of the first subtree queried; negative before widening starts. */
     private int firstBit = -1;
-    /** The bit of the latest subtree that was asked for; never greater than the first, and farther from the target. */
+    /** The bit of the latest subtree queried; never greater than the first, and farther from the target. */
     private int lastBit;
     private final Queue<Candidate> toAsk = new ArrayDeque<>();
     /** Searched and counted, never iterated, so its order does not matter. */
@@ -47,8 +47,8 @@ final class Widening {
     }
 
     /**
-     * Whether to ask this contact before widening: either no unnamed node can be nearer to the target than the contact,
-     * or widening has begun for the present horizon.
+     * Whether to query this contact before widening: either no missing node can be nearer to the target than the
+     * contact, or widening has started for the current horizon.
      */
     boolean comesAfter(Candidate candidate) {
         return hasBegun() || isWithinReach(candidate);
@@ -66,7 +66,7 @@ final class Widening {
                 .map(candidate -> new LookupStep.Ask(candidate.contact(), candidate.hop() + 1, point()));
     }
 
-    /** The contact that {@link #next} returned is being asked. */
+    /** Records that the contact returned by {@link #next} is being queried. */
     void asked() {
         awaited.add(toAsk.remove().contact().id());
     }
@@ -89,7 +89,7 @@ final class Widening {
         return awaited.size() > alpha / 2;
     }
 
-    /** Whether a subtree is left to ask for, and fewer than k contacts are certain to be the closest. */
+    /** Whether a subtree remains to be queried, and fewer than k contacts are certain to be the closest. */
     private boolean isNeeded() {
         boolean isAllWithinReach = shortlist.all().size() < Response.MAX_CONTACTS || (hasBegun() && lastBit == 0);
         return !isAllWithinReach

@@ -87,7 +87,7 @@ public final class Rpc implements Caller, HandlerRegistry {
         channel.start(this::received);
     }
 
-    /** Ends every open call as timed out. From here on this node neither sends nor receives. */
+    /** Completes every pending call as timed out. This node neither sends nor receives afterwards. */
     public void close() {
         client.close();
         channel.close();

@@ -143,7 +143,7 @@ final class RpcClient {
         return peers.patience(peer);
     }
 
-    /** Ends every open call as timed out. Later calls time out at once. */
+    /** Completes every pending call as timed out. Later calls time out immediately. */
     void close() {
         closed = true;
         alarm.cancel();
