@@ -83,12 +83,12 @@ final class Client implements AutoCloseable {
             connect();
         }
         out.write(request);
-        Answer answer = read();
-        if (answer.head().contains("connection: close")) {
+        Answer reply = read();
+        if (reply.head().contains("connection: close")) {
             close();
         }
-        wasRefused = answer.status() == UNAVAILABLE;
-        return answer;
+        wasRefused = reply.status() == UNAVAILABLE;
+        return reply;
     }
 
     /** Whether the last answer was a 503. */

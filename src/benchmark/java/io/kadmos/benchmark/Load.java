@@ -69,7 +69,7 @@ final class Load {
         private final AtomicLong latestNanos = new AtomicLong(System.nanoTime());
         private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
 
-        void answered() {
+        void responded() {
             long nowNanos = System.nanoTime();
             longestNanos.accumulate(nowNanos - latestNanos.getAndAccumulate(nowNanos, Math::max));
         }
@@ -109,11 +109,11 @@ final class Load {
         Tally tally = new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(),
                 new LongAdder(),
                 Stream.generate(Gaps::new).limit(Math.min(ports.size(), options.connections())).toList());
-        List<Long> answered = sideBySide(options.connections(),
+        List<Long> responded = sideBySide(options.connections(),
                 client -> () -> run(sessions.get(client), client, startNanos, span, tally));
         return new Outcome(tally.latencies(), tally.refusals(), tally.wrong().sum(), tally.cutOff().sum(),
                 Collections.max(tally.gaps().stream().map(Gaps::longest).toList()),
-                Duration.ofNanos(System.nanoTime() - startNanos), Collections.min(answered));
+                Duration.ofNanos(System.nanoTime() - startNanos), Collections.min(responded));
     }
 
     private static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
@@ -131,21 +131,21 @@ final class Load {
     /** Returns how many right answers the client had. */
     private long run(Session session, int client, long startNanos, Duration span, Tally tally) throws IOException {
         SplittableRandom random = new SplittableRandom(startNanos + client); // other keys in each round
-        long answered = 0;
+        long responded = 0;
         long endNanos = startNanos + span.toNanos();
         try (session) {
             long dueNanos = due(startNanos, client, 0);
             for (long request = 1; dueNanos < endNanos; request++) {
                 if (isAnswered(session, random, dueNanos, tally)) {
-                    tally.gaps().get(client % ports.size()).answered();
-                    answered++;
+                    tally.gaps().get(client % ports.size()).responded();
+                    responded++;
                 } else {
                     LockSupport.parkNanos(Math.min(retryAfter.toNanos(), endNanos - System.nanoTime()));
                 }
                 dueNanos = due(startNanos, client, request);
             }
         }
-        return answered;
+        return responded;
     }
 
     private static boolean isAnswered(Session session, SplittableRandom random, long dueNanos, Tally tally)

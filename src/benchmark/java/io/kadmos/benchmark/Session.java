@@ -99,34 +99,34 @@ final class Session implements AutoCloseable {
 
     private boolean isBatchRight(int[] keys, IntFunction<String> line) throws IOException {
         String lines = Arrays.stream(keys).mapToObj(line).collect(Collectors.joining());
-        Client.Answer answer = connection.ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
-        boolean isRight = count(answer, SUCCESS) == keys.length;
+        Client.Answer reply = connection.ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
+        boolean isRight = count(reply, SUCCESS) == keys.length;
         if (!isRight && !hasTold) {
             hasTold = true;
-            System.out.println("a batch has failed: " + text(answer.body()).lines()
+            System.out.println("a batch has failed: " + text(reply.body()).lines()
                     .filter(each -> !each.contains(SUCCESS)).findFirst().orElse("lines are missing"));
         }
         return isRight;
     }
 
     private boolean isSumRight() throws IOException {
-        Client.Answer answer = connection.ask("POST", "/kv/counter?add=1", NO_BODY);
+        Client.Answer reply = connection.ask("POST", "/kv/counter?add=1", NO_BODY);
         long before = sum;
-        if (answer.status() < FIRST_FAILURE && answer.body().length > 0) {
-            sum = Long.parseLong(text(answer.body()).strip());
+        if (reply.status() < FIRST_FAILURE && reply.body().length > 0) {
+            sum = Long.parseLong(text(reply.body()).strip());
         }
         return sum > before;
     }
 
     /** Tries until it is this client's turn: each refusal names the version for the next try. */
     private boolean isSwapped() throws IOException {
-        Client.Answer answer;
+        Client.Answer reply;
         do {
             String condition = entityTag.isEmpty() ? "If-None-Match: *" : "If-Match: " + entityTag;
-            answer = connection.ask("PUT", "/kv/hot", condition + "\r\n", value(0, options));
-            entityTag = answer.entityTag();
-        } while (answer.status() == PRECONDITION_FAILED);
-        return answer.status() < FIRST_FAILURE;
+            reply = connection.ask("PUT", "/kv/hot", condition + "\r\n", value(0, options));
+            entityTag = reply.entityTag();
+        } while (reply.status() == PRECONDITION_FAILED);
+        return reply.status() < FIRST_FAILURE;
     }
 
     private boolean isChurnRight(SplittableRandom random) throws IOException {
@@ -152,8 +152,8 @@ final class Session implements AutoCloseable {
                 && (count(page, "\"key\":") == KEYS_OF_A_PAGE || count(page, "\"next\":") == 0);
     }
 
-    private static int count(Client.Answer answer, String part) {
-        String text = text(answer.body());
+    private static int count(Client.Answer reply, String part) {
+        String text = text(reply.body());
         int count = 0;
         for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
             count++;
@@ -162,10 +162,10 @@ final class Session implements AutoCloseable {
     }
 
     private Done follow() throws IOException {
-        Client.Answer answer = connection.ask("PUT", ownKey, value(0, options));
+        Client.Answer reply = connection.ask("PUT", ownKey, value(0, options));
         long answeredNanos = System.nanoTime();
         stream.awaitEvent("event: put");
-        return new Done(answer.status() < FIRST_FAILURE, answeredNanos);
+        return new Done(reply.status() < FIRST_FAILURE, answeredNanos);
     }
 
     static String name(int key) {

@@ -52,8 +52,8 @@ enum Store {
         }
 
         @Override
-        boolean holds(Answer answer, byte[] value) {
-            return answer.status() == OK && Arrays.equals(answer.body(), value);
+        boolean holds(Answer reply, byte[] value) {
+            return reply.status() == OK && Arrays.equals(reply.body(), value);
         }
     },
 
@@ -87,8 +87,8 @@ enum Store {
         }
 
         @Override
-        boolean holds(Answer answer, byte[] value) {
-            return new String(answer.body(), StandardCharsets.US_ASCII).contains("\"value\":\"" + base64(value) + '"');
+        boolean holds(Answer reply, byte[] value) {
+            return new String(reply.body(), StandardCharsets.US_ASCII).contains("\"value\":\"" + base64(value) + '"');
         }
 
         private static Request ask(String method, String json) {
@@ -138,5 +138,5 @@ enum Store {
     abstract Request get(String key);
 
     /** Whether an answer has a value. */
-    abstract boolean holds(Answer answer, byte[] value);
+    abstract boolean holds(Answer reply, byte[] value);
 }

@@ -34,9 +34,9 @@ public interface RequestTracing {
      * The trace of one request.
      *
      * @param trace records the node's work, or only propagates the client's context; null for neither
-     * @param answered receives the response status, once
+     * @param responded receives the response status, once
      */
-    record Followed(@Nullable RequestTrace trace, IntConsumer answered) {
+    record Followed(@Nullable RequestTrace trace, IntConsumer responded) {
 
         private static final Followed NOT = new Followed(null, _ -> {});
     }

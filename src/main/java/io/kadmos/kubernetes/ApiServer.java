@@ -44,7 +44,7 @@ public final class ApiServer {
     }
 
     /** Determines whether a terminating pod will return. */
-    public PodTerminationKind fateOf(Pod pod) {
+    public PodTerminationKind terminationKindOf(Pod pod) {
         PodTerminationKind termination = attempt(pod);
         for (int i = 1; i < ATTEMPTS && termination instanceof PodTerminationKind.Unknown; i++) {
             LOG.debug("retrying the API server request: {}", termination.reason());
@@ -104,7 +104,7 @@ public final class ApiServer {
 
     private static PodTerminationKind parsed(Pod pod, String body) {
         try {
-            return StatefulSet.parse(body).fateOf(pod);
+            return StatefulSet.parse(body).terminationKindOf(pod);
         } catch (IllegalArgumentException e) {
             return new PodTerminationKind.Unknown("the API server sent an invalid response: " + e.getMessage());
         }

@@ -29,7 +29,7 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
     }
 
     /** Determines whether one of its pods will return. */
-    PodTerminationKind fateOf(Pod pod) {
+    PodTerminationKind terminationKindOf(Pod pod) {
         if (isBeingDeleted) {
             return new PodTerminationKind.Kept(
                     "the whole StatefulSet is being deleted, so no node is left to take over the slots");

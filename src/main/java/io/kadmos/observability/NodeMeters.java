@@ -152,12 +152,12 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     }
 
     /** Counts a batch request, and whether its client read all results. Callable from any thread. */
-    public void batchEnded(boolean isComplete, int answers) {
-        batches.of(isComplete ? BatchEnd.COMPLETE : BatchEnd.CUT_OFF).record(answers);
+    public void batchEnded(boolean isComplete, int replies) {
+        batches.of(isComplete ? BatchEnd.COMPLETE : BatchEnd.CUT_OFF).record(replies);
     }
 
     /** Counts a change sent to a subscriber. Callable from any thread. */
-    public void changeTold(KeyChange.Kind kind) {
+    public void changeSent(KeyChange.Kind kind) {
         changesTold.of(kind).increment();
     }
 

@@ -43,7 +43,7 @@ public final class RequestSpan implements RequestTrace {
     }
 
     /** Ends the span with the response status. */
-    public void answered(int status) {
+    public void responded(int status) {
         span.setAttribute(SpanAttributes.STATUS, status);
         if (status >= FIRST_SERVER_ERROR) {
             span.setStatus(StatusCode.ERROR).setAttribute(SpanAttributes.ERROR, Integer.toString(status));

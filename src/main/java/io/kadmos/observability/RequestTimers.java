@@ -47,7 +47,7 @@ public final class RequestTimers {
      *
      * @param route one of a fixed set of paths, if it is one of them
      */
-    public void answered(HttpServletRequest request, HttpServletResponse response, @Nullable String route,
+    public void responded(HttpServletRequest request, HttpServletResponse response, @Nullable String route,
             Duration elapsed) {
         Kind kind = new Kind(Convention.methodOf(request), route, response.getStatus());
         Timer timer = timers.get(kind);

@@ -48,14 +48,14 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void get(byte[] key, Consumer<Reading> answer) {
+    public void get(byte[] key, Consumer<Reading> reply) {
         byte[] value = entries.get(key);
-        answer.accept(value == null ? new Reading.Absent() : new Reading.Found(value));
+        reply.accept(value == null ? new Reading.Absent() : new Reading.Found(value));
     }
 
     @Override
-    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
-        answer.accept(Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+        reply.accept(Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
                 .map(each -> new Entry(each.getKey(), each.getValue())).iterator()));
     }
 

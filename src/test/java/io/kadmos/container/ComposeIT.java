@@ -127,13 +127,13 @@ final class ComposeIT {
      * may miss a deadline on a slow machine.
      */
     private static HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-        HttpResponse<String> answer = CLIENT.send(request, BodyHandlers.ofString());
-        for (int attempt = 1; answer.statusCode() == 503; attempt++) {
-            assertThat(attempt).as("%s: %s", request, answer.body()).isLessThan(ATTEMPTS);
-            Thread.sleep(Duration.ofSeconds(answer.headers().firstValueAsLong("Retry-After").orElse(1)));
-            answer = CLIENT.send(request, BodyHandlers.ofString());
+        HttpResponse<String> reply = CLIENT.send(request, BodyHandlers.ofString());
+        for (int attempt = 1; reply.statusCode() == 503; attempt++) {
+            assertThat(attempt).as("%s: %s", request, reply.body()).isLessThan(ATTEMPTS);
+            Thread.sleep(Duration.ofSeconds(reply.headers().firstValueAsLong("Retry-After").orElse(1)));
+            reply = CLIENT.send(request, BodyHandlers.ofString());
         }
-        return answer;
+        return reply;
     }
 
     private static HttpRequest.Builder request(int node, String key) {

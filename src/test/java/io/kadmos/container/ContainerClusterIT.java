@@ -161,10 +161,10 @@ final class ContainerClusterIT {
 
     /** A busy machine may miss the deadline of a read, so one that is not answered is tried again. */
     private static void expect(ContainerNode gateway, String key) throws IOException, InterruptedException {
-        HttpResponse<String> answer = gateway.get(key);
-        for (int i = 1; i < TRIES && answer.statusCode() == 503; i++) {
-            answer = gateway.get(key);
+        HttpResponse<String> reply = gateway.get(key);
+        for (int i = 1; i < TRIES && reply.statusCode() == 503; i++) {
+            reply = gateway.get(key);
         }
-        assertThat(answer.body()).as("through " + gateway.name()).isEqualTo("value of " + key);
+        assertThat(reply.body()).as("through " + gateway.name()).isEqualTo("value of " + key);
     }
 }

@@ -141,9 +141,9 @@ final class BackupIT {
     /** Begins an import, again if another one is faster, and ends it by and by. */
     private static void hold(byte[] unfinished) {
         try {
-            String answer = gateway.raw(unfinished, Duration.ofSeconds(3));
-            while (answer.contains("another import")) {
-                answer = gateway.raw(unfinished, Duration.ofSeconds(3));
+            String reply = gateway.raw(unfinished, Duration.ofSeconds(3));
+            while (reply.contains("another import")) {
+                reply = gateway.raw(unfinished, Duration.ofSeconds(3));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -153,9 +153,9 @@ final class BackupIT {
     /** Imports nothing until that has the expected outcome. */
     private static String awaitImport(int status) {
         for (int i = 0; i < 10_000; i++) {
-            HttpResponse<String> answer = gateway.send("POST", "/cluster/import", "");
-            if (answer.statusCode() == status) {
-                return answer.body();
+            HttpResponse<String> reply = gateway.send("POST", "/cluster/import", "");
+            if (reply.statusCode() == status) {
+                return reply.body();
             }
         }
         throw new AssertionError("an import was never answered with " + status);

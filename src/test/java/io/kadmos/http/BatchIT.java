@@ -139,8 +139,8 @@ final class BatchIT {
             assertThat(gateway.admission().inFlight()).isEqualTo(64);
             release.run();
             sendChunk(socket, "");
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            assertThat(answer.replaceAll("\r\n[0-9a-f]+\r\n", "").split("/problems/not-found", -1))
+            String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertThat(reply.replaceAll("\r\n[0-9a-f]+\r\n", "").split("/problems/not-found", -1))
                     .as("answers, wherever a chunk ends").hasSize(201);
         } finally {
             release.run();
@@ -166,10 +166,10 @@ final class BatchIT {
     @ParameterizedTest
     @ValueSource(strings = {"Idempotency-Key: a", "If-Match: \"a\"", "If-None-Match: *"})
     void refusesHeadersThatAreForOneOperation(String header) {
-        HttpResponse<String> answer = gateway.send("POST", "/kv/", "{\"get\":\"a\"}",
+        HttpResponse<String> reply = gateway.send("POST", "/kv/", "{\"get\":\"a\"}",
                 "Content-Type: application/x-ndjson", header);
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains(header.substring(0, header.indexOf(':')));
+        assertThat(reply.statusCode()).isEqualTo(400);
+        assertThat(reply.body()).contains(header.substring(0, header.indexOf(':')));
     }
 
     @Test
@@ -203,9 +203,9 @@ final class BatchIT {
                 .collect(Collectors.joining());
         try (Socket socket = connect("Connection: close\r\nContent-Length: " + lines.length())) {
             socket.getOutputStream().write(lines.getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            assertThat(answer.split("\"status\":200", -1)).hasSize(401);
-            assertThat(answer).doesNotContain("/problems/").endsWith("\r\n0\r\n\r\n");
+            String reply = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertThat(reply.split("\"status\":200", -1)).hasSize(401);
+            assertThat(reply).doesNotContain("/problems/").endsWith("\r\n0\r\n\r\n");
         }
     }
 
@@ -259,9 +259,9 @@ final class BatchIT {
     }
 
     private List<JsonNode> batch(String lines) {
-        HttpResponse<String> answer = gateway.send("POST", "/kv/", lines, TYPE);
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("Content-Type")).contains("application/x-ndjson");
-        return answer.body().lines().map(json::readTree).toList();
+        HttpResponse<String> reply = gateway.send("POST", "/kv/", lines, TYPE);
+        assertThat(reply.statusCode()).isEqualTo(200);
+        assertThat(reply.headers().firstValue("Content-Type")).contains("application/x-ndjson");
+        return reply.body().lines().map(json::readTree).toList();
     }
 }

@@ -67,7 +67,7 @@ final class ConnectionIT {
                                     + "Content-Type: application/x-ndjson\r\nContent-Encoding: gzip\r\n\r\n"
                                     + GZIP_WITH_A_NAME)
                     .map(begun -> clients.submit(dribble(CLIENTS, begun))).toList();
-            Future<Duration> answer = clients.submit(ConnectionIT::sip);
+            Future<Duration> reply = clients.submit(ConnectionIT::sip);
             for (Future<Duration> head : heads) {
                 assertThat(head.get()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(10).plus(SLACK));
             }
@@ -75,7 +75,7 @@ final class ConnectionIT {
                 assertThat(body.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
             }
             assertThat(said.get()).startsWith("HTTP/1.1 400").contains("body must arrive within 30 seconds");
-            assertThat(answer.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
+            assertThat(reply.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
         }
     }
 
@@ -83,12 +83,12 @@ final class ConnectionIT {
     @ParameterizedTest
     @ValueSource(strings = {CLIENTS, MANAGEMENT})
     void endBehindARefusal(String port) throws IOException {
-        Heard answer = new Heard("", false);
-        for (int round = 0; round < ROUNDS && answer.text().isEmpty(); round++) {
-            answer = oneMoreThanMay(port);
+        Heard reply = new Heard("", false);
+        for (int round = 0; round < ROUNDS && reply.text().isEmpty(); round++) {
+            reply = oneMoreThanMay(port);
         }
-        assertThat(answer.text()).startsWith("HTTP/1.1 503").contains("kadmos.http.share-per-address");
-        assertThat(answer.isEnd()).as("the connection ends").isTrue();
+        assertThat(reply.text()).startsWith("HTTP/1.1 503").contains("kadmos.http.share-per-address");
+        assertThat(reply.isEnd()).as("the connection ends").isTrue();
     }
 
     /** What the node says to the last one of them. If that came late, a silent one has given way to it. */

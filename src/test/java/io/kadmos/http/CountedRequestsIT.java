@@ -105,8 +105,8 @@ final class CountedRequestsIT {
         awaitCounts();
     }
 
-    private void count(String series, String answer) {
-        assertThat(answer).startsWith("HTTP/1.1 " + series.substring(series.length() - 3));
+    private void count(String series, String reply) {
+        assertThat(reply).startsWith("HTTP/1.1 " + series.substring(series.length() - 3));
         expected.merge(series, 1, Integer::sum);
     }
 

@@ -23,25 +23,25 @@ final class DeadlineWatchTest {
 
     @Test
     void givesTheAnswerThatComes() throws Exception {
-        CompletableFuture<String> answer = new CompletableFuture<>();
-        Thread.ofVirtual().start(() -> answer.complete("now"));
-        assertThat(waits.await(answer, LONG)).isEqualTo("now");
+        CompletableFuture<String> reply = new CompletableFuture<>();
+        Thread.ofVirtual().start(() -> reply.complete("now"));
+        assertThat(waits.await(reply, LONG)).isEqualTo("now");
     }
 
     @Test
     void givesTheFailureThatComes() {
-        CompletableFuture<String> answer = CompletableFuture.failedFuture(new IllegalStateException("broken"));
-        assertThatThrownBy(() -> waits.await(answer, LONG)).isInstanceOf(ExecutionException.class)
+        CompletableFuture<String> reply = CompletableFuture.failedFuture(new IllegalStateException("broken"));
+        assertThatThrownBy(() -> waits.await(reply, LONG)).isInstanceOf(ExecutionException.class)
                 .hasRootCauseMessage("broken");
     }
 
     @Test
     void endsAtTheLimitAndLeavesTheAnswerAlone() {
-        CompletableFuture<String> answer = new CompletableFuture<>();
+        CompletableFuture<String> reply = new CompletableFuture<>();
         Duration limit = Duration.ofMillis(300);
         long beganNanos = System.nanoTime();
-        assertThatThrownBy(() -> waits.await(answer, limit)).isInstanceOf(TimeoutException.class);
+        assertThatThrownBy(() -> waits.await(reply, limit)).isInstanceOf(TimeoutException.class);
         assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isGreaterThanOrEqualTo(limit);
-        assertThat(answer).isNotDone();
+        assertThat(reply).isNotDone();
     }
 }

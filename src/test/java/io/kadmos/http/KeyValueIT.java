@@ -259,10 +259,10 @@ final class KeyValueIT {
             "GET,/cluster/%ff,bad-request", "GET,/console/%ff,bad-request", "GET,/kv/a?%ff,bad-request",
             "GET,/kv/%ed%a0%80,bad-key"})
     void refusesBadRequests(String method, String path, String slug) throws Exception {
-        String answer = gateway.raw((method + " " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n"
+        String reply = gateway.raw((method + " " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n"
                 + "Connection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII),
                 Duration.ofSeconds(5));
-        assertThat(answer).startsWith("HTTP/1.1 400").contains("\"type\":\"/problems/" + slug + "\"");
+        assertThat(reply).startsWith("HTTP/1.1 400").contains("\"type\":\"/problems/" + slug + "\"");
     }
 
     @ParameterizedTest
@@ -282,9 +282,9 @@ final class KeyValueIT {
             "GET,/kv/../a,400", "GET,/kv,400"})
     void runsNothingOfAValueInABrowser(String method, String path, int status) throws Exception {
         gateway.put("/kv/policed", "<script>alert(1)</script>", "Content-Type: text/html");
-        String answer = gateway.raw((method + " " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n"
+        String reply = gateway.raw((method + " " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n"
                 + "Connection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII), Duration.ofSeconds(5));
-        assertThat(answer).startsWith("HTTP/1.1 " + status).contains("\r\nX-Content-Type-Options: nosniff\r\n",
+        assertThat(reply).startsWith("HTTP/1.1 " + status).contains("\r\nX-Content-Type-Options: nosniff\r\n",
                 "\r\nContent-Security-Policy: sandbox; default-src 'none'; frame-ancestors 'none'\r\n",
                 "\r\nCross-Origin-Resource-Policy: same-origin\r\n");
     }
@@ -299,9 +299,9 @@ final class KeyValueIT {
 
     @Test
     void keepsConnectionsForLongerThanCommonBalancers() throws Exception {
-        String answer = gateway.raw("GET /cluster HTTP/1.1\r\nHost: x\r\nConnection: keep-alive\r\n\r\n"
+        String reply = gateway.raw("GET /cluster HTTP/1.1\r\nHost: x\r\nConnection: keep-alive\r\n\r\n"
                 .getBytes(StandardCharsets.US_ASCII), Duration.ofSeconds(1));
-        assertThat(answer).contains("\r\nKeep-Alive: timeout=75\r\n");
+        assertThat(reply).contains("\r\nKeep-Alive: timeout=75\r\n");
     }
 
     @Test
@@ -319,9 +319,9 @@ final class KeyValueIT {
     @ParameterizedTest
     @ValueSource(strings = {"OPTIONS", "TRACE", "FOO"})
     void allowsNoOtherMethod(String method) throws Exception {
-        String answer = gateway.raw((method + " /kv/a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+        String reply = gateway.raw((method + " /kv/a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII), Duration.ofSeconds(5));
-        assertThat(answer).startsWith("HTTP/1.1 405").contains("\r\nAllow: GET, HEAD, PUT, POST, PATCH, DELETE\r\n",
+        assertThat(reply).startsWith("HTTP/1.1 405").contains("\r\nAllow: GET, HEAD, PUT, POST, PATCH, DELETE\r\n",
                 "/problems/method-not-allowed");
     }
 

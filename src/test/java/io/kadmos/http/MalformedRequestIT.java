@@ -63,8 +63,8 @@ final class MalformedRequestIT {
             "PUT /kv/a HTTP/1.1|Host: x|Transfer-Encoding: chunked||-3|abc|0| ~ 400",
             "PUT /kv/a HTTP/1.1|Host: x|Transfer-Encoding: chunked||fffffffff|abc|0| ~ 400"})
     void refusesWithAProblem(String request, int status) throws IOException {
-        String answer = raw(request + "||");
-        assertThat(answer).startsWith("HTTP/1.1 " + status).contains("application/problem+json", "\"status\":" + status)
+        String reply = raw(request + "||");
+        assertThat(reply).startsWith("HTTP/1.1 " + status).contains("application/problem+json", "\"status\":" + status)
                 .doesNotContain("Exception", "Tomcat", "Server:");
     }
 
@@ -99,10 +99,10 @@ final class MalformedRequestIT {
     void saysWhatToChangeAndCloses(String request, int status, String detail) throws IOException {
         for (int i = 0; i < 2; i++) { // the second one meets what the first one may have left behind
             long began = System.nanoTime();
-            String answer = gateway.raw(bytes(request + "||"), Duration.ofSeconds(20));
-            assertThat(answer).startsWith("HTTP/1.1 " + status + " \r\n").contains("\r\nConnection: close\r\n",
+            String reply = gateway.raw(bytes(request + "||"), Duration.ofSeconds(20));
+            assertThat(reply).startsWith("HTTP/1.1 " + status + " \r\n").contains("\r\nConnection: close\r\n",
                     "application/problem+json", "\"status\":" + status, detail);
-            assertThat(answer.split("HTTP/1.1 [0-9]", -1)).as("one answer in %s", answer).hasSize(2);
+            assertThat(reply.split("HTTP/1.1 [0-9]", -1)).as("one answer in %s", reply).hasSize(2);
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(15));
         }
     }
@@ -156,12 +156,12 @@ final class MalformedRequestIT {
             "GET /actuator/health HTTP/1.1|Host: x|Origin: http://evil.example ~ 403",
             "GET /actuator/prometheus HTTP/1.1|Host: x|Sec-Fetch-Site: cross-site ~ 403"})
     void servesActuatorOnTheManagementPort(String request, int status) throws IOException {
-        String answer = gateway.raw("local.management.port", bytes(request + "|Connection: close||"), SILENCE);
-        assertThat(answer).startsWith("HTTP/1.1 " + status).doesNotContain("<html", "Exception", "Tomcat");
+        String reply = gateway.raw("local.management.port", bytes(request + "|Connection: close||"), SILENCE);
+        assertThat(reply).startsWith("HTTP/1.1 " + status).doesNotContain("<html", "Exception", "Tomcat");
         if (status >= 400 && !request.startsWith("HEAD")) {
-            assertThat(answer).contains("application/problem+json", "\"status\":" + status);
+            assertThat(reply).contains("application/problem+json", "\"status\":" + status);
         }
-        assertThat(answer).contains("\r\nX-Content-Type-Options: nosniff\r\n");
+        assertThat(reply).contains("\r\nX-Content-Type-Options: nosniff\r\n");
     }
 
     /** Spring reads the header where it looks for others, and fails by a value that names no type. */
@@ -176,17 +176,17 @@ final class MalformedRequestIT {
 
     @Test
     void endsTheConnectionAfterAnAmbiguousLength() throws IOException {
-        String answer = raw("PUT /kv/smuggled HTTP/1.1|Host: x|Content-Length: 5|Transfer-Encoding: chunked||0||"
+        String reply = raw("PUT /kv/smuggled HTTP/1.1|Host: x|Content-Length: 5|Transfer-Encoding: chunked||0||"
                 + "GET /kv/other HTTP/1.1|Host: x||");
-        assertThat(answer.split("HTTP/1.1 ", -1)).as("one answer in %s", answer).hasSize(2);
-        assertThat(answer).contains("\r\nConnection: close\r\n");
+        assertThat(reply.split("HTTP/1.1 ", -1)).as("one answer in %s", reply).hasSize(2);
+        assertThat(reply).contains("\r\nConnection: close\r\n");
     }
 
     @Test
     void stopsReadingAStreamThatBecomesTooLarge() throws IOException {
         String chunk = "10000|" + "x".repeat(1 << 16) + "|";
-        String answer = raw("PUT /kv/stream HTTP/1.1|Host: x|Transfer-Encoding: chunked||" + chunk.repeat(17) + "0||");
-        assertThat(answer).startsWith("HTTP/1.1 413").contains("value-too-large");
+        String reply = raw("PUT /kv/stream HTTP/1.1|Host: x|Transfer-Encoding: chunked||" + chunk.repeat(17) + "0||");
+        assertThat(reply).startsWith("HTTP/1.1 413").contains("value-too-large");
     }
 
     @Test

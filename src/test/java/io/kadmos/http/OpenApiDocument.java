@@ -52,18 +52,18 @@ final class OpenApiDocument {
     }
 
     /** An answer that was seen must be described, and agree with its description. */
-    void check(Operation operation, Answer answer) {
-        String what = operation + " " + answer.status();
-        JsonNode response = resolve(responses(operation).path(Integer.toString(answer.status())));
-        assertThat(response.isMissingNode()).as("no schema describes " + what + ": " + answer.body()).isFalse();
+    void check(Operation operation, Answer reply) {
+        String what = operation + " " + reply.status();
+        JsonNode response = resolve(responses(operation).path(Integer.toString(reply.status())));
+        assertThat(response.isMissingNode()).as("no schema describes " + what + ": " + reply.body()).isFalse();
         seen.add(what);
         if (operation.method().equals("head")) {
-            assertThat(answer.body()).as(what).isEmpty();
+            assertThat(reply.body()).as(what).isEmpty();
         } else {
-            checkBody(response, answer, what);
+            checkBody(response, reply, what);
         }
         response.path("headers").propertyNames().stream().filter(name -> !SOMETIMES.contains(name))
-                .forEach(name -> assertThat(answer.headers().firstValue(name)).as(what + " " + name).isPresent());
+                .forEach(name -> assertThat(reply.headers().firstValue(name)).as(what + " " + name).isPresent());
     }
 
     /** Every operation with a status that is described and was not seen. */
@@ -85,16 +85,16 @@ final class OpenApiDocument {
         return document.get("paths").get(operation.path()).get(operation.method()).get("responses");
     }
 
-    private void checkBody(JsonNode response, Answer answer, String what) {
+    private void checkBody(JsonNode response, Answer reply, String what) {
         Map.Entry<String, JsonNode> content = response.path("content").properties().stream().findFirst().orElse(null);
         if (content == null) {
-            assertThat(answer.body()).as(what).isEmpty();
+            assertThat(reply.body()).as(what).isEmpty();
             return;
         }
-        String type = answer.headers().firstValue("Content-Type").orElse("");
+        String type = reply.headers().firstValue("Content-Type").orElse("");
         assertThat(type).as(what).startsWith(content.getKey().equals("*/*") ? "" : content.getKey());
         if (type.contains("json") && !type.contains("ndjson")) {
-            agrees(json.readTree(answer.body()), content.getValue().get("schema"), what);
+            agrees(json.readTree(reply.body()), content.getValue().get("schema"), what);
         }
     }
 

@@ -226,7 +226,7 @@ final class OpenApiIT {
             operations.stream().filter(each -> each.path().equals(KEY))
                     .forEach(each -> happens(Call.of(each, 503), gateway));
             for (String method : List.of("post", "patch")) {
-                assertThat(answer(Call.of(new Operation(method, KEY), 503), gateway).body())
+                assertThat(reply(Call.of(new Operation(method, KEY), 503), gateway).body())
                         .contains("\"outcome\":\"not-applied\"", "\"retryable\":true");
             }
             Runnable release = gateway.holdUpLoop();
@@ -249,23 +249,23 @@ final class OpenApiIT {
     }
 
     private void happens(Call call, RunningGateway gateway) {
-        Answer answer = answer(call, gateway);
-        assertThat(answer.status()).as(call.method() + " " + call.target() + ": " + answer.body())
+        Answer reply = reply(call, gateway);
+        assertThat(reply.status()).as(call.method() + " " + call.target() + ": " + reply.body())
                 .isEqualTo(call.status());
-        document.check(new Operation(call.method(), call.path()), answer);
+        document.check(new Operation(call.method(), call.path()), reply);
     }
 
-    private static Answer answer(Call call, RunningGateway gateway) {
+    private static Answer reply(Call call, RunningGateway gateway) {
         String[] headers = call.headers().toArray(String[]::new);
         if (call.path().equals(EVENTS)) {
-            HttpResponse<Stream<String>> answer = gateway.lines(call.target(), headers);
-            try (Stream<String> lines = answer.body()) {
-                return new Answer(answer.statusCode(), answer.headers(), firstParagraph(lines));
+            HttpResponse<Stream<String>> reply = gateway.lines(call.target(), headers);
+            try (Stream<String> lines = reply.body()) {
+                return new Answer(reply.statusCode(), reply.headers(), firstParagraph(lines));
             }
         }
-        HttpResponse<String> answer = gateway.send(call.method().toUpperCase(Locale.ROOT), call.target(), call.body(),
+        HttpResponse<String> reply = gateway.send(call.method().toUpperCase(Locale.ROOT), call.target(), call.body(),
                 headers);
-        return new Answer(answer.statusCode(), answer.headers(), answer.body());
+        return new Answer(reply.statusCode(), reply.headers(), reply.body());
     }
 
     /** An event, or a problem; events never end. */

@@ -26,18 +26,18 @@ final class RateLimitIT {
 
     @Test
     void tellsAWriterThatNothingWasDoneAndWhenToComeAgain() {
-        HttpResponse<String> answer = limited(() -> gateway.put("/kv/a", "value"));
-        assertThat(answer.headers().firstValue("Retry-After")).contains("1");
-        assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
-        assertThat(answer.body()).contains("\"type\":\"/problems/rate-limited\"", "\"status\":429",
+        HttpResponse<String> reply = limited(() -> gateway.put("/kv/a", "value"));
+        assertThat(reply.headers().firstValue("Retry-After")).contains("1");
+        assertThat(reply.headers().firstValue("Content-Type")).contains("application/problem+json");
+        assertThat(reply.body()).contains("\"type\":\"/problems/rate-limited\"", "\"status\":429",
                 "\"instance\":\"/kv/a\"", "\"outcome\":\"not-applied\"", "\"retryable\":true");
     }
 
     @Test
     void tellsAReaderNothingAboutWrites() {
-        HttpResponse<String> answer = limited(() -> gateway.get("/kv/a"));
-        assertThat(answer.headers().firstValue("Retry-After")).contains("1");
-        assertThat(answer.body()).contains("\"type\":\"/problems/rate-limited\"").doesNotContain("outcome");
+        HttpResponse<String> reply = limited(() -> gateway.get("/kv/a"));
+        assertThat(reply.headers().firstValue("Retry-After")).contains("1");
+        assertThat(reply.body()).contains("\"type\":\"/problems/rate-limited\"").doesNotContain("outcome");
     }
 
     @Test
@@ -48,10 +48,10 @@ final class RateLimitIT {
     @Test
     void countsEveryOperationOfABatch() throws InterruptedException {
         Thread.sleep(1_000);
-        HttpResponse<String> answer = gateway.send("POST", "/kv/", "{\"get\":\"absent\"}\n".repeat(10),
+        HttpResponse<String> reply = gateway.send("POST", "/kv/", "{\"get\":\"absent\"}\n".repeat(10),
                 "Content-Type: application/x-ndjson");
-        assertThat(answer.body().lines()).hasSize(10).first().asString().contains("/problems/not-found");
-        assertThat(answer.body()).contains("/problems/rate-limited");
+        assertThat(reply.body().lines()).hasSize(10).first().asString().contains("/problems/not-found");
+        assertThat(reply.body()).contains("/problems/rate-limited");
     }
 
     @Test
@@ -78,11 +78,11 @@ final class RateLimitIT {
 
     /** The second request at the latest comes too early, unless the machine stands still for a second. */
     private static HttpResponse<String> limited(Supplier<HttpResponse<String>> request) {
-        HttpResponse<String> answer = request.get();
-        for (int i = 0; i < 10 && answer.statusCode() != 429; i++) {
-            answer = request.get();
+        HttpResponse<String> reply = request.get();
+        for (int i = 0; i < 10 && reply.statusCode() != 429; i++) {
+            reply = request.get();
         }
-        assertThat(answer.statusCode()).isEqualTo(429);
-        return answer;
+        assertThat(reply.statusCode()).isEqualTo(429);
+        return reply;
     }
 }

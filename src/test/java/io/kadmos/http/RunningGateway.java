@@ -151,12 +151,12 @@ public final class RunningGateway implements AutoCloseable {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(port))) {
             socket.setSoTimeout((int) silence.toMillis());
             socket.getOutputStream().write(request);
-            StringBuilder answer = new StringBuilder();
+            StringBuilder reply = new StringBuilder();
             byte[] buffer = new byte[8192];
             for (int read = read(socket, buffer); read > 0; read = read(socket, buffer)) {
-                answer.append(new String(buffer, 0, read, StandardCharsets.ISO_8859_1));
+                reply.append(new String(buffer, 0, read, StandardCharsets.ISO_8859_1));
             }
-            return answer.toString();
+            return reply.toString();
         }
     }
 

@@ -57,9 +57,9 @@ final class TlsIT {
 
     @Test
     void servesWhoShowsACertificateOfTheAuthority() throws Exception {
-        HttpResponse<String> answer = get(authority.client(authority.sign("client")));
-        assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).contains("/problems/not-found");
+        HttpResponse<String> reply = get(authority.client(authority.sign("client")));
+        assertThat(reply.statusCode()).isEqualTo(404);
+        assertThat(reply.body()).contains("/problems/not-found");
     }
 
     @Test
@@ -125,8 +125,8 @@ final class TlsIT {
         return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + gateway.port("local.server.port") + path));
     }
 
-    private static String serverName(HttpResponse<String> answer) throws Exception {
-        var certificate = (X509Certificate) answer.sslSession().orElseThrow().getPeerCertificates()[0];
+    private static String serverName(HttpResponse<String> reply) throws Exception {
+        var certificate = (X509Certificate) reply.sslSession().orElseThrow().getPeerCertificates()[0];
         return certificate.getSubjectX500Principal().getName();
     }
 }

@@ -27,7 +27,7 @@ public final class ApiServerDouble implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Path account;
     private final List<String> requests = new CopyOnWriteArrayList<>();
-    private volatile Answer answer = exchange -> send(exchange, 500, "");
+    private volatile Answer reply = exchange -> send(exchange, 500, "");
 
     /** Answers a request. */
     interface Answer {
@@ -62,15 +62,15 @@ public final class ApiServerDouble implements AutoCloseable {
 
     /** From now on the StatefulSet wants so many replicas. */
     public void replicas(int replicas) {
-        answer(200, "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": " + replicas + "}}");
+        reply(200, "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": " + replicas + "}}");
     }
 
-    void answer(int status, String body) {
-        answer = exchange -> send(exchange, status, body);
+    void reply(int status, String body) {
+        reply = exchange -> send(exchange, status, body);
     }
 
-    void answer(Answer next) {
-        answer = next;
+    void reply(Answer next) {
+        reply = next;
     }
 
     /** The address at which the server listens. */
@@ -102,7 +102,7 @@ public final class ApiServerDouble implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                 + exchange.getRequestHeaders().getFirst("Authorization"));
-        answer.to(exchange);
+        reply.to(exchange);
     }
 
     private static void send(HttpExchange exchange, int status, String body) throws IOException {

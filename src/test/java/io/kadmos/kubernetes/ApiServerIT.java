@@ -70,7 +70,7 @@ final class ApiServerIT {
 
     @Test
     void keepsWhatTheDeletedSetLeaves() {
-        server.answer(404, "{\"kind\": \"Status\", \"code\": 404}");
+        server.reply(404, "{\"kind\": \"Status\", \"code\": 404}");
         assertThat(fate()).isInstanceOf(PodTerminationKind.Kept.class);
     }
 
@@ -80,14 +80,14 @@ final class ApiServerIT {
             "500 | {} | returned 500", "200 | {} | invalid response: not a StatefulSet",
             "200 | <html> | invalid response: not JSON", "302 | {} | returned 302"})
     void doesNotKnowWhatIsNotSaid(int status, String body, String reason) {
-        server.answer(status, body);
+        server.reply(status, body);
         assertThat(fate()).isInstanceOf(PodTerminationKind.Unknown.class);
         assertThat(fate().reason()).contains(reason);
     }
 
     @Test
     void asksOnceMore() {
-        server.answer(exchange -> {
+        server.reply(exchange -> {
             server.replicas(3);
             exchange.close();
         });
@@ -96,7 +96,7 @@ final class ApiServerIT {
 
     @Test
     void doesNotWaitForLong() throws Exception {
-        server.answer(exchange -> {
+        server.reply(exchange -> {
             exchange.sendResponseHeaders(200, 1_000);
             exchange.getResponseBody().write('{');
             exchange.getResponseBody().flush();
@@ -106,7 +106,7 @@ final class ApiServerIT {
 
     @Test
     void doesNotReadWithoutEnd() throws Exception {
-        server.answer(exchange -> {
+        server.reply(exchange -> {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(new byte[4 << 20]);
             exchange.close();
@@ -141,7 +141,7 @@ final class ApiServerIT {
 
     @Test
     void waitsForASlowAnswerIfThereIsTime() {
-        server.answer(exchange -> {
+        server.reply(exchange -> {
             new CompletableFuture<Boolean>().completeOnTimeout(true, 6, TimeUnit.SECONDS).join();
             exchange.sendResponseHeaders(404, -1);
             exchange.close();
@@ -162,6 +162,6 @@ final class ApiServerIT {
     }
 
     private PodTerminationKind fateWithin(Duration timeout) {
-        return new ApiServer(server.address(), new ServiceAccount(server.account()), timeout).fateOf(POD);
+        return new ApiServer(server.address(), new ServiceAccount(server.account()), timeout).terminationKindOf(POD);
     }
 }

@@ -27,13 +27,13 @@ final class StatefulSetTest {
     @CsvSource({"3, 0, 3, GONE", "3, 0, 2, KEPT", "3, 0, 0, KEPT", "3, 5, 4, GONE", "3, 5, 5, KEPT", "3, 5, 7, KEPT",
             "3, 5, 8, GONE", "0, 0, 0, KEPT", "2147483647, 2147483647, 999999999, GONE", "1, 0, 1, GONE"})
     void goesForGoodIfItsOrdinalIsNotWanted(int replicas, int start, int ordinal, String expected) {
-        PodTerminationKind fate = new StatefulSet(replicas, start, false).fateOf(new Pod("kadmos", ordinal));
+        PodTerminationKind fate = new StatefulSet(replicas, start, false).terminationKindOf(new Pod("kadmos", ordinal));
         assertThat(fate.getClass().getSimpleName()).isEqualToIgnoringCase(expected);
     }
 
     @Test
     void handsNothingOverWhenAllPodsGo() {
-        assertThat(new StatefulSet(3, 0, true).fateOf(new Pod("kadmos", 3)))
+        assertThat(new StatefulSet(3, 0, true).terminationKindOf(new Pod("kadmos", 3)))
                 .isInstanceOf(PodTerminationKind.Kept.class);
     }
 

@@ -34,7 +34,7 @@ final class TracingTest {
         RequestSpan request = tracing(0).begin("GET", WANTED);
         String context = followed(request).context().toString();
         ask(request, OTHER, "query", CallEnd.ANSWERED);
-        request.answered(200);
+        request.responded(200);
 
         assertThat(kept.spans()).extracting(SpanData::getName).containsExactly("query", "GET /kv/{key}");
         SpanData root = kept.named("GET /kv/{key}");
@@ -52,18 +52,18 @@ final class TracingTest {
         TraceContext asked = ask(request, OTHER, "prepare", CallEnd.ANSWERED);
         ask(request, OTHER, "accept", CallEnd.TIMED_OUT);
         ask(request, SELF, "query", CallEnd.REFUSED);
-        request.answered(503);
+        request.responded(503);
 
         SpanData root = kept.named("PUT /kv/{key}");
         assertThat(root.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
         assertThat(kept.spans()).filteredOn(each -> !each.equals(root)).extracting(SpanData::getParentSpanId)
                 .containsOnly(root.getSpanId());
-        SpanData answered = kept.named("prepare");
-        assertThat(asked.toString()).startsWith("00-" + root.getTraceId() + "-" + answered.getSpanId());
+        SpanData responded = kept.named("prepare");
+        assertThat(asked.toString()).startsWith("00-" + root.getTraceId() + "-" + responded.getSpanId());
         assertThat(asked.isSampled()).isTrue();
-        assertThat(answered.getKind()).isEqualTo(SpanKind.CLIENT);
-        assertThat(answered.getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);
-        assertThat(answered.getAttributes().get(SpanAttributes.SERVER_ADDRESS)).isEqualTo("127.0.0.2");
+        assertThat(responded.getKind()).isEqualTo(SpanKind.CLIENT);
+        assertThat(responded.getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);
+        assertThat(responded.getAttributes().get(SpanAttributes.SERVER_ADDRESS)).isEqualTo("127.0.0.2");
         assertThat(kept.named("accept").getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
         assertThat(kept.named("accept").getAttributes().get(SpanAttributes.ERROR)).isEqualTo("timed-out");
         assertThat(kept.named("query").getKind()).isEqualTo(SpanKind.INTERNAL);
@@ -74,7 +74,7 @@ final class TracingTest {
         Tracing tracing = tracing(1);
         RequestSpan request = tracing.begin("GET", UNWANTED);
         assertThat(request.trace()).isEqualTo(new RequestTrace.Passing(UNWANTED));
-        request.answered(200);
+        request.responded(200);
         tracing.accept(new NodeEvent.TracedRequestServed(UNWANTED, OTHER, "query", "current", Duration.ofMillis(2)));
 
         assertThat(kept.spans()).isEmpty();
@@ -84,7 +84,7 @@ final class TracingTest {
     void followsNothingThatChanceDoesNotPick() {
         RequestSpan request = tracing(0).begin("GET", null);
         assertThat(request.trace()).isNull();
-        request.answered(200);
+        request.responded(200);
 
         assertThat(kept.spans()).isEmpty();
     }
@@ -104,7 +104,7 @@ final class TracingTest {
 
     @Test
     void namesNoSpanAfterAWordThatAClientInvents() {
-        tracing(1).begin("BREW", null).answered(405);
+        tracing(1).begin("BREW", null).responded(405);
 
         assertThat(kept.spans()).singleElement().extracting(SpanData::getName).isEqualTo("_OTHER /kv/{key}");
     }

@@ -33,18 +33,18 @@ record DiskProbe(Disk disk, EventLoop loop) {
     }
 
     String get(String key) {
-        return text(this.<Reading>ask(answer -> disk.get(bytes(key), answer)));
+        return text(this.<Reading>ask(reply -> disk.get(bytes(key), reply)));
     }
 
     String scan(String from, String to, int limit) {
-        return text(this.<Scanned>ask(answer -> disk.scan(bytes(from), bytes(to), Bounds.of(limit), answer)));
+        return text(this.<Scanned>ask(reply -> disk.scan(bytes(from), bytes(to), Bounds.of(limit), reply)));
     }
 
     /** Runs a call on the loop and waits for its answer. */
     <T extends @Nullable Object> T ask(Consumer<Consumer<T>> question) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        loop.execute(() -> question.accept(answer::complete));
-        return answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        CompletableFuture<T> reply = new CompletableFuture<>();
+        loop.execute(() -> question.accept(reply::complete));
+        return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     static String text(Reading reading) {

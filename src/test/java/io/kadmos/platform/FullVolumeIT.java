@@ -120,7 +120,7 @@ final class FullVolumeIT {
     }
 
     private static boolean isFull(DiskProbe probe) {
-        return probe.<Boolean>ask(answer -> answer.accept(probe.disk().isFull()));
+        return probe.<Boolean>ask(reply -> reply.accept(probe.disk().isFull()));
     }
 
     private RocksDisk open() {

@@ -78,33 +78,33 @@ final class RocksDiskIT {
 
     @Test
     void seesABatchBeforeItIsDurable() {
-        String seen = opened(disk -> disk.ask(answer -> {
+        String seen = opened(disk -> disk.ask(reply -> {
             disk.disk().write(List.of(put("a", "1"), put("b", "2")), () -> {});
             disk.disk().write(List.of(delete("b")), () -> {});
             disk.disk().get(bytes("a"), a -> disk.disk().get(bytes("b"),
-                    b -> answer.accept(DiskProbe.text(a) + "," + DiskProbe.text(b))));
+                    b -> reply.accept(DiskProbe.text(a) + "," + DiskProbe.text(b))));
         }));
         assertThat(seen).isEqualTo("1,absent");
     }
 
     @Test
     void scansWhatWasHandedOverBefore() {
-        assertThat(opened(disk -> disk.ask(answer -> {
+        assertThat(opened(disk -> disk.ask(reply -> {
             disk.disk().write(List.of(put("a", "1"), put("b", "2")), () -> {});
-            disk.disk().scan(bytes("a"), bytes("z"), Bounds.of(10), scanned -> answer.accept(DiskProbe.text(scanned)));
+            disk.disk().scan(bytes("a"), bytes("z"), Bounds.of(10), scanned -> reply.accept(DiskProbe.text(scanned)));
         }))).isEqualTo("a=1 b=2");
     }
 
     @Test
     void tellsBatchesDurableInTheirOrder() {
         List<Integer> told = new ArrayList<>();
-        opened(disk -> disk.ask(answer -> {
+        opened(disk -> disk.ask(reply -> {
             for (int i = 0; i < 2000; i++) {
                 int number = i;
                 disk.disk().write(List.of(put("k" + i % 10, "" + i)), () -> {
                     told.add(number);
                     if (number == 1999) {
-                        answer.accept("");
+                        reply.accept("");
                     }
                 });
             }
@@ -115,11 +115,11 @@ final class RocksDiskIT {
 
     @Test
     void tellsTheOthersWhenOneListenerThrows() {
-        assertThat(opened(disk -> disk.ask(answer -> {
+        assertThat(opened(disk -> disk.ask(reply -> {
             disk.disk().write(List.of(put("a", "1")), () -> {
                 throw new IllegalStateException("a bug, on purpose");
             });
-            disk.disk().write(List.of(put("a", "2")), () -> answer.accept("told"));
+            disk.disk().write(List.of(put("a", "2")), () -> reply.accept("told"));
         }))).isEqualTo("told");
     }
 
@@ -227,12 +227,12 @@ final class RocksDiskIT {
         RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(true, 0, QUEUE_BYTES, CACHE_BYTES), loop,
                 reason -> {});
         DiskProbe probe = new DiskProbe(disk, loop);
-        probe.<Boolean>ask(answer -> {
+        probe.<Boolean>ask(reply -> {
             disk.isFull();
-            answer.accept(true);
+            reply.accept(true);
         });
         disk.close();
-        assertThat(probe.<Boolean>ask(answer -> answer.accept(disk.isFull()))).isTrue();
+        assertThat(probe.<Boolean>ask(reply -> reply.accept(disk.isFull()))).isTrue();
         assertThat(opened(below -> "full: " + below.disk().isFull())).isEqualTo("full: false");
     }
 

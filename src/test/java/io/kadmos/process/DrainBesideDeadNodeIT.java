@@ -50,10 +50,10 @@ final class DrainBesideDeadNodeIT {
         JsonNode listed = gateway.cluster("/nodes").get("nodes").valueStream()
                 .filter(node -> node.get("name").asString().equals(dead.name())).findFirst().orElseThrow();
         String clusterId = gateway.cluster("").at("/cluster/id").asString();
-        HttpResponse<String> answer = gateway
+        HttpResponse<String> reply = gateway
                 .post("/cluster/nodes/" + listed.get("id").asString() + "/give-up?confirm=" + clusterId, "");
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).contains(listed.get("disk").asString(), "\"preview\":false");
+        assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
+        assertThat(reply.body()).contains(listed.get("disk").asString(), "\"preview\":false");
         assertThat(gateway.output()).contains("an operator force-removed a disk");
     }
 }

@@ -112,9 +112,9 @@ final class FullDiskIT {
 
     private void readBack(ProcessNode node) throws Exception {
         for (String key : acknowledged) {
-            HttpResponse<byte[]> answer = node.send(node.request("/kv/" + key), BodyHandlers.ofByteArray());
-            assertThat(answer.statusCode()).as(key).isEqualTo(200);
-            assertThat(Arrays.mismatch(answer.body(), valueOf(key))).as("the first wrong byte of %s", key).isNegative();
+            HttpResponse<byte[]> reply = node.send(node.request("/kv/" + key), BodyHandlers.ofByteArray());
+            assertThat(reply.statusCode()).as(key).isEqualTo(200);
+            assertThat(Arrays.mismatch(reply.body(), valueOf(key))).as("the first wrong byte of %s", key).isNegative();
         }
     }
 

@@ -78,12 +78,12 @@ final class KeepAliveClient implements Runnable {
             String request = (writes ? "PUT" : "GET") + " /kv/" + key + " HTTP/1.1\r\nHost: " + peer + "\r\n"
                     + (writes ? "Content-Length: 3\r\n\r\none" : "\r\n");
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-            Answer answer = Answer.read(in);
-            if (answer.status() >= 500) {
-                failures.add(peer + " " + answer);
+            Answer reply = Answer.read(in);
+            if (reply.status() >= 500) {
+                failures.add(peer + " " + reply);
             }
             answers.incrementAndGet();
-            open = !answer.closes();
+            open = !reply.closes();
             Thread.sleep(PAUSE_MILLIS);
         }
     }

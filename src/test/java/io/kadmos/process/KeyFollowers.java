@@ -98,17 +98,17 @@ final class KeyFollowers implements AutoCloseable {
             if (!lastId.isEmpty()) {
                 request.header("Last-Event-ID", lastId);
             }
-            HttpResponse<InputStream> answer = http.send(request.build(), BodyHandlers.ofInputStream());
+            HttpResponse<InputStream> reply = http.send(request.build(), BodyHandlers.ofInputStream());
             try (BufferedReader lines = new BufferedReader(
-                    new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
-                if (answer.statusCode() == 410) {
+                    new InputStreamReader(reply.body(), StandardCharsets.UTF_8))) {
+                if (reply.statusCode() == 410) {
                     mistakes.add("a token was too old: " + lastId);
                 }
-                if (answer.statusCode() == 200) {
+                if (reply.statusCode() == 200) {
                     read(lines);
                 }
             }
-            breaks.merge(Integer.toString(answer.statusCode()), 1, Integer::sum);
+            breaks.merge(Integer.toString(reply.statusCode()), 1, Integer::sum);
             Thread.sleep(PAUSE);
         }
 

@@ -50,7 +50,7 @@ final class KeyValueClient implements AutoCloseable {
         long now = System.nanoTime();
         long endedAt = outcome instanceof Outcome.Unknown ? Attempt.NEVER : now;
         history.add(key, new Attempt(number, calledAt, endedAt, action, outcome));
-        pauses.requestEnded(calledAt, now, isAnswer(outcome));
+        pauses.requestEnded(calledAt, now, identifiesItself(outcome));
         return outcome;
     }
 
@@ -66,7 +66,7 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /** Whether the client knows now what it wanted to know. */
-    static boolean isAnswer(Outcome outcome) {
+    static boolean identifiesItself(Outcome outcome) {
         return !(outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NeverHappened);
     }
 

@@ -100,14 +100,14 @@ final class Listers implements AutoCloseable {
     private JsonNode page(String after, RandomGenerator random) throws InterruptedException {
         while (true) {
             try {
-                HttpResponse<String> answer = http.send(drawGateway(random)
+                HttpResponse<String> reply = http.send(drawGateway(random)
                         .request("/kv/?limit=" + PAGE + "&after=" + after).build(), BodyHandlers.ofString());
                 Thread.sleep(THOUGHT);
-                if (answer.statusCode() == 200) {
+                if (reply.statusCode() == 200) {
                     pages.incrementAndGet();
-                    return JSON.readTree(answer.body());
+                    return JSON.readTree(reply.body());
                 }
-                unanswered.merge(JSON.readTree(answer.body()).path("detail").asString(""), 1, Integer::sum);
+                unanswered.merge(JSON.readTree(reply.body()).path("detail").asString(""), 1, Integer::sum);
             } catch (IOException e) {
                 unanswered.merge(e.getClass().getSimpleName(), 1, Integer::sum);
             }

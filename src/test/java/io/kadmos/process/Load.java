@@ -158,7 +158,7 @@ final class Load implements AutoCloseable {
     private Outcome untilAnswered(String key, Action action, RandomGenerator random) throws InterruptedException {
         long calledAt = System.nanoTime();
         Outcome outcome = client.attempt(drawGateway(random), key, action);
-        while (!KeyValueClient.isAnswer(outcome)) {
+        while (!KeyValueClient.identifiesItself(outcome)) {
             if (System.nanoTime() - calledAt > PATIENCE.toNanos()) {
                 throw new AssertionError(action + " of " + key + " has no answer after " + PATIENCE);
             }

@@ -153,13 +153,13 @@ final class PrometheusIT {
         prometheus.await("sum(rate(kadmos_kv_operations_seconds_count[10s])) > 0");
         List<String> empty = new ArrayList<>();
         for (JsonNode panel : new JsonMapper().readTree(Files.readString(DASHBOARD)).get("panels")) {
-            boolean answered = false;
+            boolean responded = false;
             for (JsonNode target : panel.path("targets")) {
                 String expression = target.get("expr").asString().replace("$__rate_interval", "10s")
                         .replace("$job", "kadmos");
-                answered |= !prometheus.query(expression).isEmpty();
+                responded |= !prometheus.query(expression).isEmpty();
             }
-            if (!answered && panel.has("targets")) {
+            if (!responded && panel.has("targets")) {
                 empty.add(panel.get("title").asString());
             }
         }

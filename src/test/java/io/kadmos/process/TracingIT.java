@@ -156,10 +156,10 @@ final class TracingIT {
         assertThat(question.says("rpc.response.status_code")).isEqualTo("answered");
     }
 
-    private static void isAnAnswer(Received answer, Received question) {
-        assertThat(answer.node()).isIn("bob", "carol");
+    private static void isAnAnswer(Received reply, Received question) {
+        assertThat(reply.node()).isIn("bob", "carol");
         assertThat(question.kind()).isEqualTo(SpanKind.SPAN_KIND_CLIENT);
-        assertThat(answer.name()).isEqualTo(question.name());
-        assertThat(answer.says("rpc.response.status_code")).isIn("promised", "accepted");
+        assertThat(reply.name()).isEqualTo(question.name());
+        assertThat(reply.says("rpc.response.status_code")).isIn("promised", "accepted");
     }
 }

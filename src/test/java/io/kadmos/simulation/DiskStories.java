@@ -65,8 +65,8 @@ final class DiskStories {
             Conditions absent = new Conditions(null, new Conditions.Tags.Any());
             ScriptedScenario.Writing one = story.beginPut(0, "one", absent, Duration.ofSeconds(5));
             ScriptedScenario.Writing other = story.beginPut(2, "other", absent, Duration.ofSeconds(5));
-            story.answer(one.outcome());
-            story.answer(other.outcome());
+            story.reply(one.outcome());
+            story.reply(other.outcome());
             if (one.isAcknowledged().and(other.isAcknowledged()).isTrueIn(story)) {
                 story.contradict("two clients have created one key");
             }

@@ -52,9 +52,9 @@ class FollowingTest {
         follow(0, new Followed.One(Key.of("lock")), Following.NOW);
         cluster.put(1, "lock2", "x");
         cluster.put(1, "lock", "x");
-        long answered = cluster.world().scheduler().nowNanos();
+        long responded = cluster.world().scheduler().nowNanos();
         cluster.until(() -> !follower.told().isEmpty());
-        assertThat(cluster.world().scheduler().nowNanos() - answered).isLessThan(Duration.ofMillis(20).toNanos());
+        assertThat(cluster.world().scheduler().nowNanos() - responded).isLessThan(Duration.ofMillis(20).toNanos());
         assertThat(follower.told()).containsExactly("put lock");
     }
 

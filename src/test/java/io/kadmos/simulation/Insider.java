@@ -35,7 +35,7 @@ final class Insider {
         channel = new Channel(ChannelSettings.DEFAULT,
                 new Credentials(Cluster.NAME, Id.ofNode(Cluster.NAME, "insider"), Keyring.insecure(Cluster.NAME)), loop,
                 world.network().open(ADDRESS, NO_MACHINE, loop), world.fork(), event -> {});
-        channel.start((from, message, addressing) -> answered(message));
+        channel.start((from, message, addressing) -> responded(message));
     }
 
     /** Pings a machine, with a clock reading that need not be one. */
@@ -57,7 +57,7 @@ final class Insider {
         return pong == requests;
     }
 
-    private void answered(ByteBuffer message) {
+    private void responded(ByteBuffer message) {
         if (MessageCodec.decode(message.duplicate()) instanceof Decoded.Valid(var envelope)
                 && envelope.message() instanceof Response.Pong) {
             pong = envelope.requestId();

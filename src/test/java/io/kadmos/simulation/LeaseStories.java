@@ -118,7 +118,7 @@ final class LeaseStories {
         story.mayOnlyRead(through, "held");
         mustNotHide(story, through);
         ScriptedScenario.Writing thief = story.beginPut(through, "stolen", new Conditions(null, new Tags.Any()), SOON);
-        if (story.answer(thief.outcome()) instanceof Written) {
+        if (story.reply(thief.outcome()) instanceof Written) {
             story.contradict("node-" + through + " lets a client take a lease that another one holds");
         }
     }
@@ -129,11 +129,11 @@ final class LeaseStories {
         Key key = Key.of(story.key());
         story.mayOnlyAnswer(node.get(key, Consistency.LOCAL, Call.within(Scenario.TIMEOUT)), "held");
         KeyRanges range = new KeyRanges(List.of(KeyRange.of(story.key(), "")));
-        if (story.answer(node.list(range, 1, Call.within(Scenario.TIMEOUT))) instanceof RangePage page
+        if (story.reply(node.list(range, 1, Call.within(Scenario.TIMEOUT))) instanceof RangePage page
                 && page.entries().isEmpty()) {
             story.contradict("node-" + through + " does not list a lease that a client holds");
         }
-        if (story.answer(node.list(story.slot(), null, Call.within(Scenario.TIMEOUT))) instanceof KeyPage page
+        if (story.reply(node.list(story.slot(), null, Call.within(Scenario.TIMEOUT))) instanceof KeyPage page
                 && !page.keys().contains(key)) {
             story.contradict("node-" + through + " would not export a lease that a client holds");
         }

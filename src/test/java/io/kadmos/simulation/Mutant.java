@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 enum Mutant {
     /** A read answers with the newest record of a quorum that disagrees. */
     READ_WITHOUT_IDENTITY_ROUND(Shape.ORDINARY, "register.gateway.ReadWithoutIdentityRoundMutant",
-            "register.gateway.QuorumRead#answered"),
+            "register.gateway.QuorumRead#responded"),
     /** A replica accepts what it promised not to. */
     PROMISE_IGNORED(Shape.ORDINARY, "register.replica.PromiseIgnoredMutant", "register.replica.Acceptor#accept"),
     /** A gateway does not recognise its own write. */
@@ -62,7 +62,7 @@ enum Mutant {
     WARM_UP_ROWS_KEPT(Shape.WARM_UP_KEPT, "storage.WarmUpRowsKeptMutant", "storage.Rows#replaceState"),
     /** A read takes what a quorum accepted in an older epoch for settled. */
     OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.gateway.OlderEpochReadMutant",
-            "register.gateway.QuorumRead#answered"),
+            "register.gateway.QuorumRead#responded"),
     /** A gateway does not see that a record began anew after its write was sent. */
     CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.WriteHistory#createdEpoch"),
     /** A node with a new disk answers for its old one. */
@@ -80,7 +80,8 @@ enum Mutant {
     /** A member answers for a decree before it is durable. */
     DECREE_NOT_DURABLE(Shape.DECREE_LOST, "slot.DecreeNotDurableMutant", "slot.SlotTable#replace"),
     /** A proposer of next members ignores what may be decided already. */
-    DECREES_IGNORED(Shape.TWO_WILLS, "slot.change.DecreesIgnoredMutant", "slot.change.ChangeProposal#promiseAnswered"),
+    DECREES_IGNORED(Shape.TWO_WILLS, "slot.change.DecreesIgnoredMutant",
+            "slot.change.ChangeProposal#onPrepareResponse"),
     /** Tombstones of the present epoch are forgotten, too. */
     PRESENT_FORGOTTEN(Shape.PRESENT_FORGOTTEN, "register.upkeep.PresentForgottenMutant",
             "register.upkeep.OldTombstones#isForgettable"),
@@ -150,7 +151,7 @@ enum Mutant {
             "record.ConfigurationTransition#isOfRecovery"),
     /** A member that answers twice counts as two. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.gateway.MemberCountedTwiceMutant",
-            "register.gateway.Proposal#acceptAnswered",
+            "register.gateway.Proposal#onAcceptResponse",
             "quorum.Votes#grant", "quorum.Votes#granted");
 
     private static final String CORE = "io.kadmos.dht.";

@@ -89,8 +89,8 @@ final class OverlayNetwork {
             new Call(this, to, request, timeout, done).send();
         }
 
-        Patience patience(Id peer) {
-            return roundTrips.patience(peer);
+        Patience waitLimit(Id peer) {
+            return roundTrips.waitLimit(peer);
         }
 
         void pull() {
@@ -98,12 +98,12 @@ final class OverlayNetwork {
         }
 
         @SuppressWarnings("unchecked")
-        private void handle(Request request, Contact caller, Consumer<Response> answer) {
+        private void handle(Request request, Contact caller, Consumer<Response> reply) {
             RequestHandler<?> handler = handlers.get(request.getClass());
             if (handler == null) {
                 throw new AssertionError("no answer is written for " + request);
             }
-            ((RequestHandler<Request>) handler).handle(request, caller, answer);
+            ((RequestHandler<Request>) handler).handle(request, caller, reply);
         }
     }
 
@@ -137,7 +137,7 @@ final class OverlayNetwork {
             carry(caller.owner.endpoint(), to.endpoint(), receiver -> {
                 if (to.id().equals(Id.ZERO) || to.id().equals(receiver.owner.id())) {
                     receiver.handle(request, caller.owner, response -> carry(to.endpoint(), caller.owner.endpoint(),
-                            _ -> answered(response)));
+                            _ -> responded(response)));
                 }
             });
             timeoutNanos = Math.min(Math.max(2 * timeoutNanos, roundTrip.timeoutNanos()),
@@ -160,10 +160,10 @@ final class OverlayNetwork {
             }
         }
 
-        private void answered(Response response) {
+        private void responded(Response response) {
             Duration elapsed = Duration.ofNanos(scheduler.nowNanos() - sinceNanos);
             if (!isEnded && sends == 1) {
-                caller.roundTrips.answered(to.id(), elapsed.toNanos());
+                caller.roundTrips.responded(to.id(), elapsed.toNanos());
             }
             end(response instanceof Response.Busy
                     ? new CallResult.Refused("busy")

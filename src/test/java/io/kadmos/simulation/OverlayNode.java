@@ -36,13 +36,13 @@ final class OverlayNode {
         this.loop = loop;
         this.plug = network.connect(contact, loop);
         LookupDriver.Context calls = new LookupDriver.Context(
-                (to, request, call, done) -> plug.call(to, request, call.timeout(), done), plug::patience, loop);
+                (to, request, call, done) -> plug.call(to, request, call.timeout(), done), plug::waitLimit, loop);
         MembershipContext around = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                 new NodeMetadata(new MemoryDisk(loop, Long.MAX_VALUE / 2)), random,
                 SimulatedNetwork.MAX_DATAGRAM_BYTES);
         this.membership = new Membership(self, new FormingPlan(List.of(), 3, SlotSpace.DEFAULT), settings,
                 KademliaSettings.DEFAULT, around, _ -> {});
-        membership.answerOn(plug::on);
+        membership.registerHandlers(plug::on);
     }
 
     void start() {

@@ -255,7 +255,7 @@ final class ScriptedScenario {
     /** A client writes the key and must be told within a bound that the write is applied, and when it was. */
     Version mustPut(int through, String value, Duration bound) {
         Writing writing = beginPut(through, value, Conditions.NONE, bound);
-        if (answer(writing.outcome()) instanceof Written written) {
+        if (reply(writing.outcome()) instanceof Written written) {
             checkFindings();
             return written.applied().version();
         }
@@ -295,7 +295,7 @@ final class ScriptedScenario {
     }
 
     /** Waits until a client has an answer, whatever it is. */
-    <T> T answer(CompletableFuture<T> operation) {
+    <T> T reply(CompletableFuture<T> operation) {
         return scenario.join(operation);
     }
 
@@ -311,7 +311,7 @@ final class ScriptedScenario {
 
     /** What a client reads of the key: the value, or "nothing", or why it has no answer. */
     String read(int through) {
-        return text(answer(beginGet(through)));
+        return text(reply(beginGet(through)));
     }
 
     /** A client reads the key and finds this. */
@@ -362,7 +362,7 @@ final class ScriptedScenario {
 
     /** A read that is under way finds this, or has no answer: any other answer is wrong. */
     void mayOnlyAnswer(CompletableFuture<ReadOutcome> reading, String expected) {
-        ReadOutcome outcome = answer(reading);
+        ReadOutcome outcome = reply(reading);
         if (outcome instanceof Read && !text(outcome).equals(expected)) {
             contradict("reads " + text(outcome) + " where " + expected + " was acknowledged");
         }

@@ -303,7 +303,7 @@ final class SimulatedDisk {
         }
 
         @Override
-        public void get(byte[] key, Consumer<Reading> answer) {
+        public void get(byte[] key, Consumer<Reading> reply) {
             reads++;
             RowName name = new RowName(key);
             byte[] value = visible.get(name);
@@ -311,11 +311,11 @@ final class SimulatedDisk {
             if (name.isRecord() && happens(health.readErrorRate()) && ledger.mayDamage(name, machine)) {
                 reading = new Reading.Unreadable("simulated read error");
             }
-            answerSoon(reading, answer);
+            answerSoon(reading, reply);
         }
 
         @Override
-        public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+        public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
             rangesRead++;
             Scanned found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
                     .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
@@ -326,7 +326,7 @@ final class SimulatedDisk {
             mostOpenScans = Math.max(mostOpenScans, openScans);
             answerSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, scanned -> {
                 openScans--;
-                answer.accept(scanned);
+                reply.accept(scanned);
             });
         }
 
@@ -346,11 +346,11 @@ final class SimulatedDisk {
         }
 
         /** Half of the reads are answered from a cache, before the call returns. */
-        private <T> void answerSoon(T found, Consumer<T> answer) {
+        private <T> void answerSoon(T found, Consumer<T> reply) {
             if (random.nextBoolean()) {
-                answer.accept(found);
+                reply.accept(found);
             } else {
-                after(random.nextLong(LONGEST_READ_NANOS), () -> loop.execute(() -> answer.accept(found)));
+                after(random.nextLong(LONGEST_READ_NANOS), () -> loop.execute(() -> reply.accept(found)));
             }
         }
 

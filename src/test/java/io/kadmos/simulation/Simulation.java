@@ -150,15 +150,15 @@ final class Simulation {
     private void readUntilItWorks(Machine machine, Key key, long began) {
         workload.gateway().read(machine, key, READ_TIMEOUT, outcome -> {
             boolean late = world.scheduler().nowNanos() - began > LIVENESS_BOUND.toNanos();
-            if (late && !isAnswer(outcome)) {
+            if (late && !identifiesItself(outcome)) {
                 world.findings().add(key, "not readable through node-" + machine.index() + " after healing");
-            } else if (!isAnswer(outcome)) {
+            } else if (!identifiesItself(outcome)) {
                 world.scheduler().after(STEP.toNanos() * 8, () -> readUntilItWorks(machine, key, began));
             }
         });
     }
 
-    private static boolean isAnswer(Outcome outcome) {
+    private static boolean identifiesItself(Outcome outcome) {
         return outcome instanceof Outcome.Found || outcome instanceof Outcome.Nothing;
     }
 

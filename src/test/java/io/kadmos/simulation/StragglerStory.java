@@ -68,7 +68,7 @@ final class StragglerStory {
         ScriptedScenario.Writing writing = story.beginPut(writer, "straggler", Conditions.NONE, Scenario.TIMEOUT);
         story.pass(Duration.ofMillis(4));
         story.cut((from, to) -> from == writer);
-        story.answer(writing.outcome());
+        story.reply(writing.outcome());
         story.expect(onlyHold(List.of(writer)));
         story.calm();
         story.within(Duration.ofMinutes(2), hasBegun(2));

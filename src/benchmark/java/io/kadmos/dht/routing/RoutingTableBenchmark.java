@@ -25,7 +25,7 @@ public class RoutingTableBenchmark {
     public RoutingTableBenchmark() {
         for (int i = 0; i < NODES; i++) {
             contacts[i] = new Contact(Id.ofNode("c", "node-" + i), Endpoint.of(new byte[]{10, 0, 0, 1}, 1 + i));
-            table.answered(contacts[i]);
+            table.responded(contacts[i]);
         }
     }
 
@@ -36,6 +36,6 @@ public class RoutingTableBenchmark {
 
     @Benchmark
     public Object hearOfNode() {
-        return table.answered(contacts[random.nextInt(NODES)]);
+        return table.responded(contacts[random.nextInt(NODES)]);
     }
 }

@@ -33,7 +33,7 @@ class KubernetesConfiguration {
                 + identity.nodeName()));
         ApiServer server = new ApiServer(address(settings.kubernetes(), environment), account(settings.kubernetes()),
                 API_TIMEOUT);
-        return new PodDrain(node, () -> server.fateOf(pod), settings.kubernetes().drainTimeout());
+        return new PodDrain(node, () -> server.terminationKindOf(pod), settings.kubernetes().drainTimeout());
     }
 
     private static ServiceAccount account(KadmosSettings.Kubernetes settings) {

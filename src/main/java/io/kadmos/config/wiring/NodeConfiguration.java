@@ -92,7 +92,7 @@ class NodeConfiguration {
 
             @Override
             public void sent(KeyChange.Kind kind) {
-                meters.changeTold(kind);
+                meters.changeSent(kind);
             }
 
             @Override
@@ -104,7 +104,7 @@ class NodeConfiguration {
 
     @Bean
     RequestListener requestListener(RequestTimers timers) {
-        return timers::answered;
+        return timers::responded;
     }
 
     @Bean

@@ -41,7 +41,7 @@ class TracingConfiguration {
     RequestTracing requestTracing(Tracing tracing) {
         return (method, parent) -> {
             RequestSpan span = tracing.begin(method, parent);
-            return new RequestTracing.Followed(span.trace(), span::answered);
+            return new RequestTracing.Followed(span.trace(), span::responded);
         };
     }
 

@@ -31,7 +31,7 @@ final class AddressProofs {
     }
 
     /** Whether the address has sent datagrams since startup but has not been validated. */
-    boolean isStranger(Endpoint address) {
+    boolean isUnverified(Endpoint address) {
         return strangers.containsKey(address);
     }
 

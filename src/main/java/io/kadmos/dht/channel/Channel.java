@@ -99,13 +99,13 @@ public final class Channel {
      * Sets the listener for datagrams from addresses that have not been validated since this node started. The listener
      * should send a request to the address; see {@link #prove}.
      */
-    public void onStranger(Consumer<Contact> listener) {
+    public void onUnverifiedSender(Consumer<Contact> listener) {
         strangers = listener;
     }
 
     /** Whether the address has sent datagrams but has not been validated as a peer's (protocol.md W15). */
-    public boolean isStranger(Endpoint address) {
-        return proofs.isStranger(address);
+    public boolean isUnverified(Endpoint address) {
+        return proofs.isUnverified(address);
     }
 
     /** Marks an address as validated because it responded to a request that this node sent to it. */
@@ -150,7 +150,7 @@ public final class Channel {
                     .put(message);
             return Sending.SENT;
         }
-        if (!to.isIdentified() || proofs.isStranger(to.endpoint())) {
+        if (!to.isIdentified() || proofs.isUnverified(to.endpoint())) {
             return Sending.FAILED;
         }
         long nowNanos = nowNanos();
@@ -213,7 +213,7 @@ public final class Channel {
                 while (frames.hasRemaining() && !closed) {
                     receive(sender, addressing, frames);
                 }
-                if (!closed && proofs.isStranger(from)) {
+                if (!closed && proofs.isUnverified(from)) {
                     strangers.accept(sender);
                 }
             }
@@ -224,7 +224,7 @@ public final class Channel {
         switch (Frame.read(frames)) {
             case Frame.Whole(var message) -> deliver(from, message, addressing);
             case Frame _ when addressing == Addressing.UNADDRESSED -> abandonRest(frames, DropReason.UNADDRESSED);
-            case Frame.Part _ when proofs.isStranger(from.endpoint()) -> drop(DropReason.UNPROVEN);
+            case Frame.Part _ when proofs.isUnverified(from.endpoint()) -> drop(DropReason.UNPROVEN);
             case Frame.Part part -> receivePart(from, part);
             case Frame.Ack ack -> {
                 long nowNanos = nowNanos();

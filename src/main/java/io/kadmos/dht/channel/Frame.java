@@ -67,7 +67,7 @@ sealed interface Frame {
     static Frame read(ByteBuffer in) {
         int type = in.get();
         return switch (type) {
-            case MESSAGE_TYPE -> in.remaining() < MESSAGE_OVERHEAD - 1 ? Unreadable.INSTANCE : readWhole(in);
+            case MESSAGE_TYPE -> in.remaining() < MESSAGE_OVERHEAD - 1 ? Unreadable.INSTANCE : readComplete(in);
             case PART_TYPE -> in.remaining() < PART_OVERHEAD - 1 ? Unreadable.INSTANCE : readPart(in);
             case ACK_TYPE -> in.remaining() < ACK_BYTES - 1
                     ? Unreadable.INSTANCE
@@ -82,7 +82,7 @@ sealed interface Frame {
         return (totalBytes + partBytes - 1) / partBytes;
     }
 
-    private static Frame readWhole(ByteBuffer in) {
+    private static Frame readComplete(ByteBuffer in) {
         int length = Short.toUnsignedInt(in.getShort());
         return length > in.remaining() ? Unreadable.INSTANCE : new Whole(take(in, length));
     }

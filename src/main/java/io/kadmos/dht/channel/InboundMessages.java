@@ -39,7 +39,7 @@ final class InboundMessages {
         }
         InboundMessage large = open.get(key);
         if (large == null) {
-            if (!hasRoom(from, part.totalBytes())) {
+            if (!hasCapacity(from, part.totalBytes())) {
                 return Arrival.NoRoom.INSTANCE;
             }
             large = new InboundMessage(part);
@@ -86,7 +86,7 @@ final class InboundMessages {
         bytes = 0;
     }
 
-    private boolean hasRoom(Id from, int totalBytes) {
+    private boolean hasCapacity(Id from, int totalBytes) {
         return open.size() < MAX_OPEN && bytes + totalBytes <= maxBytes
                 && open.keySet().stream().filter(key -> key.peer().equals(from)).count() < MAX_PER_PEER;
     }

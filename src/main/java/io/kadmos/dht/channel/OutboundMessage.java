@@ -135,7 +135,7 @@ final class OutboundMessage {
         for (int part = base; part < beyondSent; part++) {
             if (((acknowledged | lost) & bit(part)) == 0) {
                 long sent = number[part % WINDOW];
-                long dueNanos = sentAtNanos[part % WINDOW] + path.patienceNanos(sent, timeoutNanos);
+                long dueNanos = sentAtNanos[part % WINDOW] + path.waitLimitNanos(sent, timeoutNanos);
                 if (dueNanos <= nowNanos) {
                     lost |= bit(part);
                     path.lose(sent, timeoutNanos);

@@ -127,7 +127,7 @@ final class OutboundQueue {
      */
     private boolean takeTurn(OutboundMessage large, long nowNanos) {
         int part = large.next();
-        if (part == OutboundMessage.NONE || !(large.isAwaited() || path.hasRoom(partsUnderWay()))) {
+        if (part == OutboundMessage.NONE || !(large.isAwaited() || path.hasCapacity(partsUnderWay()))) {
             return false;
         }
         do {

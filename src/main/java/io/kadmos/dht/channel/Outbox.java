@@ -30,7 +30,7 @@ final class Outbox {
     }
 
     /** Whether a frame of this many bytes fits. */
-    boolean hasRoom(int frameBytes) {
+    boolean hasCapacity(int frameBytes) {
         return frames.remaining() >= frameBytes;
     }
 

@@ -42,7 +42,7 @@ final class Outboxes {
         Outbox outbox = open.get(to);
         if (outbox == null) {
             outbox = open(to);
-        } else if (!outbox.hasRoom(frameBytes)) {
+        } else if (!outbox.hasCapacity(frameBytes)) {
             depart(outbox);
         }
         return outbox.frames();

@@ -22,7 +22,7 @@ final class Path {
     private boolean full;
 
     /** Whether the window allows another part, given the number in flight. */
-    boolean hasRoom(int underWay) {
+    boolean hasCapacity(int underWay) {
         full = underWay >= window.parts();
         return !full;
     }
@@ -58,7 +58,7 @@ final class Path {
      * How long a transmission may stay unacknowledged before it counts as lost. Once a later transmission has arrived,
      * the peer is evidently not paused, so there is no need to wait for the timeout (RACK, RFC 8985 §3.1).
      */
-    long patienceNanos(long number, long timeoutNanos) {
+    long waitLimitNanos(long number, long timeoutNanos) {
         return number < newest && slowestNanos > 0 ? overdueNanos() : timeoutNanos;
     }
 

@@ -51,9 +51,9 @@ public sealed interface NodeEvent {
      * This node served a request from another node that belongs to a traced client request. Published in addition to
      * {@link RequestServed}.
      *
-     * @param answer the response type
+     * @param reply the response type
      */
-    record TracedRequestServed(TraceContext trace, Contact caller, String type, String answer, Duration elapsed)
+    record TracedRequestServed(TraceContext trace, Contact caller, String type, String reply, Duration elapsed)
             implements
                 NodeEvent {}
 

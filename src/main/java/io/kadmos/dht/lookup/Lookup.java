@@ -60,18 +60,18 @@ public final class Lookup {
         if (isFound) {
             return places() > 0 ? new LookupStep.Wait() : done(LookupEnd.FOUND);
         }
-        Optional<LookupStep.Ask> question = question();
-        if (question.isEmpty()) {
-            return isOver() ? done(answered() < k ? LookupEnd.EXHAUSTED : LookupEnd.CONVERGED) : new LookupStep.Wait();
+        Optional<LookupStep.Ask> nextRequest = nextRequest();
+        if (nextRequest.isEmpty()) {
+            return isOver() ? done(responded() < k ? LookupEnd.EXHAUSTED : LookupEnd.CONVERGED) : new LookupStep.Wait();
         }
         if (places() >= alpha) {
             return new LookupStep.Wait();
         }
-        return requests < REQUESTS_PER_RESULT * k ? ask(question.get()) : endWithoutAsking();
+        return requests < REQUESTS_PER_RESULT * k ? ask(nextRequest.get()) : endWithoutAsking();
     }
 
     /** Reports that a contact responded with these contacts. An unsolicited or late response is ignored. */
-    public void answered(Id id, List<Contact> named) {
+    public void responded(Id id, List<Contact> named) {
         Candidate candidate = shortlist.get(id);
         if (candidate != null && candidate.isUnderWay()) {
             candidate.become(Progress.ANSWERED);
@@ -129,28 +129,28 @@ public final class Lookup {
     }
 
     /** The next request, if any: to the closest contact not yet queried, or one that widens the lookup. */
-    private Optional<LookupStep.Ask> question() {
+    private Optional<LookupStep.Ask> nextRequest() {
         Optional<Candidate> heardOf = shortlist.closest(k, Candidate::isPromising).stream()
                 .filter(candidate -> candidate.is(Progress.HEARD_OF)).findFirst();
-        return answered() == 0 || heardOf.filter(widening::comesAfter).isPresent()
+        return responded() == 0 || heardOf.filter(widening::comesAfter).isPresent()
                 ? heardOf.map(candidate -> new LookupStep.Ask(candidate.contact(), candidate.hop(), target))
                 : widening.next();
     }
 
-    private LookupStep ask(LookupStep.Ask question) {
+    private LookupStep ask(LookupStep.Ask nextRequest) {
         requests++;
-        Candidate candidate = shortlist.get(question.contact().id());
-        if (question.point().equals(target) && candidate != null) {
+        Candidate candidate = shortlist.get(nextRequest.contact().id());
+        if (nextRequest.point().equals(target) && candidate != null) {
             candidate.ask();
         } else {
             widening.asked();
         }
-        return question;
+        return nextRequest;
     }
 
     /** Whether the lookup has no response to wait for. */
     private boolean isOver() {
-        return !widening.isAwaited() && answered() >= shortlist.count(Candidate::isUnderWay)
+        return !widening.isAwaited() && responded() >= shortlist.count(Candidate::isUnderWay)
                 && shortlist.closest(k, Candidate::isHopeful).stream()
                         .allMatch(candidate -> candidate.is(Progress.ANSWERED));
     }
@@ -167,7 +167,7 @@ public final class Lookup {
         return new LookupStep.Done(new LookupResult(closest, hops, requests, end));
     }
 
-    private int answered() {
+    private int responded() {
         return shortlist.count(candidate -> candidate.is(Progress.ANSWERED));
     }
 

@@ -53,9 +53,9 @@ public final class LookupDriver {
     /**
      * The dependencies of a lookup.
      *
-     * @param patience how long to wait for a node's response
+     * @param waitLimit how long to wait for a node's response
      */
-    public record Context(Caller caller, Function<Id, Patience> patience, EventLoop loop) {}
+    public record Context(Caller caller, Function<Id, Patience> waitLimit, EventLoop loop) {}
 
     /** Finds the k nodes closest to a point. */
     public void closest(Id target, LookupTrace trace, Consumer<LookupResult> done) {
@@ -66,7 +66,7 @@ public final class LookupDriver {
      * Runs a lookup for a value. It finishes when a node has returned the value, or when the k closest nodes have
      * responded without it.
      */
-    public <F> void find(Question<F> question, LookupTrace trace, BiConsumer<LookupResult, Optional<F>> done) {
+    public <F> void find(Question<F> request, LookupTrace trace, BiConsumer<LookupResult, Optional<F>> done) {
         if (running >= MAX_LOOKUPS) {
             LookupResult overload = new LookupResult(List.of(), 0, 0, LookupEnd.OVERLOAD);
             context.loop().execute(() -> done.accept(overload, Optional.empty()));
@@ -74,11 +74,11 @@ public final class LookupDriver {
         }
         running++;
         Duration started = context.loop().uptime();
-        table.lookedUp(question.target(), started);
+        table.lookedUp(request.target(), started);
         Lookup lookup = new Lookup(
-                self, question.target(), table.closest(question.target(), settings.k()), settings.k(),
+                self, request.target(), table.closest(request.target(), settings.k()), settings.k(),
                 settings.alpha());
-        RunningLookup<F> run = new RunningLookup<>(lookup, question, settings.callTimeout(), context,
+        RunningLookup<F> run = new RunningLookup<>(lookup, request, settings.callTimeout(), context,
                 new Watchers(observer, trace), (
                         result, finding) -> {
                     running--;

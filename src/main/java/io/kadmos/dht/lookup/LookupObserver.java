@@ -8,7 +8,7 @@ import io.kadmos.dht.id.Contact;
 public interface LookupObserver {
 
     /** A contact responded from its endpoint. */
-    void answered(Contact contact);
+    void responded(Contact contact);
 
     /** A contact did not respond at its endpoint. */
     void silent(Contact contact);

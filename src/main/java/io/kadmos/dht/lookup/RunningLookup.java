@@ -23,7 +23,7 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
 final class RunningLookup<F> {
 
     private final Lookup lookup;
-    private final Question<F> question;
+    private final Question<F> query;
     private final Duration callTimeout;
     private final LookupDriver.Context context;
     private final LookupDriver.Watchers watchers;
@@ -35,13 +35,13 @@ final class RunningLookup<F> {
 
     RunningLookup(
             Lookup lookup,
-            Question<F> question,
+            Question<F> query,
             Duration callTimeout,
             LookupDriver.Context context,
             LookupDriver.Watchers watchers,
             BiConsumer<LookupResult, Optional<F>> done) {
         this.lookup = lookup;
-        this.question = question;
+        this.query = query;
         this.callTimeout = callTimeout;
         this.context = context;
         this.watchers = watchers;
@@ -69,11 +69,11 @@ final class RunningLookup<F> {
         Contact contact = step.contact();
         Duration asked = elapsed();
         Watch watch = new Watch(contact.id());
-        boolean isAtTarget = step.point().equals(question.target());
-        Request request = isAtTarget ? question.request() : new Request.FindNode(step.point());
+        boolean isAtTarget = step.point().equals(query.target());
+        Request request = isAtTarget ? query.request() : new Request.FindNode(step.point());
         context.caller().call(contact, request, Call.within(callTimeout), result -> {
             watch.end();
-            Optional<Reply<F>> reply = take(contact, result, isAtTarget ? question::read : RunningLookup::readNodes);
+            Optional<Reply<F>> reply = take(contact, result, isAtTarget ? query::read : RunningLookup::readNodes);
             Outcome outcome = outcome(result, reply);
             List<Contact> named = reply.map(Reply::named).orElse(List.of());
             watchers.trace()
@@ -92,7 +92,7 @@ final class RunningLookup<F> {
             Contact contact, CallResult result, Function<Response, Optional<Reply<F>>> reader) {
         Optional<Reply<F>> reply = switch (result) {
             case CallResult.Answered(Response response, Duration _) -> {
-                watchers.observer().answered(contact);
+                watchers.observer().responded(contact);
                 yield reader.apply(response);
             }
             case CallResult.TimedOut() -> {
@@ -113,10 +113,10 @@ final class RunningLookup<F> {
 
     private void use(Contact contact, Reply<F> reply) {
         watchers.observer().named(reply.named());
-        lookup.answered(contact.id(), reply.named());
+        lookup.responded(contact.id(), reply.named());
         F found = reply.finding();
         if (found != null) {
-            finding = finding == null ? found : question.better(finding, found);
+            finding = finding == null ? found : query.better(finding, found);
             lookup.found();
         }
     }
@@ -143,9 +143,9 @@ final class RunningLookup<F> {
 
         private Watch(Id id) {
             this.id = id;
-            Patience patience = context.patience().apply(id);
-            Duration rest = patience.hopeless().minus(patience.overdue());
-            timer = context.loop().schedule(patience.overdue(), () -> overdue(rest));
+            Patience waitLimit = context.waitLimit().apply(id);
+            Duration rest = waitLimit.hopeless().minus(waitLimit.overdue());
+            timer = context.loop().schedule(waitLimit.overdue(), () -> overdue(rest));
         }
 
         private void overdue(Duration rest) {

@@ -60,7 +60,7 @@ final class Widening {
      */
     Optional<LookupStep.Ask> next() {
         if (toAsk.isEmpty() && !isAwaited() && isNeeded()) {
-            goOn();
+            proceed();
         }
         return Optional.ofNullable(toAsk.peek())
                 .map(candidate -> new LookupStep.Ask(candidate.contact(), candidate.hop() + 1, point()));
@@ -97,7 +97,7 @@ final class Widening {
     }
 
     /** Moves to the subtree of the farthest contact named or, if widening has begun, to the next farther subtree. */
-    private void goOn() {
+    private void proceed() {
         if (hasBegun()) {
             lastBit--;
         } else {

@@ -59,8 +59,8 @@ final class BucketUpkeep {
     }
 
     /** Adds a contact that responded at its endpoint to the routing table. */
-    void answered(Contact contact) {
-        if (table.answered(contact) instanceof Insertion.Full(Contact candidate)) {
+    void responded(Contact contact) {
+        if (table.responded(contact) instanceof Insertion.Full(Contact candidate)) {
             pingBeforeEviction(candidate);
         }
     }
@@ -79,7 +79,7 @@ final class BucketUpkeep {
         liveness.ping(candidate, isThere -> {
             beingPinged.remove(candidate);
             if (isThere) {
-                table.answered(candidate);
+                table.responded(candidate);
             } else {
                 table.failed(candidate.id());
             }

@@ -90,7 +90,7 @@ final class Handshake {
         Introduction told = introduction.get();
         context.caller().call(to, new Request.Hello(told), call, result -> {
             underWay.remove(to);
-            answered(to, result);
+            responded(to, result);
             if (result instanceof CallResult.Answered && told.state() != introduction.get().state()) {
                 greet(to); // the peer has not received the new state
             }
@@ -98,24 +98,24 @@ final class Handshake {
     }
 
     /** Responds to a handshake request. */
-    void answer(Request.Hello request, Contact caller, Consumer<Response> answer) {
+    void reply(Request.Hello request, Contact caller, Consumer<Response> reply) {
         Introduction theirs = request.introduction();
         if (request.rival() != null && !request.rival().equals(introduction.get().advertised())) {
             met.accept(new HandshakeResult.Rivalled(request.rival()));
         }
         if (hasGivenWay) {
-            answer.accept(request.rival() == null
+            reply.accept(request.rival() == null
                     ? new Response.Busy()
                     : new Response.Welcome(introduction.get().ofOneGone()));
         } else if (!self.idOf(theirs.nodeName()).equals(caller.id())) {
-            answer.accept(new Response.Disagrees("node id " + caller.id() + " does not match the name "
+            reply.accept(new Response.Disagrees("node id " + caller.id() + " does not match the name "
                     + theirs.nodeName() + " in cluster " + self.clusterName()));
         } else if (caller.id().equals(self.id())) {
-            answer.accept(answerNamesake(theirs));
+            reply.accept(replyToSameName(theirs));
         } else if (!reportsOtherCluster(theirs)) {
-            greetedBy(new Contact(caller.id(), theirs.advertised()), theirs, answer);
+            greetedBy(new Contact(caller.id(), theirs.advertised()), theirs, reply);
         } else {
-            answer.accept(welcome());
+            reply.accept(welcome());
         }
     }
 
@@ -123,7 +123,7 @@ final class Handshake {
      * Responds to a process with this node's name: this process itself, or a duplicate, which is kept out while this
      * process serves.
      */
-    private Response answerNamesake(Introduction theirs) {
+    private Response replyToSameName(Introduction theirs) {
         Introduction own = introduction.get();
         if (!own.isOfAnotherProcess(theirs)) {
             return welcome();
@@ -138,14 +138,14 @@ final class Handshake {
                 : new Response.Busy();
     }
 
-    private void greetedBy(Contact advertised, Introduction theirs, Consumer<Response> answer) {
+    private void greetedBy(Contact advertised, Introduction theirs, Consumer<Response> reply) {
         learnRestore(theirs);
         Peer known = book.peer(advertised.id()).orElse(null);
         if (known != null && known.introduction().isOfAnotherProcess(theirs)) {
-            contest(known, advertised, theirs, answer);
+            contest(known, advertised, theirs, reply);
             return;
         }
-        answer.accept(welcome());
+        reply.accept(welcome());
         boolean isNews = book.introduced(advertised.id(), theirs, context.now());
         if (known == null || known.isSuspect() || !known.contact().equals(advertised)
                 || known.introduction().incarnation() < theirs.incarnation()) {
@@ -156,7 +156,7 @@ final class Handshake {
         }
     }
 
-    private void answered(Contact to, CallResult result) {
+    private void responded(Contact to, CallResult result) {
         if (!(result instanceof CallResult.Answered(Response response, Duration roundTrip))) {
             return;
         }
@@ -188,7 +188,7 @@ final class Handshake {
             greet(contact);
             return;
         }
-        switch (book.answered(contact, theirs, context.now())) {
+        switch (book.responded(contact, theirs, context.now())) {
             case AddressUpdate.New(Peer peer) -> meet(peer, true, theirs, roundTrip);
             case AddressUpdate.Changed(Peer _, Peer peer) -> meet(peer, true, theirs, roundTrip);
             case AddressUpdate.Same(Peer peer) -> meet(peer, false, theirs, roundTrip);
@@ -221,8 +221,8 @@ final class Handshake {
         }
     }
 
-    private void contest(Peer known, Contact challenger, Introduction theirs, Consumer<Response> answer) {
-        contests.decide(known, new IdentityConflictResolver.Challenger(challenger, theirs, answer));
+    private void contest(Peer known, Contact challenger, Introduction theirs, Consumer<Response> reply) {
+        contests.decide(known, new IdentityConflictResolver.Challenger(challenger, theirs, reply));
     }
 
     private boolean reportsOtherCluster(Introduction theirs) {

@@ -61,7 +61,7 @@ final class IdentityConflictResolver {
     private final AddressBook book;
     private final MembershipContext context;
     private final Supplier<Introduction> introduction;
-    private final Duration patience;
+    private final Duration waitLimit;
     /** Number of consecutive unanswered requests after which a process with the same disk is considered gone. */
     private final int unansweredOfTheGone;
     private final Consumer<HandshakeResult> met;
@@ -78,7 +78,7 @@ final class IdentityConflictResolver {
         this.book = book;
         this.context = context;
         this.introduction = introduction;
-        this.patience = settings.callTimeout().dividedBy(2);
+        this.waitLimit = settings.callTimeout().dividedBy(2);
         this.unansweredOfTheGone = settings.missedPings();
         this.met = met;
         this.greet = greet;
@@ -92,9 +92,9 @@ final class IdentityConflictResolver {
     private record Silence(Peer known, Duration since, long challenger) {}
 
     /** A process that claims to be a known node, and the callback for the response to it. */
-    record Challenger(Contact contact, Introduction introduction, Consumer<Response> answer) {
+    record Challenger(Contact contact, Introduction introduction, Consumer<Response> reply) {
 
-        private Challenger answered() {
+        private Challenger responded() {
             return new Challenger(contact, introduction, _ -> {});
         }
     }
@@ -114,32 +114,32 @@ final class IdentityConflictResolver {
      */
     void decide(Peer known, Challenger challenger) {
         if (lostBefore(known, challenger)) {
-            challenger.answer.accept(diskTaken(book.holderOf(known)));
+            challenger.reply.accept(diskTaken(book.holderOf(known)));
         } else if (hasOutlasted(known, challenger)) {
             accept(known, challenger);
         } else if (open.add(known.id())) {
             ask(known, challenger, 0);
         } else {
-            challenger.answer.accept(new Response.Busy());
+            challenger.reply.accept(new Response.Busy());
         }
     }
 
     private void ask(Peer known, Challenger challenger, int unanswered) {
         Duration began = context.loop().uptime();
-        Request question = new Request.Hello(introduction.get(), challenger.contact.endpoint());
-        context.caller().call(book.holderOf(known), question, Call.within(patience), result -> {
+        Request request = new Request.Hello(introduction.get(), challenger.contact.endpoint());
+        context.caller().call(book.holderOf(known), request, Call.within(waitLimit), result -> {
             int silences = wasHeardSince(began, known) ? 0 : unanswered + 1;
-            if (isAnswer(result) || !isSameStart(known, challenger)) {
+            if (identifiesItself(result) || !isSameStart(known, challenger)) {
                 open.remove(known.id());
                 decide(known, challenger, result);
             } else if (silences >= unansweredOfTheGone) {
                 open.remove(known.id());
                 awaitChallenger(new Silence(known, began, challenger.introduction.start()), challenger);
             } else {
-                challenger.answer.accept(new Response.Busy());
-                Duration rest = began.plus(patience).minus(context.loop().uptime());
+                challenger.reply.accept(new Response.Busy());
+                Duration rest = began.plus(waitLimit).minus(context.loop().uptime());
                 context.loop().schedule(rest.isNegative() ? Duration.ZERO : rest,
-                        () -> ask(known, challenger.answered(), silences));
+                        () -> ask(known, challenger.responded(), silences));
             }
         });
     }
@@ -148,7 +148,7 @@ final class IdentityConflictResolver {
     private void awaitChallenger(Silence silence, Challenger challenger) {
         outlasted.values().removeIf(earlier -> !isStillSilent(earlier));
         outlasted.put(silence.known.id(), silence);
-        challenger.answer.accept(new Response.Busy());
+        challenger.reply.accept(new Response.Busy());
         greet.accept(challenger.contact);
     }
 
@@ -171,7 +171,7 @@ final class IdentityConflictResolver {
         } else if (isStillKnown(known)) {
             accept(known, challenger);
         } else {
-            challenger.answer.accept(new Response.Busy());
+            challenger.reply.accept(new Response.Busy());
         }
     }
 
@@ -185,11 +185,11 @@ final class IdentityConflictResolver {
     private void refuse(Peer known, Challenger challenger) {
         met.accept(new HandshakeResult.DuplicateName(known));
         if (!known.disk().equals(challenger.introduction.disk())) {
-            challenger.answer.accept(nameTaken(known.introduction()));
+            challenger.reply.accept(nameTaken(known.introduction()));
             return;
         }
         lose(challenger.contact, challenger.introduction, book.holderOf(known));
-        challenger.answer.accept(diskTaken(book.holderOf(known)));
+        challenger.reply.accept(diskTaken(book.holderOf(known)));
     }
 
     private void accept(Peer known, Challenger challenger) {
@@ -200,7 +200,7 @@ final class IdentityConflictResolver {
             book.forget(known.id());
         }
         losers.remove(challenger.contact);
-        challenger.answer.accept(new Response.Welcome(introduction.get()));
+        challenger.reply.accept(new Response.Welcome(introduction.get()));
         greet.accept(challenger.contact);
     }
 
@@ -245,7 +245,7 @@ final class IdentityConflictResolver {
     }
 
     /** Whether a process at the known address identified itself. A process that has yielded reports GONE. */
-    private static boolean isAnswer(CallResult result) {
+    private static boolean identifiesItself(CallResult result) {
         return result instanceof CallResult.Answered(Response.Welcome _, Duration _);
     }
 }

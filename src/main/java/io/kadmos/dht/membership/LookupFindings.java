@@ -22,7 +22,7 @@ record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liv
     static final int FULL_MESH = 512;
 
     @Override
-    public void answered(Contact contact) {
+    public void responded(Contact contact) {
         heard.accept(contact);
     }
 
@@ -36,7 +36,7 @@ record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liv
     @Override
     public void named(List<Contact> contacts) {
         contacts.stream().filter(contact -> book.peer(contact.id()).isEmpty())
-                .filter(contact -> book.size() < FULL_MESH || table.hasRoomFor(contact.id()))
+                .filter(contact -> book.size() < FULL_MESH || table.hasCapacityFor(contact.id()))
                 .forEach(hello::greet);
     }
 }

@@ -94,14 +94,14 @@ public final class Membership {
     }
 
     /** Registers the handlers for all requests that this package serves. */
-    public void answerOn(HandlerRegistry server) {
-        server.on(Request.Hello.class, hello::answer);
-        server.on(Request.Ping.class, this::answer);
-        server.on(Request.FindNode.class, this::answer);
-        server.on(Request.ProbePath.class, this::answer);
-        server.on(Request.ProposeForming.class, forming::answer);
-        server.on(Request.OfferFormation.class, forming::answer);
-        server.on(Request.AskFormation.class, forming::answer);
+    public void registerHandlers(HandlerRegistry server) {
+        server.on(Request.Hello.class, hello::reply);
+        server.on(Request.Ping.class, this::reply);
+        server.on(Request.FindNode.class, this::reply);
+        server.on(Request.ProbePath.class, this::reply);
+        server.on(Request.ProposeForming.class, forming::reply);
+        server.on(Request.OfferFormation.class, forming::reply);
+        server.on(Request.AskFormation.class, forming::reply);
     }
 
     /** Starts the bootstrap or the join, and the listener calls. The caller must load the node metadata first. */
@@ -263,21 +263,21 @@ public final class Membership {
                 objections.nameTaken(), objections.lately(), skew(), time.isOutOfReach(), paths.narrow());
     }
 
-    private void answer(Request.Ping ping, Contact caller, Consumer<Response> answer) {
+    private void reply(Request.Ping ping, Contact caller, Consumer<Response> reply) {
         heard(caller);
-        answer.accept(time.pong());
+        reply.accept(time.pong());
     }
 
-    private void answer(Request.FindNode question, Contact caller, Consumer<Response> answer) {
+    private void reply(Request.FindNode request, Contact caller, Consumer<Response> reply) {
         heard(caller);
-        List<Contact> closest = table.closest(question.target(), Response.MAX_CONTACTS + 1).stream()
+        List<Contact> closest = table.closest(request.target(), Response.MAX_CONTACTS + 1).stream()
                 .filter(contact -> !contact.id().equals(caller.id())).limit(Response.MAX_CONTACTS).toList();
-        answer.accept(new Response.Nodes(closest));
+        reply.accept(new Response.Nodes(closest));
     }
 
-    private void answer(Request.ProbePath probe, Contact caller, Consumer<Response> answer) {
+    private void reply(Request.ProbePath probe, Contact caller, Consumer<Response> reply) {
         heard(caller);
-        answer.accept(new Response.PathProbed(probe.paddingBytes()));
+        reply.accept(new Response.PathProbed(probe.paddingBytes()));
     }
 
     private void introduceEverywhere() {
@@ -287,7 +287,7 @@ public final class Membership {
     private void met(HandshakeResult meeting) {
         switch (meeting) {
             case HandshakeResult.Met met -> met(met);
-            case HandshakeResult.GreetedBy(Peer peer) -> tellState(peer);
+            case HandshakeResult.GreetedBy(Peer peer) -> publishState(peer);
             case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
             case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("duplicate node name peer={}", known.contact());
             case HandshakeResult.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
@@ -301,9 +301,9 @@ public final class Membership {
         objections.welcomed(peer.contact().endpoint());
         time.told(peer.id(), met.wallMillis(), met.roundTrip());
         liveness.met(peer);
-        upkeep.answered(peer.contact());
+        upkeep.responded(peer.contact());
         if (met.isNews()) {
-            tellState(peer);
+            publishState(peer);
             join.met();
         }
     }
@@ -311,14 +311,14 @@ public final class Membership {
     private void sign(Liveness.Sign sign) {
         switch (sign) {
             case Liveness.Sign.Returned(Peer peer) -> {
-                upkeep.answered(peer.contact());
-                tellState(peer);
+                upkeep.responded(peer.contact());
+                publishState(peer);
             }
             case Liveness.Sign.Silent(Peer peer) -> {
                 table.failed(peer.id());
                 time.silent(peer.id());
                 if (peer.state() == NodeState.SUSPECT) {
-                    tellState(peer);
+                    publishState(peer);
                 }
             }
             case Liveness.Sign.Answered(Peer peer, Response.Pong pong, Duration roundTrip) -> {
@@ -330,7 +330,7 @@ public final class Membership {
         }
     }
 
-    private void tellState(Peer peer) {
+    private void publishState(Peer peer) {
         LOG.info("peer state changed state={} name={} peer={}", peer.state(), peer.name(), peer.contact());
         listeners.entered().accept(peer);
         events.accept(new NodeEvent.PeerEntered(peer.id(), peer.name(), peer.state()));

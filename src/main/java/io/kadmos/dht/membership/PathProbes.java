@@ -107,7 +107,7 @@ final class PathProbes {
             remember(id, Math.min(MISSES, misses.getOrDefault(id, 0) + 1));
         }
         if (isNarrow(id) != wasNarrow) {
-            tell(id);
+            publish(id);
         }
     }
 
@@ -118,7 +118,7 @@ final class PathProbes {
         }
     }
 
-    private void tell(Id id) {
+    private void publish(Id id) {
         String name = book.peer(id).map(Peer::name).orElse("");
         if (isNarrow(id)) {
             LOG.warn("path MTU too small: large datagrams are lost, small ones arrive name={} peer={}", name, id);

@@ -64,8 +64,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             }
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
             case TakeoverPage page -> writeCutoff(page.cutoff(), out);
-            case SlotsListed(var answers) -> writeCutoff(answers.stream()
-                    .map(answer -> answer instanceof TakeoverPage page ? page.cutoff() : Cutoff.NONE)
+            case SlotsListed(var replies) -> writeCutoff(replies.stream()
+                    .map(reply -> reply instanceof TakeoverPage page ? page.cutoff() : Cutoff.NONE)
                     .reduce(Cutoff.NONE, Cutoff::and), out);
             case Message _ -> {
                 // It has no optional field of its own.
@@ -157,7 +157,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Hello(var who, _) -> new Hello(complete(who), rival);
             case ListKeys(var range, var limit, var believed, _) -> new ListKeys(range, limit, believed, since);
             case TakeoverPage page -> withCutoff(page);
-            case SlotsListed(var answers) -> new SlotsListed(answers.stream().map(this::withCutoff).toList());
+            case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withCutoff).toList());
             case Message other -> other;
         };
     }
@@ -166,10 +166,10 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return isRestored ? who.ofStart(start).restored() : who.ofStart(start);
     }
 
-    private Response withCutoff(Response answer) {
-        return answer instanceof TakeoverPage(var active, var rows, var damaged, var more, _)
+    private Response withCutoff(Response reply) {
+        return reply instanceof TakeoverPage(var active, var rows, var damaged, var more, _)
                 ? new TakeoverPage(active, rows, damaged, more, cutoff)
-                : answer;
+                : reply;
     }
 
     private static Cause cause(int index) {

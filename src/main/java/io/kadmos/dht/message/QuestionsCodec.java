@@ -21,9 +21,9 @@ final class QuestionsCodec {
 
     private @Nullable ConfigurationTransition before;
 
-    void write(Writer out, RowsQuestion question) {
-        if (!(question instanceof ListTakeover(var taking, var after))) {
-            RequestCodec.write(question, out.u8(question.type().code()));
+    void write(Writer out, RowsQuestion request) {
+        if (!(request instanceof ListTakeover(var taking, var after))) {
+            RequestCodec.write(request, out.u8(request.type().code()));
             return;
         }
         ConfigurationTransition transition = taking.transition();
@@ -32,7 +32,7 @@ final class QuestionsCodec {
             out.u8(ALIKE).slot(taking.slot()).u32(previous.epoch()).u32(transition.epoch())
                     .optional(after, Writer::key);
         } else {
-            RequestCodec.write(question, out.u8(question.type().code()));
+            RequestCodec.write(request, out.u8(request.type().code()));
         }
         before = transition;
     }
@@ -51,9 +51,9 @@ final class QuestionsCodec {
         return switch (type) {
             case LIST_ROWS -> (RowsQuestion) RequestCodec.read(type, in);
             case LIST_TAKEOVER -> {
-                ListTakeover question = (ListTakeover) RequestCodec.read(type, in);
-                before = question.taking().transition();
-                yield question;
+                ListTakeover request = (ListTakeover) RequestCodec.read(type, in);
+                before = request.taking().transition();
+                yield request;
             }
             default -> throw new IllegalArgumentException(type.typeName() + " is not a request for rows");
         };

@@ -42,7 +42,7 @@ public sealed interface Request extends Message {
      * Whether the server executes a retransmitted request again instead of caching the response. This is allowed where
      * a new response is cheap and equally useful to the caller (protocol.md W8).
      */
-    default boolean isAnsweredAnew() {
+    default boolean isReexecuted() {
         return this instanceof Query || this instanceof ListKeys || this instanceof SurveySlots
                 || this instanceof AskRoutingTable || this instanceof FollowKeys;
     }

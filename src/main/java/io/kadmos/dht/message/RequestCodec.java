@@ -69,7 +69,7 @@ final class RequestCodec {
             case AskRelease(var disk) -> out.disk(disk);
             case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
             case ProbePath(var paddingBytes) -> out.padding(paddingBytes);
-            case ListSlots(var questions) -> out.list(questions, new QuestionsCodec()::write);
+            case ListSlots(var requests) -> out.list(requests, new QuestionsCodec()::write);
             case ListKeys(var range, var limit, var believed, _) ->
                 out.bytes(range.prefix()).bytes(range.from()).bytes(range.delimiter()).u16(range.foldedFrom())
                         .u16(limit).u64(believed);

@@ -73,7 +73,7 @@ final class ResponseCodec {
             case Warm(var slots) -> out.list(slots, Writer::slot);
             case TakeoverPage(var active, var rows, var damaged, var more, _) ->
                 out.flag(active).list(rows, ResponseCodec::writeRow).list(damaged, Writer::key).flag(more);
-            case SlotsListed(var answers) -> out.list(answers, ResponseCodec::writeAnswer);
+            case SlotsListed(var replies) -> out.list(replies, ResponseCodec::writeResponseBody);
             case KeysListed(var served, var rows, var until) ->
                 out.optional(served, (writer, slots) -> writer.list(slots, Writer::where))
                         .list(rows, ResponseCodec::writeEntry).optional(until, Writer::bytes);
@@ -113,7 +113,7 @@ final class ResponseCodec {
             case TAKEOVER_PAGE -> new TakeoverPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
                     in.list(Rows.MAX_ROWS, Reader::key), in.flag(), Cutoff.NONE);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
-            case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_QUESTIONS, ResponseCodec::readAnswer));
+            case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_QUESTIONS, ResponseCodec::readResponseBody));
             case KEYS_LISTED -> new KeysListed(
                     in.optional(slots -> slots.list(Request.CompareSlots.MAX_SLOTS, Reader::where)),
                     in.list(KeysListed.MAX_ROWS, ResponseCodec::readEntry),
@@ -133,11 +133,11 @@ final class ResponseCodec {
         };
     }
 
-    private static void writeAnswer(Writer out, Response answer) {
-        write(answer, out.u8(answer.type().code()));
+    private static void writeResponseBody(Writer out, Response reply) {
+        write(reply, out.u8(reply.type().code()));
     }
 
-    private static Response readAnswer(Reader in) {
+    private static Response readResponseBody(Reader in) {
         ResponseType type = ResponseType.ofCode(in.u8());
         return switch (type) {
             case ROWS, SALVAGED_ROWS, TAKEOVER_PAGE, WRONG_EPOCH, NOT_ACTIVE, BUSY, UNSUPPORTED -> read(type, in);

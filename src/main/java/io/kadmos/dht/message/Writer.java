@@ -59,22 +59,22 @@ final class Writer {
     }
 
     Writer u8(int value) {
-        room(Byte.BYTES).put((byte) value);
+        ensureCapacity(Byte.BYTES).put((byte) value);
         return this;
     }
 
     Writer u16(int value) {
-        room(Short.BYTES).putShort((short) value);
+        ensureCapacity(Short.BYTES).putShort((short) value);
         return this;
     }
 
     Writer u32(int value) {
-        room(Integer.BYTES).putInt(value);
+        ensureCapacity(Integer.BYTES).putInt(value);
         return this;
     }
 
     Writer u64(long value) {
-        room(Long.BYTES).putLong(value);
+        ensureCapacity(Long.BYTES).putLong(value);
         return this;
     }
 
@@ -90,19 +90,19 @@ final class Writer {
     /** u16 length, UTF-8. */
     Writer text(String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        u16(utf8.length).room(utf8.length).put(utf8);
+        u16(utf8.length).ensureCapacity(utf8.length).put(utf8);
         return this;
     }
 
     /** u16 length, the bytes. */
     Writer bytes(Bytes bytes) {
-        bytes.writeTo(u16(bytes.length()).room(bytes.length()));
+        bytes.writeTo(u16(bytes.length()).ensureCapacity(bytes.length()));
         return this;
     }
 
     /** u16 length, zeros. */
     Writer padding(int length) {
-        u16(length).room(length).put(new byte[length]);
+        u16(length).ensureCapacity(length).put(new byte[length]);
         return this;
     }
 
@@ -125,21 +125,21 @@ final class Writer {
     }
 
     Writer id(Id id) {
-        id.writeTo(room(Id.BYTES));
+        id.writeTo(ensureCapacity(Id.BYTES));
         return this;
     }
 
     /** u16 length, the bytes. */
     Writer key(Key key) {
         u16(key.length());
-        key.writeTo(room(key.length()));
+        key.writeTo(ensureCapacity(key.length()));
         return this;
     }
 
     /** u8 length of the address, the address, u16 port. */
     Writer endpoint(Endpoint endpoint) {
         byte[] address = endpoint.address();
-        u8(address.length).room(address.length).put(address);
+        u8(address.length).ensureCapacity(address.length).put(address);
         return u16(endpoint.port());
     }
 
@@ -152,22 +152,22 @@ final class Writer {
     }
 
     Writer where(SlotEpoch where) {
-        ConfigurationCodec.write(where, room(ConfigurationCodec.SLOT_EPOCH_BYTES));
+        ConfigurationCodec.write(where, ensureCapacity(ConfigurationCodec.SLOT_EPOCH_BYTES));
         return this;
     }
 
     Writer disk(DiskId disk) {
-        ConfigurationCodec.write(disk, room(ConfigurationCodec.DISK_ID_BYTES));
+        ConfigurationCodec.write(disk, ensureCapacity(ConfigurationCodec.DISK_ID_BYTES));
         return this;
     }
 
     Writer member(Member member) {
-        ConfigurationCodec.write(member, room(ConfigurationCodec.MEMBER_BYTES));
+        ConfigurationCodec.write(member, ensureCapacity(ConfigurationCodec.MEMBER_BYTES));
         return this;
     }
 
     Writer transition(ConfigurationTransition transition) {
-        ConfigurationCodec.write(transition, room(ConfigurationCodec.size(transition)));
+        ConfigurationCodec.write(transition, ensureCapacity(ConfigurationCodec.size(transition)));
         return this;
     }
 
@@ -176,37 +176,37 @@ final class Writer {
     }
 
     Writer decree(Decree decree) {
-        ConfigurationCodec.write(decree, room(ConfigurationCodec.size(decree)));
+        ConfigurationCodec.write(decree, ensureCapacity(ConfigurationCodec.size(decree)));
         return this;
     }
 
     Writer formation(Formation formation) {
-        ConfigurationCodec.write(formation, room(ConfigurationCodec.size(formation)));
+        ConfigurationCodec.write(formation, ensureCapacity(ConfigurationCodec.size(formation)));
         return this;
     }
 
     Writer ballot(Ballot ballot) {
-        RecordCodec.write(ballot, room(RecordCodec.BALLOT_BYTES));
+        RecordCodec.write(ballot, ensureCapacity(RecordCodec.BALLOT_BYTES));
         return this;
     }
 
     Writer header(RecordHeader header) {
-        RecordCodec.write(header, room(RecordCodec.size(header)));
+        RecordCodec.write(header, ensureCapacity(RecordCodec.size(header)));
         return this;
     }
 
     Writer body(Body body) {
-        RecordCodec.write(body, room(RecordCodec.size(body)));
+        RecordCodec.write(body, ensureCapacity(RecordCodec.size(body)));
         return this;
     }
 
     Writer stored(StoredRecord stored) {
-        RecordCodec.write(stored, room(RecordCodec.size(stored)));
+        RecordCodec.write(stored, ensureCapacity(RecordCodec.size(stored)));
         return this;
     }
 
     Writer summary(Summary summary) {
-        RecordCodec.write(summary, room(RecordCodec.size(summary)));
+        RecordCodec.write(summary, ensureCapacity(RecordCodec.size(summary)));
         return this;
     }
 
@@ -220,7 +220,7 @@ final class Writer {
         return text(who.release());
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             int capacity = Math.max(2 * buffer.capacity(), buffer.position() + bytes);
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());

@@ -38,10 +38,10 @@ public record LookupReport(Id target, int hops, int requests, End end, List<Step
      * One request to one node.
      *
      * @param started time since the start of the lookup
-     * @param answered whether the node returned a useful response
+     * @param responded whether the node returned a useful response
      * @param returned the nodes listed in the response
      */
-    public record Step(int hop, Named asked, Duration started, Duration elapsed, boolean answered,
+    public record Step(int hop, Named asked, Duration started, Duration elapsed, boolean responded,
             List<Id> returned) {
 
         /** Copies the ids. */

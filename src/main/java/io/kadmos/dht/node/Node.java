@@ -281,13 +281,13 @@ public final class Node {
     }
 
     /** Runs a query about the node itself. */
-    private <T> CompletableFuture<T> ask(Operation<T> question) {
+    private <T> CompletableFuture<T> ask(Operation<T> request) {
         CompletableFuture<T> future = new CompletableFuture<>();
         loop.execute(() -> {
             if (running == null) {
                 future.completeExceptionally(new IllegalStateException("the node is not running"));
             } else {
-                attempt(running.operations(), question, future);
+                attempt(running.operations(), request, future);
             }
         });
         return future;
@@ -302,8 +302,8 @@ public final class Node {
         }
     }
 
-    private static void unless(Optional<StorageException> problem, CompletableFuture<Void> started, Runnable goOn) {
-        problem.ifPresentOrElse(started::completeExceptionally, goOn);
+    private static void unless(Optional<StorageException> problem, CompletableFuture<Void> started, Runnable proceed) {
+        problem.ifPresentOrElse(started::completeExceptionally, proceed);
     }
 
     private void stopIfIdle() {

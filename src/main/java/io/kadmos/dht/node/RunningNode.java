@@ -69,10 +69,10 @@ final class RunningNode {
         channel.onWrongKey(wrongSecrets::rejected);
         rpc = new Rpc(channel, loop, ports.random(), clock, events);
         membership = new Membership(self, settings.forming(), settings.membership(), settings.kademlia(),
-                new MembershipContext(new LookupDriver.Context(rpc, rpc::patience, loop), ports.seeds(),
+                new MembershipContext(new LookupDriver.Context(rpc, rpc::waitLimit, loop), ports.seeds(),
                         metadata, ports.random(), channel.smallMessageBytes()),
                 events);
-        channel.onStranger(membership::challenge);
+        channel.onUnverifiedSender(membership::challenge);
         rpc.onContest(membership::hasLost, membership::challenge);
         membership.time().among(table::otherMembers);
         clock.heed(membership.time());
@@ -91,7 +91,7 @@ final class RunningNode {
         StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
                 new StatusReport.Watches(wrongSecrets, disk));
         operations = new NodeOperations(self, membership, rpc, slots, registers, report);
-        membership.answerOn(rpc);
+        membership.registerHandlers(rpc);
         slots.register(rpc);
         registers.register(rpc);
         report.register(rpc);

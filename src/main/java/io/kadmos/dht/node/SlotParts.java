@@ -78,7 +78,7 @@ final class SlotParts {
         watermarks = storage.watermarks();
         rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, watermarks::isGivenUp);
         releases = new Releases(context, rebalancing::proposed);
-        drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::lookSoon);
+        drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::checkSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
         recovery = new Recovery(context, membership);
         witnesses = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
@@ -123,7 +123,7 @@ final class SlotParts {
         witnesses.entered(peer.state());
         solitude.entered(peer.contact(), peer.state());
         if (peer.state() == NodeState.DRAINING) {
-            rebalancing.lookSoon();
+            rebalancing.checkSoon();
         }
     }
 

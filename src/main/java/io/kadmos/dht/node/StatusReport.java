@@ -68,7 +68,7 @@ final class StatusReport {
     /** Registers the handler of requests for the routing table of this node. */
     void register(HandlerRegistry server) {
         server.on(AskRoutingTable.class,
-                (request, caller, answer) -> answer.accept(new Response.RoutingTable(routingTable())));
+                (request, caller, responder) -> responder.accept(new Response.RoutingTable(routingTable())));
     }
 
     NodeStatus status() {

@@ -18,7 +18,7 @@ record StoredState(Rows rows, SlotTable table, PeerWriteWatermarks watermarks) {
     }
 
     private static void unless(Optional<StorageException> problem, Consumer<Optional<StorageException>> loaded,
-            Runnable goOn) {
-        problem.ifPresentOrElse(_ -> loaded.accept(problem), goOn);
+            Runnable proceed) {
+        problem.ifPresentOrElse(_ -> loaded.accept(problem), proceed);
     }
 }

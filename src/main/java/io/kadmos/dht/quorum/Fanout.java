@@ -16,8 +16,8 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class Fanout {
 
     private final List<Member> members;
-    private final Gather.Question<CallResult> question;
-    private final BiConsumer<Member, CallResult> answered;
+    private final Gather.Question<CallResult> request;
+    private final BiConsumer<Member, CallResult> responded;
     private final Runnable overdue;
     private EventLoop.Timer hedge = () -> {};
     private int asked;
@@ -28,14 +28,14 @@ public final class Fanout {
      * Creates a fan-out that has not started.
      *
      * @param members the members to call, in order
-     * @param answered called with each member's result, in completion order
+     * @param responded called with each member's result, in completion order
      * @param overdue called once if a first-wave response is overdue
      */
-    public Fanout(List<Member> members, Gather.Question<CallResult> question, BiConsumer<Member, CallResult> answered,
+    public Fanout(List<Member> members, Gather.Question<CallResult> request, BiConsumer<Member, CallResult> responded,
             Runnable overdue) {
         this.members = members;
-        this.question = question;
-        this.answered = answered;
+        this.request = request;
+        this.responded = responded;
         this.overdue = overdue;
     }
 
@@ -63,7 +63,7 @@ public final class Fanout {
     private void ask(int upTo) {
         while (asked < upTo) {
             Member member = members.get(asked++);
-            question.ask(member, result -> ended(member, result));
+            request.ask(member, result -> ended(member, result));
         }
     }
 
@@ -72,7 +72,7 @@ public final class Fanout {
             return;
         }
         ended++;
-        answered.accept(member, result);
+        responded.accept(member, result);
         if (!cancelled && ended == asked) {
             widen();
         }

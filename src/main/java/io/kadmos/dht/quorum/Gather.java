@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Member;
 public final class Gather<R> {
 
     private final List<Member> members;
-    private final Question<R> question;
+    private final Question<R> request;
     private final BiConsumer<Member, R> heard;
     private final Runnable ended;
     private int open;
@@ -28,12 +28,12 @@ public final class Gather<R> {
      * @param heard called with each result, in completion order
      * @param ended called once after the last result, unless the gather was cancelled
      */
-    public Gather(List<Member> members, Question<R> question, BiConsumer<Member, R> heard, Runnable ended) {
+    public Gather(List<Member> members, Question<R> request, BiConsumer<Member, R> heard, Runnable ended) {
         if (members.isEmpty()) {
             throw new IllegalArgumentException("the list of members must not be empty");
         }
         this.members = members;
-        this.question = question;
+        this.request = request;
         this.heard = heard;
         this.ended = ended;
     }
@@ -50,7 +50,7 @@ public final class Gather<R> {
     public void start() {
         open = members.size();
         for (Member member : members) {
-            question.ask(member, result -> heard(member, result));
+            request.ask(member, result -> heard(member, result));
         }
     }
 

@@ -72,11 +72,11 @@ final class ListingCalls {
     /** Completes each request in its own task, so that an exception in one callback cannot block the others. */
     private void ended(Member member, List<Open> open, CallResult result) {
         switch (result) {
-            case CallResult.Answered(Response.SlotsListed(var answers), var roundTrip) -> {
+            case CallResult.Answered(Response.SlotsListed(var replies), var roundTrip) -> {
                 for (int i = 0; i < open.size(); i++) {
                     Open each = open.get(i);
-                    if (i < answers.size()) {
-                        CallResult own = new CallResult.Answered(answers.get(i), roundTrip);
+                    if (i < replies.size()) {
+                        CallResult own = new CallResult.Answered(replies.get(i), roundTrip);
                         loop.execute(() -> each.done().accept(own));
                     } else {
                         askAlone(member, each);

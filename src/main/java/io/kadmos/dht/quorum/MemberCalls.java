@@ -39,8 +39,8 @@ public final class MemberCalls {
      * {@link #ask}, but within twice the timeout, because a request that does not fit into the batched response is
      * resent.
      */
-    public void list(Member member, RowsQuestion question, Duration timeout, Consumer<CallResult> done) {
-        listings.ask(member, question, timeout, done);
+    public void list(Member member, RowsQuestion query, Duration timeout, Consumer<CallResult> done) {
+        listings.ask(member, query, timeout, done);
     }
 
     /**

@@ -18,9 +18,9 @@ public final class RollCall {
     private final Consumer<Heard> done;
     private final Gather<CallResult> gather;
 
-    private RollCall(List<Member> members, Gather.Question<CallResult> question, Consumer<Heard> done) {
+    private RollCall(List<Member> members, Gather.Question<CallResult> request, Consumer<Heard> done) {
         this.done = done;
-        this.gather = new Gather<>(members, question, this::heard, () -> done.accept(new Heard.All(answers)));
+        this.gather = new Gather<>(members, request, this::heard, () -> done.accept(new Heard.All(answers)));
     }
 
     /** The result of a roll call. */
@@ -34,9 +34,9 @@ public final class RollCall {
     }
 
     /** Calls all these members. Calls {@code done} once: at the first failure, or when all have responded. */
-    public static void ask(MemberCalls calls, List<Member> members, Request question, Duration timeout,
+    public static void ask(MemberCalls calls, List<Member> members, Request request, Duration timeout,
             Consumer<Heard> done) {
-        new RollCall(members, (member, ended) -> calls.ask(member, question, timeout, ended), done).gather.start();
+        new RollCall(members, (member, ended) -> calls.ask(member, request, timeout, ended), done).gather.start();
     }
 
     private void heard(Member member, CallResult result) {

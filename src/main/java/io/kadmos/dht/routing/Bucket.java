@@ -50,7 +50,7 @@ final class Bucket {
     }
 
     /** Moves a contact that responded to the tail, or into the replacement cache if the bucket is full. */
-    Insertion answered(Contact contact) {
+    Insertion responded(Contact contact) {
         if (remove(contacts, contact.id())) {
             contacts.add(contact);
             return new Insertion.Refreshed();

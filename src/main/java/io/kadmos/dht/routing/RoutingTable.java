@@ -35,14 +35,14 @@ public final class RoutingTable {
     }
 
     /** Inserts a contact that responded. {@link Insertion.Full} asks the caller to ping its candidate. */
-    public Insertion answered(Contact contact) {
+    public Insertion responded(Contact contact) {
         if (contact.id().equals(self)) {
             return new Insertion.Ignored();
         }
         while (needsSplit(contact.id())) {
             buckets.add(buckets.getLast().split(self, buckets.size() - 1, settings));
         }
-        return bucketOf(contact.id()).answered(contact);
+        return bucketOf(contact.id()).responded(contact);
     }
 
     /** Removes an unresponsive contact. Returns the promoted replacement. */
@@ -51,7 +51,7 @@ public final class RoutingTable {
     }
 
     /** Whether a contact with this ID would enter a bucket immediately if it responded. */
-    public boolean hasRoomFor(Id id) {
+    public boolean hasCapacityFor(Id id) {
         return !id.equals(self) && !contains(id) && (!bucketOf(id).isFull() || needsSplit(id));
     }
 

@@ -23,19 +23,19 @@ final class ListedSlots {
     private static final int OTHER_BYTES = 2 << 10;
 
     /** Keyed by subrequest index. */
-    private final Map<Integer, Response> answers = new TreeMap<>();
-    private final int questions;
+    private final Map<Integer, Response> replies = new TreeMap<>();
+    private final int requests;
     private final Consumer<Response> done;
 
     /** Waits for the given number of responses, at least one, and then calls {@code done} once. */
-    ListedSlots(int questions, Consumer<Response> done) {
-        this.questions = questions;
+    ListedSlots(int requests, Consumer<Response> done) {
+        this.requests = requests;
         this.done = done;
     }
 
     /** Records the response to a subrequest. A second response to the same subrequest is ignored. */
-    void answered(int question, Response answer) {
-        if (answers.putIfAbsent(question, answer) == null && answers.size() == questions) {
+    void responded(int request, Response reply) {
+        if (replies.putIfAbsent(request, reply) == null && replies.size() == requests) {
             done.accept(new Response.SlotsListed(thatFit()));
         }
     }
@@ -44,18 +44,18 @@ final class ListedSlots {
     private List<Response> thatFit() {
         List<Response> fitting = new ArrayList<>();
         int bytes = 0;
-        for (Response answer : answers.values()) {
-            bytes += bytes(answer);
+        for (Response reply : replies.values()) {
+            bytes += bytes(reply);
             if (bytes > FULL_BYTES && !fitting.isEmpty()) {
                 break;
             }
-            fitting.add(answer);
+            fitting.add(reply);
         }
         return fitting;
     }
 
-    private static int bytes(Response answer) {
-        return switch (answer) {
+    private static int bytes(Response reply) {
+        return switch (reply) {
             case Response.Rows(var rows, _) -> bytes(rows);
             case Response.SalvagedRows(var rows, _) -> bytes(rows);
             case Response.TakeoverPage(_, var rows, var damaged, _, _) ->

@@ -101,7 +101,7 @@ final class OpenCall implements Comparable<OpenCall> {
      * Whether a response from this node is acceptable: it must be the addressed node. For an unaddressed request, a
      * matching request ID is enough.
      */
-    boolean mayBeAnsweredBy(Id node) {
+    boolean acceptsResponseFrom(Id node) {
         return to.id().equals(node) || !to.isIdentified();
     }
 
@@ -140,10 +140,10 @@ final class OpenCall implements Comparable<OpenCall> {
         sends++;
         timeoutNanos = Math.min(Math.max(2 * timeoutNanos, peer.roundTrip().timeoutNanos()),
                 RoundTripEstimator.CAP_NANOS);
-        lookAgainAt(nowNanos + timeoutNanos + heldNanos());
+        recheckAt(nowNanos + timeoutNanos + heldNanos());
     }
 
-    void lookAgainAt(long uptimeNanos) {
+    void recheckAt(long uptimeNanos) {
         dueNanos = Math.min(uptimeNanos, deadlineNanos);
     }
 

@@ -31,7 +31,7 @@ final class PeerTiming {
         isOverdue = true;
     }
 
-    void answered() {
+    void responded() {
         isOverdue = false;
     }
 

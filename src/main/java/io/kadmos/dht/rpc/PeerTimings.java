@@ -42,7 +42,7 @@ final class PeerTimings {
     }
 
     /** Records the round trip of a request that was sent once. */
-    void answered(PeerTiming peer, long roundTripNanos) {
+    void responded(PeerTiming peer, long roundTripNanos) {
         peer.roundTrip().sample(roundTripNanos);
         all.sample(roundTripNanos);
     }
@@ -62,7 +62,7 @@ final class PeerTimings {
      * How long to wait for the response to a small request. This is shorter than the hedge delay of a read, because
      * querying another node costs less. Timeout backoff from earlier silence is ignored.
      */
-    Patience patience(Id id) {
+    Patience waitLimit(Id id) {
         long overdueNanos = Math.max(MIN_OVERDUE_NANOS, roundTrip(id).overdueNanos());
         long secondCopyNanos = Math.max(RoundTripEstimator.FLOOR_NANOS, overdueNanos);
         return new Patience(Duration.ofNanos(overdueNanos), Duration.ofNanos(secondCopyNanos + overdueNanos));

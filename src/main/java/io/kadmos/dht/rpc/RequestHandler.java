@@ -11,8 +11,8 @@ import io.kadmos.dht.message.Response;
 public interface RequestHandler<R extends Request> {
 
     /**
-     * Calls {@code answer} exactly once, before or after this method returns. The caller is authenticated
+     * Calls {@code reply} exactly once, before or after this method returns. The caller is authenticated
      * (protocol.md W1); its endpoint is the request's source address.
      */
-    void handle(R request, Contact caller, Consumer<Response> answer);
+    void handle(R request, Contact caller, Consumer<Response> reply);
 }

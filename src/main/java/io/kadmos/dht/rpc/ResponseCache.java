@@ -30,21 +30,21 @@ final class ResponseCache {
 
     /** Looks up the response to a request. */
     Found find(ExchangeId id, long nowNanos) {
-        Answer answer = oldestFirst.get(id);
-        if (answer == null || answer.isPast(nowNanos)) {
+        Answer reply = oldestFirst.get(id);
+        if (reply == null || reply.isPast(nowNanos)) {
             return Found.Unknown.INSTANCE;
         }
-        return switch (answer.sending().state()) {
-            case SENT -> new Found.Repeat(answer.kept());
+        return switch (reply.sending().state()) {
+            case SENT -> new Found.Repeat(reply.kept());
             case UNDER_WAY, DELIVERED -> Found.OnItsWay.INSTANCE;
             case FAILED -> Found.Unknown.INSTANCE;
         };
     }
 
     /** Caches a response that was just sent. */
-    void remember(ExchangeId id, Bytes answer, Sending sending, long nowNanos) {
+    void remember(ExchangeId id, Bytes reply, Sending sending, long nowNanos) {
         forget(oldestFirst.remove(id));
-        Bytes kept = sending.state() == Sending.State.SENT ? answer : Bytes.EMPTY;
+        Bytes kept = sending.state() == Sending.State.SENT ? reply : Bytes.EMPTY;
         oldestFirst.putLast(id, new Answer(kept, sending, nowNanos));
         bytes += kept.length();
         while (isTooMuch() || oldestFirst.firstEntry().getValue().isPast(nowNanos)) {
@@ -64,9 +64,9 @@ final class ResponseCache {
         return oldestFirst.size() > MAX_COUNT || bytes > MAX_BYTES;
     }
 
-    private void forget(@Nullable Answer answer) {
-        if (answer != null) {
-            bytes -= answer.kept().length();
+    private void forget(@Nullable Answer reply) {
+        if (reply != null) {
+            bytes -= reply.kept().length();
         }
     }
 
@@ -86,7 +86,7 @@ final class ResponseCache {
         }
 
         /** Resend this response. */
-        record Repeat(Bytes answer) implements Found {}
+        record Repeat(Bytes reply) implements Found {}
     }
 
     private record Answer(Bytes kept, Sending sending, long sentAtNanos) {

@@ -125,8 +125,8 @@ public final class Rpc implements Caller, HandlerRegistry {
     }
 
     /** How long to wait for a peer's response to a small request. */
-    public Patience patience(Id peer) {
-        return client.patience(peer);
+    public Patience waitLimit(Id peer) {
+        return client.waitLimit(peer);
     }
 
     private void received(Contact from, ByteBuffer message, Addressing addressing) {

@@ -100,9 +100,9 @@ final class RpcClient {
         if (trace == null) {
             call(to, request, call, null, done);
         } else {
-            RequestTrace.Question question = trace.asking(to, request.typeName());
-            call(to, request, call, question.context(), result -> {
-                question.ended(kind(result));
+            RequestTrace.Question query = trace.asking(to, request.typeName());
+            call(to, request, call, query.context(), result -> {
+                query.ended(kind(result));
                 done.accept(result);
             });
         }
@@ -113,9 +113,9 @@ final class RpcClient {
         long timeoutMillis = Math.min(call.timeout().toMillis(), MAX_DEADLINE_MILLIS);
         PeerTiming peer = peers.of(to.id());
         if (closed || timeoutMillis <= 0) {
-            loop.execute(() -> tell(request, done, new CallResult.TimedOut(), Duration.ZERO));
+            loop.execute(() -> complete(request, done, new CallResult.TimedOut(), Duration.ZERO));
         } else if (peer.inFlight() >= MAX_IN_FLIGHT_PER_PEER) {
-            loop.execute(() -> tell(request, done, TOO_MANY, Duration.ZERO));
+            loop.execute(() -> complete(request, done, TOO_MANY, Duration.ZERO));
         } else {
             Envelope envelope = new Envelope(nextRequestId++, (int) timeoutMillis, clock.latest(), request,
                     trace);
@@ -139,8 +139,8 @@ final class RpcClient {
     }
 
     /** How long to wait for a peer's response to a small request. */
-    Patience patience(Id peer) {
-        return peers.patience(peer);
+    Patience waitLimit(Id peer) {
+        return peers.waitLimit(peer);
     }
 
     /** Completes every pending call as timed out. Later calls time out immediately. */
@@ -158,29 +158,29 @@ final class RpcClient {
         call.peer().callBegan();
         if (call.to().id().equals(channel.self())) {
             loop.execute(() -> server.handleOwn(call.to(), request,
-                    response -> loop.execute(() -> answered(call, response))));
+                    response -> loop.execute(() -> responded(call, response))));
         } else {
             send(call, nowNanos());
         }
-        lookAgain(call);
+        recheck(call);
     }
 
     /** Handles a response. Ignores it if no pending call matches. */
     void received(Contact from, long requestId, Response response, boolean small) {
         OpenCall call = open.get(requestId);
-        if (call != null && call.mayBeAnsweredBy(from.id())) {
+        if (call != null && call.acceptsResponseFrom(from.id())) {
             if (call.to().endpoint().equals(from.endpoint())) {
                 channel.prove(from.endpoint());
             }
-            call.peer().answered();
+            call.peer().responded();
             if (small && call.wasSentOnce()) {
-                peers.answered(call.peer(), nowNanos() - call.sinceNanos());
+                peers.responded(call.peer(), nowNanos() - call.sinceNanos());
             }
-            answered(call, response);
+            responded(call, response);
         }
     }
 
-    private void answered(OpenCall call, Response response) {
+    private void responded(OpenCall call, Response response) {
         if (response instanceof Response.Disagrees(Cause cause, _) && cause == Cause.DISK_TAKEN
                 && !(call.request() instanceof Request.Hello)) {
             ignoredBy.accept(call.to());
@@ -199,11 +199,11 @@ final class RpcClient {
             byDueTime.remove(call);
             call.peer().callEnded();
             call.abandonSending();
-            tell(call.request(), call.done(), result, elapsed(call));
+            complete(call.request(), call.done(), result, elapsed(call));
         }
     }
 
-    private void tell(Message request, Consumer<CallResult> done, CallResult result, Duration elapsed) {
+    private void complete(Message request, Consumer<CallResult> done, CallResult result, Duration elapsed) {
         String type = request.typeName();
         events.accept(new NodeEvent.CallEnded(type, kind(result), elapsed));
         try {
@@ -234,7 +234,7 @@ final class RpcClient {
     /** Retransmits a request that may be lost, unless its parts are in flight or the limit is reached. */
     private void overdue(OpenCall call, long nowNanos) {
         if (call.isBeingMoved()) {
-            call.lookAgainAt(nowNanos + call.peer().roundTrip().timeoutNanos());
+            call.recheckAt(nowNanos + call.peer().roundTrip().timeoutNanos());
         } else if (call.sends() >= MAX_SENDS) {
             call.waitForDeadline();
         } else {
@@ -252,7 +252,7 @@ final class RpcClient {
         call.sent(call.isReaction() ? channel.reply(call.to(), message) : channel.send(call.to(), message), nowNanos);
     }
 
-    private void lookAgain(OpenCall call) {
+    private void recheck(OpenCall call) {
         byDueTime.add(call);
         alarm.ringBy(call.dueNanos(), nowNanos());
     }

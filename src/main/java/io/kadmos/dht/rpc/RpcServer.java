@@ -67,7 +67,8 @@ final class RpcServer {
 
     /** Sets the handler for the requests of a type. Fails if the type has one. */
     <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
-        RequestHandler<Request> typed = (request, caller, answer) -> handler.handle(type.cast(request), caller, answer);
+        RequestHandler<Request> typed = (request, caller, responder) -> handler.handle(type.cast(request), caller,
+                responder);
         if (handlers.putIfAbsent(type, typed) != null) {
             throw new IllegalStateException("a handler is already registered for " + type.getSimpleName());
         }
@@ -78,13 +79,13 @@ final class RpcServer {
         long nowNanos = nowNanos();
         ExchangeId id = new ExchangeId(caller.id(), envelope.requestId());
         dropAbandoned(nowNanos);
-        if (working.containsKey(id) || repeatAnswer(caller, id, nowNanos)) {
+        if (working.containsKey(id) || repeatResponse(caller, id, nowNanos)) {
             return;
         }
         RequestHandler<Request> handler = handlers.get(request.getClass());
         if (handler == null) {
             respond(caller, id, new Response.Unsupported());
-        } else if (working.size() >= room(caller)) {
+        } else if (working.size() >= capacity(caller)) {
             respond(caller, id, new Response.Busy());
         } else {
             Exchange exchange = new Exchange(caller, envelope, request, nowNanos);
@@ -95,7 +96,7 @@ final class RpcServer {
 
     /** Handles a reminder: resends the response if it is cached, and otherwise does nothing. */
     void reminded(Contact caller, long requestId) {
-        repeatAnswer(caller, new ExchangeId(caller.id(), requestId), nowNanos());
+        repeatResponse(caller, new ExchangeId(caller.id(), requestId), nowNanos());
     }
 
     /** Handles a request that this version does not support. */
@@ -118,43 +119,43 @@ final class RpcServer {
      * Executes a local request or a subrequest. The response is delivered at most once, possibly before this method
      * returns.
      */
-    void handleOwn(Contact caller, Request request, Consumer<Response> answer) {
+    void handleOwn(Contact caller, Request request, Consumer<Response> responder) {
         RequestHandler<Request> handler = handlers.get(request.getClass());
         if (handler == null) {
-            answer.accept(new Response.Unsupported());
+            responder.accept(new Response.Unsupported());
         } else {
-            run(handler, request, caller, answer);
+            run(handler, request, caller, responder);
         }
     }
 
-    private void list(ListSlots request, Contact caller, Consumer<Response> answer) {
+    private void list(ListSlots request, Contact caller, Consumer<Response> responder) {
         List<RowsQuestion> questions = request.questions();
-        ListedSlots answers = new ListedSlots(questions.size(), answer);
+        ListedSlots replies = new ListedSlots(questions.size(), responder);
         for (int i = 0; i < questions.size(); i++) {
-            int question = i;
-            handleOwn(caller, questions.get(i), listed -> answers.answered(question, listed));
+            int query = i;
+            handleOwn(caller, questions.get(i), listed -> replies.responded(query, listed));
         }
     }
 
-    private void run(RequestHandler<Request> handler, Request request, Contact caller, Consumer<Response> answer) {
+    private void run(RequestHandler<Request> handler, Request request, Contact caller, Consumer<Response> responder) {
         try {
-            handler.handle(request, caller, answer);
+            handler.handle(request, caller, responder);
         } catch (RuntimeException e) {
             // Top-level exception handler: a bug in a request handler aborts only its own request.
             reportBug(request.typeName() + " handler", e);
-            answer.accept(new Response.Busy());
+            responder.accept(new Response.Busy());
         }
     }
 
     /** Half of the capacity is reserved for validated addresses, so replays cannot starve peers (protocol.md W15). */
-    private int room(Contact caller) {
-        return channel.isStranger(caller.endpoint()) ? MAX_WORKING / 2 : MAX_WORKING;
+    private int capacity(Contact caller) {
+        return channel.isUnverified(caller.endpoint()) ? MAX_WORKING / 2 : MAX_WORKING;
     }
 
-    private boolean repeatAnswer(Contact caller, ExchangeId id, long nowNanos) {
+    private boolean repeatResponse(Contact caller, ExchangeId id, long nowNanos) {
         return switch (recent.find(id, nowNanos)) {
-            case ResponseCache.Found.Repeat(var answer) -> {
-                channel.reply(caller, answer.array());
+            case ResponseCache.Found.Repeat(var cached) -> {
+                channel.reply(caller, cached.array());
                 yield true;
             }
             case ResponseCache.Found.OnItsWay() -> true;
@@ -162,7 +163,7 @@ final class RpcServer {
         };
     }
 
-    private void answered(Exchange exchange, Response response) {
+    private void responded(Exchange exchange, Response response) {
         if (!working.remove(exchange.id, exchange)) {
             return;
         }
@@ -178,10 +179,10 @@ final class RpcServer {
         if (nowNanos <= exchange.deadlineNanos) {
             byte[] bytes = encode(exchange.id, response);
             Sending sending = channel.reply(exchange.caller, bytes);
-            if (channel.isStranger(exchange.caller.endpoint())) {
+            if (channel.isUnverified(exchange.caller.endpoint())) {
                 return;
             }
-            if (!exchange.isAnsweredAnew || sending.state() != Sending.State.SENT) {
+            if (!exchange.isReexecuted || sending.state() != Sending.State.SENT) {
                 recent.remember(exchange.id, Bytes.wrap(bytes), sending, nowNanos);
             }
         }
@@ -218,7 +219,7 @@ final class RpcServer {
         private final Contact caller;
         private final @Nullable TraceContext trace;
         private final String type;
-        private final boolean isAnsweredAnew;
+        private final boolean isReexecuted;
         private final long sinceNanos;
         private final long deadlineNanos;
 
@@ -227,7 +228,7 @@ final class RpcServer {
             this.caller = caller;
             this.trace = envelope.trace();
             this.type = request.typeName();
-            this.isAnsweredAnew = request.isAnsweredAnew();
+            this.isReexecuted = request.isReexecuted();
             this.sinceNanos = nowNanos;
             this.deadlineNanos = nowNanos + envelope.deadlineMillis() * 1_000_000L;
         }
@@ -235,7 +236,7 @@ final class RpcServer {
         /** Accepts the first response and ignores any other. */
         @Override
         public void accept(Response response) {
-            answered(this, response);
+            responded(this, response);
         }
     }
 }

@@ -17,10 +17,10 @@ public interface Disk {
     void write(List<Edit> batch, Runnable durable);
 
     /** Reads one value. The callback may run before this method returns. */
-    void get(byte[] key, Consumer<Reading> answer);
+    void get(byte[] key, Consumer<Reading> reply);
 
     /** Reads several small values, each like {@link #get}. The results are in the order of the keys. */
-    default void getAll(List<byte[]> keys, Consumer<List<Reading>> answer) {
+    default void getAll(List<byte[]> keys, Consumer<List<Reading>> reply) {
         Reading[] readings = new Reading[keys.size()];
         int[] open = {readings.length};
         for (int i = 0; i < readings.length; i++) {
@@ -28,26 +28,26 @@ public interface Disk {
             get(keys.get(i), reading -> {
                 readings[place] = reading;
                 if (--open[0] == 0) {
-                    answer.accept(List.of(readings));
+                    reply.accept(List.of(readings));
                 }
             });
         }
         if (keys.isEmpty()) {
-            answer.accept(List.of());
+            reply.accept(List.of());
         }
     }
 
     /**
      * Reads entries from {@code from} (inclusive) to {@code to} (exclusive), in unsigned key order, up to the limits.
      */
-    void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer);
+    void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply);
 
     /**
      * Reads whatever is still readable in a range where a scan fails. A corrupt entry has an empty value, and corrupt
      * keys may be missing or altered. Use the result only to report to an operator, never for protocol decisions.
      */
-    default void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
-        scan(from, to, bounds, answer);
+    default void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+        scan(from, to, bounds, reply);
     }
 
     /** Whether the volume was above its high-water mark a few seconds ago. Writes still succeed. */

@@ -41,7 +41,7 @@ public final class ConfigurationGossip {
 
     /** Registers the request handler. */
     public void register(HandlerRegistry server) {
-        server.on(CompareConfigurations.class, (request, caller, answer) -> answer.accept(compare(request)));
+        server.on(CompareConfigurations.class, (request, caller, reply) -> reply.accept(compare(request)));
     }
 
     /** Starts gossiping, until the loop ends. */
@@ -60,11 +60,11 @@ public final class ConfigurationGossip {
      * a whole batch had nothing new. It never runs if the peer does not respond.
      */
     public void ask(Contact contact, Runnable compared) {
-        CompareConfigurations question = new CompareConfigurations(digests());
-        rpc.call(contact, question, Call.within(CALL_TIMEOUT), result -> {
+        CompareConfigurations query = new CompareConfigurations(digests());
+        rpc.call(contact, query, Call.within(CALL_TIMEOUT), result -> {
             if (result instanceof CallResult.Answered(Response.Successions(var transitions, var more), _)) {
                 context.table().learn(transitions, () -> {});
-                if (more && !digests().equals(question.digests())) { // progress, from any response
+                if (more && !digests().equals(query.digests())) { // progress, from any response
                     ask(contact, compared);
                 } else {
                     compared.run();

@@ -34,14 +34,14 @@ public final class SlotLocator {
 
     /** Registers the request handler. */
     public void register(HandlerRegistry server) {
-        server.on(FindSlot.class, (request, caller, answer) -> answer.accept(find(request.slot())));
+        server.on(FindSlot.class, (request, caller, reply) -> reply.accept(find(request.slot())));
     }
 
     /** Starts a lookup of a slot unless one is running. A newer configuration goes into the slot table. */
     public void locate(Slot slot) {
         if (underWay.add(slot)) {
-            ConfigurationQuestion question = new ConfigurationQuestion(slot, table.space().point(slot));
-            membership.lookups().find(question, LookupTrace.NONE, (result, found) -> {
+            ConfigurationQuestion query = new ConfigurationQuestion(slot, table.space().point(slot));
+            membership.lookups().find(query, LookupTrace.NONE, (result, found) -> {
                 underWay.remove(slot);
                 found.ifPresent(transition -> table.learn(slot, transition));
             });

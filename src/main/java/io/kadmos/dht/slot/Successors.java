@@ -38,11 +38,11 @@ public final class Successors {
      * learns it.
      */
     public static void ask(SlotContext context, List<Member> members, List<SlotTransition> decided,
-            Consumer<Successors> answered) {
+            Consumer<Successors> responded) {
         Successors successors = new Successors(decided);
         TellSuccessions request = new TellSuccessions(decided);
         new Gather<CallResult>(members, (member, done) -> context.calls().ask(member, request, CALL_TIMEOUT, done),
-                successors::heard, () -> answered.accept(successors)).start();
+                successors::heard, () -> responded.accept(successors)).start();
     }
 
     /**

@@ -97,41 +97,41 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
-    public void get(byte[] key, Consumer<Reading> answer) {
+    public void get(byte[] key, Consumer<Reading> reply) {
         Unfinished read = begin();
         disk.get(key, reading -> {
             end(read);
-            answer.accept(reading);
+            reply.accept(reading);
         });
     }
 
     @Override
-    public void getAll(List<byte[]> keys, Consumer<List<Reading>> answer) {
+    public void getAll(List<byte[]> keys, Consumer<List<Reading>> reply) {
         Unfinished read = begin();
         disk.getAll(keys, readings -> {
             end(read);
-            answer.accept(readings);
+            reply.accept(readings);
         });
     }
 
     @Override
-    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
         Unfinished read = begin();
         disk.scan(from, to, bounds, scanned -> {
             end(read);
             if (scanned instanceof Scanned.Unreadable) {
                 unreadable.add(from, to, bounds, seconds);
             }
-            answer.accept(scanned);
+            reply.accept(scanned);
         });
     }
 
     @Override
-    public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+    public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
         Unfinished read = begin();
         disk.salvage(from, to, bounds, scanned -> {
             end(read);
-            answer.accept(scanned);
+            reply.accept(scanned);
         });
     }
 

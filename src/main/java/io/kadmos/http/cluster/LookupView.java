@@ -27,7 +27,7 @@ record LookupView(String target, int hops, int requests, String reason, List<Ste
     private static Step step(LookupReport.Step step) {
         var contact = step.asked().contact();
         return new Step(step.hop(), new Asked(step.asked().name(), contact.id().hex(), contact.endpoint().toString()),
-                micros(step.started()), micros(step.elapsed()), step.answered() ? "answered" : "timed-out",
+                micros(step.started()), micros(step.elapsed()), step.responded() ? "answered" : "timed-out",
                 step.returned().stream().map(Id::hex).toList());
     }
 

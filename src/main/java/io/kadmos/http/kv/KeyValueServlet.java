@@ -77,7 +77,7 @@ public final class KeyValueServlet extends HttpServlet {
             handle(request, response, operations.under(followed.trace()));
             status = response.getStatus();
         } finally {
-            followed.answered().accept(status);
+            followed.responded().accept(status);
         }
     }
 

@@ -51,7 +51,7 @@ final class ConnectionWatch {
         while (!closed) {
             try {
                 Thread.sleep(PERIOD);
-                look(System.nanoTime());
+                check(System.nanoTime());
             } catch (InterruptedException e) {
                 return; // closed
             } catch (RuntimeException e) { // top-level handler: the checks must continue
@@ -60,7 +60,7 @@ final class ConnectionWatch {
         }
     }
 
-    private void look(long nowNanos) {
+    private void check(long nowNanos) {
         endpoint.endLate(nowNanos, Duration.ofMillis(endpoint.getConnectionTimeout()).toNanos());
         for (WatchedConnection each : endpoint.serving().values()) {
             if (each.isBodyOlderThan(nowNanos, BODY_NANOS) || each.isResponseOlderThan(nowNanos, RESPONSE_NANOS)) {

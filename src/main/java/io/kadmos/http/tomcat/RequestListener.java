@@ -15,5 +15,5 @@ public interface RequestListener {
      * @param response as it was sent
      * @param route one of a fixed set of paths; null if the request is for none of them
      */
-    void answered(HttpServletRequest request, HttpServletResponse response, @Nullable String route, Duration elapsed);
+    void responded(HttpServletRequest request, HttpServletResponse response, @Nullable String route, Duration elapsed);
 }

@@ -45,7 +45,7 @@ final class RequestLog extends ValveBase implements AccessLog {
     @Override
     public void log(Request request, Response response, long elapsedNanos) {
         if (request.getAttribute(REPORTED) == null) {
-            listener.answered(request, response, route(request), Duration.ofNanos(elapsedNanos));
+            listener.responded(request, response, route(request), Duration.ofNanos(elapsedNanos));
         }
     }
 

@@ -17,7 +17,7 @@ final class DrainTimeoutTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Duration ALMOST = TIMEOUT.minusMillis(1);
 
-    private final DrainTimeout patience = new DrainTimeout(TIMEOUT);
+    private final DrainTimeout waitLimit = new DrainTimeout(TIMEOUT);
     private Duration now = Duration.ofDays(-3);
 
     @ParameterizedTest
@@ -68,7 +68,7 @@ final class DrainTimeoutTest {
 
     private Verdict after(Duration time, DrainStatus status, long rowsSent) {
         now = now.plus(time);
-        return patience.judge(status, rowsSent, now);
+        return waitLimit.judge(status, rowsSent, now);
     }
 
     private static DrainStatus draining(int moved, int endangered, long readBack) {

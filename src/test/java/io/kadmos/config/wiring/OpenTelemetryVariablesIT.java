@@ -156,7 +156,7 @@ final class OpenTelemetryVariablesIT {
     private static boolean isTraced(ApplicationContext context) {
         RequestSpan span = context.getBean(Tracing.class).begin("GET", null);
         boolean isTraced = span.trace() != null;
-        span.answered(200);
+        span.responded(200);
         return isTraced;
     }
 

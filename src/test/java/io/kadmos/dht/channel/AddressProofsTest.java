@@ -16,13 +16,13 @@ class AddressProofsTest {
     @Test
     void whereNothingCameFromNothingIsBounded() {
         assertThat(proofs.allow(PEER, 1_000_000)).isTrue();
-        assertThat(proofs.isStranger(PEER)).isFalse();
+        assertThat(proofs.isUnverified(PEER)).isFalse();
     }
 
     @Test
     void aStrangerGetsThreeTimesWhatCameFromItAndNoMore() {
         assertThat(proofs.received(STRANGER, 100)).isFalse();
-        assertThat(proofs.isStranger(STRANGER)).isTrue();
+        assertThat(proofs.isUnverified(STRANGER)).isTrue();
         assertThat(proofs.allow(STRANGER, 200)).isTrue();
         assertThat(proofs.allow(STRANGER, 101)).isFalse();
         assertThat(proofs.allow(STRANGER, 100)).isTrue();
@@ -33,7 +33,7 @@ class AddressProofsTest {
     void anAddressThatHasProvenItselfIsNotBounded() {
         proofs.received(PEER, 1);
         proofs.prove(PEER);
-        assertThat(proofs.isStranger(PEER)).isFalse();
+        assertThat(proofs.isUnverified(PEER)).isFalse();
         assertThat(proofs.received(PEER, 1)).isTrue();
         assertThat(proofs.allow(PEER, 1_000_000)).isTrue();
     }
@@ -45,8 +45,8 @@ class AddressProofsTest {
             proofs.received(address(3, i + 1), 100);
         }
         assertThat(proofs.received(PEER, 1)).isTrue();
-        assertThat(proofs.isStranger(address(3, 1))).isFalse();
-        assertThat(proofs.isStranger(address(3, 2 * AddressProofs.MAX_ADDRESSES))).isTrue();
+        assertThat(proofs.isUnverified(address(3, 1))).isFalse();
+        assertThat(proofs.isUnverified(address(3, 2 * AddressProofs.MAX_ADDRESSES))).isTrue();
     }
 
     private static Endpoint address(int house, int port) {

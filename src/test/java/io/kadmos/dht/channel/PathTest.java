@@ -14,10 +14,10 @@ class PathTest {
     @Test
     void doesNotWidenAWindowThatIsNotUsed() {
         for (int part = 0; part < 1_000; part++) {
-            assertThat(path.hasRoom(1)).isTrue();
+            assertThat(path.hasCapacity(1)).isTrue();
             path.arrive(path.send());
         }
-        assertThat(path.hasRoom(CongestionWindow.FIRST_PARTS)).isFalse();
+        assertThat(path.hasCapacity(CongestionWindow.FIRST_PARTS)).isFalse();
     }
 
     @Test
@@ -27,9 +27,9 @@ class PathTest {
         long second = path.send();
         path.lose(first, TIMEOUT_NANOS);
         path.lose(second, TIMEOUT_NANOS);
-        assertThat(path.hasRoom(19)).isTrue();
+        assertThat(path.hasCapacity(19)).isTrue();
         path.lose(path.send(), TIMEOUT_NANOS);
-        assertThat(path.hasRoom(10)).isFalse();
+        assertThat(path.hasCapacity(10)).isFalse();
     }
 
     @Test
@@ -39,13 +39,13 @@ class PathTest {
         long third = path.send();
         path.sample(1_000_000);
         path.arrive(second);
-        assertThat(path.patienceNanos(first, path.timeoutNanos())).isLessThan(path.timeoutNanos());
-        assertThat(path.patienceNanos(third, path.timeoutNanos())).isEqualTo(path.timeoutNanos());
+        assertThat(path.waitLimitNanos(first, path.timeoutNanos())).isLessThan(path.timeoutNanos());
+        assertThat(path.waitLimitNanos(third, path.timeoutNanos())).isEqualTo(path.timeoutNanos());
     }
 
     private void widen(int parts) {
-        while (!path.hasRoom(parts - 1)) {
-            path.hasRoom(parts);
+        while (!path.hasCapacity(parts - 1)) {
+            path.hasCapacity(parts);
             path.arrive(path.send());
         }
     }

@@ -63,9 +63,9 @@ final class WireVersionsTest {
         byte[] first = send(alice, BOB);
         assertThat(first[1]).as("nothing is known yet").isEqualTo((byte) 0x11);
         assertOpens(bob, first);
-        byte[] answer = send(bob, ALICE);
-        assertThat(answer[1]).isEqualTo((byte) 0x02);
-        assertOpens(alice, answer);
+        byte[] reply = send(bob, ALICE);
+        assertThat(reply[1]).isEqualTo((byte) 0x02);
+        assertOpens(alice, reply);
         assertThat(send(alice, BOB)[1]).isEqualTo((byte) 0x02);
         assertThat(send(alice, Id.ZERO)[1]).as("to a node whose id is unknown").isEqualTo((byte) 0x11);
     }

@@ -28,7 +28,7 @@ class LookupTest {
         assertThat(lookup.next()).isEqualTo(ask(1, 1));
         assertThat(lookup.next()).isEqualTo(ask(2, 1));
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
-        lookup.answered(node(1).id(), List.of());
+        lookup.responded(node(1).id(), List.of());
         assertThat(lookup.next()).isEqualTo(ask(3, 1));
     }
 
@@ -36,9 +36,9 @@ class LookupTest {
     void endsWhenTheKClosestHaveAnswered() {
         Lookup lookup = lookup(2, 1, List.of(node(5), node(9)));
         assertThat(lookup.next()).isEqualTo(ask(5, 1));
-        lookup.answered(node(5).id(), List.of(node(1), node(7)));
+        lookup.responded(node(5).id(), List.of(node(1), node(7)));
         assertThat(lookup.next()).isEqualTo(ask(1, 2));
-        lookup.answered(node(1).id(), List.of());
+        lookup.responded(node(1).id(), List.of());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1), node(5)), 2, 2, LookupEnd.CONVERGED));
     }
 
@@ -48,7 +48,7 @@ class LookupTest {
         lookup.next();
         lookup.failed(node(1).id());
         assertThat(lookup.next()).isEqualTo(ask(2, 1));
-        lookup.answered(node(2).id(), List.of());
+        lookup.responded(node(2).id(), List.of());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(2)), 1, 2, LookupEnd.CONVERGED));
     }
 
@@ -58,9 +58,9 @@ class LookupTest {
         lookup.next();
         lookup.overdue(node(1).id());
         assertThat(lookup.next()).isEqualTo(ask(2, 1));
-        lookup.answered(node(2).id(), List.of());
+        lookup.responded(node(2).id(), List.of());
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
-        lookup.answered(node(1).id(), List.of());
+        lookup.responded(node(1).id(), List.of());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1), node(2)), 1, 2, LookupEnd.CONVERGED));
     }
 
@@ -68,10 +68,10 @@ class LookupTest {
     void aContactGivenUpHoldsUpNoRequest() {
         Lookup lookup = lookup(2, 2, List.of(node(1), node(2), node(3)));
         askAll(lookup);
-        lookup.answered(node(2).id(), List.of());
+        lookup.responded(node(2).id(), List.of());
         lookup.overdue(node(1).id());
         assertThat(lookup.next()).isEqualTo(ask(3, 1));
-        lookup.answered(node(3).id(), List.of());
+        lookup.responded(node(3).id(), List.of());
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
         lookup.givenUp(node(1).id());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(2), node(3)), 1, 3, LookupEnd.CONVERGED));
@@ -82,8 +82,8 @@ class LookupTest {
         Lookup lookup = lookup(2, 2, List.of(node(1), node(2), node(3)));
         askAll(lookup);
         giveUp(lookup, 1);
-        lookup.answered(node(1).id(), List.of());
-        lookup.answered(node(2).id(), List.of());
+        lookup.responded(node(1).id(), List.of());
+        lookup.responded(node(2).id(), List.of());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1), node(2)), 1, 2, LookupEnd.CONVERGED));
     }
 
@@ -93,7 +93,7 @@ class LookupTest {
         askAll(lookup);
         giveUp(lookup, 1);
         giveUp(lookup, 2);
-        lookup.answered(node(3).id(), List.of());
+        lookup.responded(node(3).id(), List.of());
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
         lookup.failed(node(1).id());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(3)), 1, 3, LookupEnd.EXHAUSTED));
@@ -103,7 +103,7 @@ class LookupTest {
     void neverAsksItself() {
         Lookup lookup = lookup(2, 1, List.of(node(1), new Contact(SELF, endpoint(1))));
         lookup.next();
-        lookup.answered(node(1).id(), List.of(new Contact(SELF, endpoint(1))));
+        lookup.responded(node(1).id(), List.of(new Contact(SELF, endpoint(1))));
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1)), 1, 1, LookupEnd.EXHAUSTED));
     }
 
@@ -115,11 +115,11 @@ class LookupTest {
         lookup.next();
         lookup.failed(node(1).id());
         lookup.next();
-        lookup.answered(node(2).id(), List.of(node(1), moved));
+        lookup.responded(node(2).id(), List.of(node(1), moved));
         assertThat(lookup.next()).isEqualTo(new LookupStep.Ask(moved, 2, TARGET));
         lookup.failed(node(1).id());
         lookup.next();
-        lookup.answered(node(3).id(), List.of(movedAgain));
+        lookup.responded(node(3).id(), List.of(movedAgain));
         assertThat(lookup.next()).isEqualTo(done(List.of(node(2), node(3)), 1, 4, LookupEnd.EXHAUSTED));
     }
 
@@ -127,10 +127,10 @@ class LookupTest {
     void ignoresAnswersToNoRequest() {
         Lookup lookup = lookup(2, 1, List.of(node(1)));
         lookup.next();
-        lookup.answered(node(7).id(), List.of(node(8)));
+        lookup.responded(node(7).id(), List.of(node(8)));
         lookup.failed(node(9).id());
-        lookup.answered(node(1).id(), List.of());
-        lookup.answered(node(1).id(), List.of(node(8)));
+        lookup.responded(node(1).id(), List.of());
+        lookup.responded(node(1).id(), List.of(node(8)));
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1)), 1, 1, LookupEnd.EXHAUSTED));
     }
 
@@ -138,7 +138,7 @@ class LookupTest {
     void takesNoMoreContactsFromOneAnswerThanOneMayName() {
         Lookup lookup = lookup(30, 30, List.of(node(1)));
         lookup.next();
-        lookup.answered(node(1).id(), IntStream.range(2, 100).mapToObj(LookupTest::node).toList());
+        lookup.responded(node(1).id(), IntStream.range(2, 100).mapToObj(LookupTest::node).toList());
         assertThat(askAll(lookup)).hasSize(20);
     }
 
@@ -158,7 +158,7 @@ class LookupTest {
     void onceFoundItWaitsOnlyForThoseThatAreNotOverdue() {
         Lookup lookup = lookup(3, 3, List.of(node(1), node(2), node(3), node(4)));
         askAll(lookup);
-        lookup.answered(node(2).id(), List.of(node(5)));
+        lookup.responded(node(2).id(), List.of(node(5)));
         lookup.found();
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
         lookup.overdue(node(1).id());

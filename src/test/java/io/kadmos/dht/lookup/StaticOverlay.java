@@ -45,10 +45,10 @@ final class StaticOverlay {
     private RoutingTable table(List<Contact> sorted, int index) {
         RoutingTable table = new RoutingTable(sorted.get(index).id(), SETTINGS, Duration.ZERO);
         for (int i = 0; i < 300; i++) {
-            table.answered(nodes.get(random.nextInt(nodes.size())));
+            table.responded(nodes.get(random.nextInt(nodes.size())));
         }
         for (int i = Math.max(0, index - 40); i < Math.min(sorted.size(), index + 40); i++) {
-            table.answered(sorted.get(i));
+            table.responded(sorted.get(i));
         }
         return table;
     }
@@ -99,7 +99,7 @@ final class StaticOverlay {
         if (dead.contains(asked)) {
             lookup.failed(asked);
         } else {
-            lookup.answered(asked, table(asked).closest(question.point(), SETTINGS.k()));
+            lookup.responded(asked, table(asked).closest(question.point(), SETTINGS.k()));
         }
     }
 

@@ -61,7 +61,7 @@ class WideningTest {
             } else if (id.equals(node(7).id())) {
                 lookup.failed(id);
             } else {
-                lookup.answered(id, NODES.subList(0, K));
+                lookup.responded(id, NODES.subList(0, K));
             }
         }
         assertThat(around).hasSize(ALPHA);
@@ -88,7 +88,7 @@ class WideningTest {
         if (dead.contains(id.low())) {
             lookup.failed(id);
         } else {
-            lookup.answered(id, NODES.stream()
+            lookup.responded(id, NODES.stream()
                     .sorted(Comparator.comparing(Contact::id, question.point().nearestFirst()))
                     .limit(Response.MAX_CONTACTS).toList());
         }

@@ -38,7 +38,7 @@ class FormingMemberTest {
     private DiskId present = OLD_DISK;
 
     FormingMemberTest() {
-        initiator.on(Request.Hello.class, (hello, caller, answer) -> answer.accept(new Response.Welcome(
+        initiator.on(Request.Hello.class, (hello, caller, reply) -> reply.accept(new Response.Welcome(
                 new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7,
                         false))));
         initiator.connect();

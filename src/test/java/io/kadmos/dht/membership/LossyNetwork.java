@@ -127,12 +127,12 @@ final class LossyNetwork {
         }
 
         @SuppressWarnings("unchecked")
-        private void handle(Request request, Contact caller, Consumer<Response> answer) {
+        private void handle(Request request, Contact caller, Consumer<Response> reply) {
             RequestHandler<?> handler = handlers.get(request.getClass());
             if (handler == null) {
                 throw new AssertionError("no handler answers " + request);
             }
-            ((RequestHandler<Request>) handler).handle(request, caller, answer);
+            ((RequestHandler<Request>) handler).handle(request, caller, reply);
         }
 
         private boolean isPlugged() {

@@ -101,7 +101,7 @@ public final class MembershipFixture {
                     throw problem.get();
                 }
                 membership = build(metadata);
-                membership.answerOn(plug::on);
+                membership.registerHandlers(plug::on);
                 plug.connect();
                 membership.start(new Listeners(formed::add, conflicts::add, contests::add, peer -> {}));
             });

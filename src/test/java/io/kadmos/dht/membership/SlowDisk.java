@@ -41,9 +41,9 @@ final class SlowDisk implements Disk {
     }
 
     @Override
-    public void get(byte[] key, Consumer<Reading> answer) {
+    public void get(byte[] key, Consumer<Reading> reply) {
         byte[] value = entries.get(key);
-        answer.accept(value == null ? new Reading.Absent() : new Reading.Found(value));
+        reply.accept(value == null ? new Reading.Absent() : new Reading.Found(value));
     }
 
     @Override
@@ -62,8 +62,8 @@ final class SlowDisk implements Disk {
     }
 
     @Override
-    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
-        answer.accept(Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+        reply.accept(Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
                 .map(entry -> new Entry(entry.getKey(), entry.getValue())).iterator()));
     }
 

@@ -26,10 +26,10 @@ class FanoutTest {
 
     private final FakeLoop loop = new FakeLoop();
     private final Map<Member, Consumer<CallResult>> asked = new LinkedHashMap<>();
-    private final List<Member> answered = new ArrayList<>();
+    private final List<Member> responded = new ArrayList<>();
     private int overdue;
     private final Fanout fanout = new Fanout(List.of(C, A, B), (member, done) -> asked.put(member, done),
-            (member, result) -> answered.add(member), () -> overdue++);
+            (member, result) -> responded.add(member), () -> overdue++);
 
     @Test
     void asksAsManyAsHaveToAnswerFirst() {
@@ -45,7 +45,7 @@ class FanoutTest {
         assertThat(overdue).isEqualTo(1);
         assertThat(asked.keySet()).containsExactly(C, A, B);
         end(B);
-        assertThat(answered).containsExactly(C, B);
+        assertThat(responded).containsExactly(C, B);
     }
 
     @Test
@@ -67,7 +67,7 @@ class FanoutTest {
         end(C);
         loop.fireTimers();
         assertThat(asked.keySet()).containsExactly(C, A);
-        assertThat(answered).isEmpty();
+        assertThat(responded).isEmpty();
         assertThat(overdue).isZero();
     }
 

@@ -126,16 +126,16 @@ public final class ReplicaFixture implements HandlerRegistry {
 
     @Override
     public <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
-        handlers.put(type, (request, caller, answer) -> handler.handle(type.cast(request), caller, answer));
+        handlers.put(type, (request, caller, reply) -> handler.handle(type.cast(request), caller, reply));
     }
 
-    void handle(Request request, Contact caller, Consumer<Response> answer) {
+    void handle(Request request, Contact caller, Consumer<Response> reply) {
         asked.add(request);
         RequestHandler<Request> handler = handlers.get(request.getClass());
         if (handler == null || refused.contains(request.getClass())) {
-            answer.accept(new Response.Busy());
+            reply.accept(new Response.Busy());
         } else {
-            handler.handle(request, caller, answer);
+            handler.handle(request, caller, reply);
         }
     }
 

@@ -130,7 +130,7 @@ public final class ThreeReplicaFixture extends FakeLoop {
 
     private void carry(Id to, Request request, Consumer<CallResult> done) {
         ReplicaFixture asked = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElseThrow();
-        schedule(ONE_WAY, () -> asked.handle(request, LoneReplica.OTHER_CONTACT, answer -> schedule(ONE_WAY,
-                () -> done.accept(new CallResult.Answered(answer, ONE_WAY.multipliedBy(2))))));
+        schedule(ONE_WAY, () -> asked.handle(request, LoneReplica.OTHER_CONTACT, reply -> schedule(ONE_WAY,
+                () -> done.accept(new CallResult.Answered(reply, ONE_WAY.multipliedBy(2))))));
     }
 }

@@ -42,7 +42,7 @@ class RoutingTableTest {
     void neverHoldsMoreThanKInABucketNorItself() {
         for (long seed = 0; seed < SEEDS; seed++) {
             RoutingTable filled = randomTable(new SplittableRandom(seed));
-            assertThat(filled.answered(contact(SELF))).isEqualTo(new Insertion.Ignored());
+            assertThat(filled.responded(contact(SELF))).isEqualTo(new Insertion.Ignored());
             assertThat(filled.buckets()).as("seed %d", seed).allSatisfy(bucket -> {
                 assertThat(bucket.contacts()).hasSizeLessThanOrEqualTo(5);
                 assertThat(bucket.replacements()).hasSizeLessThanOrEqualTo(5);
@@ -79,9 +79,9 @@ class RoutingTableTest {
     void keepsTheOldContactWhenItAnswersThePing() {
         Contact oldest = far(1);
         fillFarBucket();
-        assertThat(table.answered(far(3))).isEqualTo(new Insertion.Full(oldest));
+        assertThat(table.responded(far(3))).isEqualTo(new Insertion.Full(oldest));
 
-        assertThat(table.answered(oldest)).isEqualTo(new Insertion.Refreshed());
+        assertThat(table.responded(oldest)).isEqualTo(new Insertion.Refreshed());
 
         assertThat(farBucket().contacts()).containsExactly(far(2), oldest);
         assertThat(farBucket().replacements()).containsExactly(far(3));
@@ -90,8 +90,8 @@ class RoutingTableTest {
     @Test
     void promotesTheFreshestReplacementWhenAContactFails() {
         fillFarBucket();
-        table.answered(far(3));
-        table.answered(far(4));
+        table.responded(far(3));
+        table.responded(far(4));
 
         assertThat(table.failed(far(1).id())).contains(far(4));
 
@@ -103,17 +103,17 @@ class RoutingTableTest {
     void forgetsTheOldestReplacementWhenThereAreTooMany() {
         fillFarBucket();
         for (int i = 3; i <= 5; i++) {
-            table.answered(far(i));
+            table.responded(far(i));
         }
         assertThat(farBucket().replacements()).containsExactly(far(4), far(5));
     }
 
     @Test
     void followsAContactToItsNewAddress() {
-        table.answered(far(1));
+        table.responded(far(1));
         Contact moved = new Contact(far(1).id(), Endpoint.of(new byte[]{10, 0, 0, 2}, 7400));
 
-        assertThat(table.answered(moved)).isEqualTo(new Insertion.Refreshed());
+        assertThat(table.responded(moved)).isEqualTo(new Insertion.Refreshed());
 
         assertThat(table.contacts()).containsExactly(moved);
     }
@@ -121,10 +121,10 @@ class RoutingTableTest {
     @Test
     void knowsWhetherThereIsRoom() {
         fillFarBucket();
-        assertThat(table.hasRoomFor(far(3).id())).isFalse();
-        assertThat(table.hasRoomFor(far(1).id())).isFalse();
-        assertThat(table.hasRoomFor(SELF)).isFalse();
-        assertThat(table.hasRoomFor(SELF.flip(159))).isTrue();
+        assertThat(table.hasCapacityFor(far(3).id())).isFalse();
+        assertThat(table.hasCapacityFor(far(1).id())).isFalse();
+        assertThat(table.hasCapacityFor(SELF)).isFalse();
+        assertThat(table.hasCapacityFor(SELF.flip(159))).isTrue();
     }
 
     @Test
@@ -143,16 +143,16 @@ class RoutingTableTest {
     @Test
     void namesTheBucketsFartherThanItsClosestContact() {
         fillFarBucket();
-        table.answered(contact(SELF.flip(1)));
-        table.answered(contact(SELF.flip(1).flip(159)));
-        table.answered(contact(SELF.flip(2)));
+        table.responded(contact(SELF.flip(1)));
+        table.responded(contact(SELF.flip(1).flip(159)));
+        table.responded(contact(SELF.flip(2)));
         assertThat(table.fartherThanClosest()).extracting(BucketView::prefix).containsExactly("1", "01");
     }
 
     private void fillFarBucket() {
-        table.answered(far(1));
-        table.answered(far(2));
-        table.answered(contact(SELF.flip(140)));
+        table.responded(far(1));
+        table.responded(far(2));
+        table.responded(contact(SELF.flip(140)));
     }
 
     private BucketView farBucket() {
@@ -165,7 +165,7 @@ class RoutingTableTest {
         for (int i = 0; i < 300; i++) {
             Contact contact = contact(near(SELF, random));
             known.add(contact);
-            table.answered(contact);
+            table.responded(contact);
             if (random.nextInt(4) == 0) {
                 table.failed(known.get(random.nextInt(known.size())).id());
             }

@@ -29,7 +29,7 @@ class ClockReadingTest {
 
     @Test
     void theMessageIsAnsweredAndItsReadingCounted() {
-        bob.rpc().on(Request.Ping.class, (ping, caller, answer) -> answer.accept(new Response.Pong(0)));
+        bob.rpc().on(Request.Ping.class, (ping, caller, reply) -> reply.accept(new Response.Pong(0)));
         alice.clock().resume(FAR);
         List<CallResult> results = alice.ask(bob, new Request.Ping(0), SECOND);
         stage.run(SECOND);
@@ -40,7 +40,7 @@ class ClockReadingTest {
 
     @Test
     void aQuestionIsNotCarriedOutAtABallotTooFarAhead() {
-        bob.rpc().on(Request.Prepare.class, (prepare, caller, answer) -> {
+        bob.rpc().on(Request.Prepare.class, (prepare, caller, reply) -> {
             throw new AssertionError("carried out: " + prepare);
         });
         List<CallResult> results = prepare(new Ballot(1, FAR, 1));
@@ -52,7 +52,7 @@ class ClockReadingTest {
     @Test
     void anAnswerCountsForNothingAtABallotTooFarAhead() {
         bob.rpc().on(Request.Prepare.class,
-                (prepare, caller, answer) -> answer.accept(new Response.Outbid(new Ballot(1, FAR, 1))));
+                (prepare, caller, reply) -> reply.accept(new Response.Outbid(new Ballot(1, FAR, 1))));
         List<CallResult> results = prepare(new Ballot(1, 1, 1));
         stage.run(SECOND);
         assertThat(results).containsExactly(new CallResult.Refused("busy"));

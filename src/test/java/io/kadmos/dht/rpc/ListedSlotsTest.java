@@ -22,10 +22,10 @@ class ListedSlotsTest {
     @Test
     void answersOnceWhenAllAreThereInTheOrderOfTheQuestions() {
         ListedSlots slots = new ListedSlots(2, told::add);
-        slots.answered(1, new Response.Busy());
-        slots.answered(1, new Response.NotActive());
+        slots.responded(1, new Response.Busy());
+        slots.responded(1, new Response.NotActive());
         assertThat(told).isEmpty();
-        slots.answered(0, new Response.NotActive());
+        slots.responded(0, new Response.NotActive());
         assertThat(told).containsExactly(
                 new Response.SlotsListed(List.of(new Response.NotActive(), new Response.Busy())));
     }
@@ -36,7 +36,7 @@ class ListedSlotsTest {
                 .mapToObj(i -> new RowDigest(Key.of("k".repeat(500) + i), BALLOT)).toList();
         Response page = new Response.TakeoverPage(true, rows, List.of(), true, Cutoff.NONE);
         ListedSlots slots = new ListedSlots(5, told::add);
-        IntStream.range(0, 5).forEach(question -> slots.answered(question, page));
+        IntStream.range(0, 5).forEach(question -> slots.responded(question, page));
         assertThat(told).containsExactly(new Response.SlotsListed(List.of(page)));
     }
 }

@@ -34,7 +34,7 @@ class PeerTimingsTest {
     @Test
     void expectsOfAPeerNotMeasuredWhatTheOthersNeed() {
         assertThat(peers.hedgeDelay(id(1))).isEqualTo(Duration.ofMillis(250));
-        peers.answered(peers.of(id(1)), Duration.ofMillis(40).toNanos());
+        peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
         Duration overdue = Duration.ofMillis(40 + 4 * 20);
         assertThat(peers.hedgeDelay(id(2))).isEqualTo(overdue);
         assertThat(peers.of(id(2)).roundTrip().timeoutNanos()).isEqualTo(overdue.toNanos());
@@ -43,22 +43,22 @@ class PeerTimingsTest {
 
     @Test
     void expectsOfAPeerMeasuredWhatItNeedsItself() {
-        peers.answered(peers.of(id(1)), Duration.ofMillis(40).toNanos());
-        peers.answered(peers.of(id(2)), Duration.ofMillis(4).toNanos());
+        peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
+        peers.responded(peers.of(id(2)), Duration.ofMillis(4).toNanos());
         assertThat(peers.hedgeDelay(id(2))).isEqualTo(Duration.ofMillis(4 + 4 * 2));
         assertThat(peers.hedgeDelay(id(1))).isEqualTo(Duration.ofMillis(40 + 4 * 20));
     }
 
     @Test
     void losesPatienceOnceASecondCopyIsOverdueToo() {
-        peers.answered(peers.of(id(1)), Duration.ofMillis(40).toNanos());
-        assertThat(peers.patience(id(1))).isEqualTo(new Patience(Duration.ofMillis(120), Duration.ofMillis(240)));
+        peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
+        assertThat(peers.waitLimit(id(1))).isEqualTo(new Patience(Duration.ofMillis(120), Duration.ofMillis(240)));
     }
 
     @Test
     void isPatientWithANeighbourUntilTheSecondCopyIsSent() {
-        peers.answered(peers.of(id(1)), Duration.ofMillis(1).toNanos());
-        assertThat(peers.patience(id(1))).isEqualTo(new Patience(Duration.ofMillis(4), Duration.ofMillis(24)));
+        peers.responded(peers.of(id(1)), Duration.ofMillis(1).toNanos());
+        assertThat(peers.waitLimit(id(1))).isEqualTo(new Patience(Duration.ofMillis(4), Duration.ofMillis(24)));
     }
 
     private static Id id(int number) {

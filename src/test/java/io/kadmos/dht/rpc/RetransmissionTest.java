@@ -25,7 +25,7 @@ class RetransmissionTest {
 
     @BeforeEach
     void answerPings() {
-        bob.rpc().on(Request.Ping.class, (_, _, answer) -> answer.accept(new Response.Pong(2)));
+        bob.rpc().on(Request.Ping.class, (_, _, reply) -> reply.accept(new Response.Pong(2)));
     }
 
     @Test

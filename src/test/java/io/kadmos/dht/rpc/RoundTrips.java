@@ -14,12 +14,12 @@ public final class RoundTrips {
     }
 
     /** Notes that a peer answered a request that was sent once. */
-    public void answered(Id peer, long roundTripNanos) {
-        peers.answered(peers.of(peer), roundTripNanos);
+    public void responded(Id peer, long roundTripNanos) {
+        peers.responded(peers.of(peer), roundTripNanos);
     }
 
     /** How long a caller waits for an answer of a peer. */
-    public Patience patience(Id peer) {
-        return peers.patience(peer);
+    public Patience waitLimit(Id peer) {
+        return peers.waitLimit(peer);
     }
 }

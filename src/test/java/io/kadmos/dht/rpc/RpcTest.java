@@ -80,7 +80,7 @@ class RpcTest {
             assertThat(told.trace()).isEqualTo(FollowedRequest.contextOf(1));
             assertThat(told.caller()).isEqualTo(alice.contact());
             assertThat(told.type()).isEqualTo("ping");
-            assertThat(told.answer()).isEqualTo("pong");
+            assertThat(told.reply()).isEqualTo("pong");
         });
     }
 
@@ -118,9 +118,9 @@ class RpcTest {
     @Test
     void runsARequestOnceHoweverOftenItArrives() {
         List<Consumer<Response>> answers = new ArrayList<>();
-        bob.rpc().on(Request.Ping.class, (request, _, answer) -> {
+        bob.rpc().on(Request.Ping.class, (request, _, reply) -> {
             served.add(request);
-            answers.add(answer);
+            answers.add(reply);
         });
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(Duration.ofMillis(400));
@@ -146,9 +146,9 @@ class RpcTest {
     @Test
     void readsAgainForARepeatedRead() {
         List<Request> reads = new ArrayList<>();
-        bob.rpc().on(Request.Query.class, (request, _, answer) -> {
+        bob.rpc().on(Request.Query.class, (request, _, reply) -> {
             reads.add(request);
-            answer.accept(new Response.NotActive());
+            reply.accept(new Response.NotActive());
         });
         Request query = new Request.Query(new SlotEpoch(new Slot(1), 1), Key.of("k"), Bodies.IF_SMALL);
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, query));
@@ -177,22 +177,22 @@ class RpcTest {
         FakeNetwork rough = new FakeNetwork(seed).lossRate(0.25).latency(Duration.ofMillis(1), Duration.ofMillis(30));
         Asker asker = new Asker(rough, 1);
         Asker asked = new Asker(rough, 2);
-        asked.rpc().on(Request.Ping.class, (ping, _, answer) -> answer.accept(new Response.Pong(ping.wallMillis())));
+        asked.rpc().on(Request.Ping.class, (ping, _, reply) -> reply.accept(new Response.Pong(ping.wallMillis())));
         List<List<CallResult>> results = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             results.add(asker.ask(asked, new Request.Ping(i), TIMEOUT));
             rough.run(Duration.ofMillis(3));
         }
         rough.run(TIMEOUT);
-        int answered = 0;
+        int responded = 0;
         for (int i = 0; i < results.size(); i++) {
             assertThat(results.get(i)).as("call %d, seed %d", i, seed).hasSize(1);
             if (results.get(i).getFirst() instanceof CallResult.Answered(var response, _)) {
                 assertThat(response).isEqualTo(new Response.Pong(i));
-                answered++;
+                responded++;
             }
         }
-        assertThat(answered).as("answered, seed %d", seed).isGreaterThan(950);
+        assertThat(responded).as("answered, seed %d", seed).isGreaterThan(950);
     }
 
     @Test
@@ -216,7 +216,7 @@ class RpcTest {
     @Test
     void saysBusyWithTooMuchToDo() {
         List<Consumer<Response>> answers = new ArrayList<>();
-        bob.rpc().on(Request.Ping.class, (_, _, answer) -> answers.add(answer));
+        bob.rpc().on(Request.Ping.class, (_, _, reply) -> answers.add(reply));
         MessageCodec codec = new MessageCodec();
         for (int i = 0; i < RpcServer.MAX_WORKING; i++) {
             alice.channel().send(bob.contact(), codec.encode(new Envelope(i, 60_000, 0, PING)));
@@ -286,12 +286,12 @@ class RpcTest {
         bob.channel().start((_, message, _) -> asked.add(message.getLong(2)));
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(Duration.ofMillis(10));
-        byte[] answer = new MessageCodec().encode(new Envelope(asked.getFirst(), 0, 0, new Response.Pong(1)));
-        carol.channel().send(alice.contact(), answer);
+        byte[] reply = new MessageCodec().encode(new Envelope(asked.getFirst(), 0, 0, new Response.Pong(1)));
+        carol.channel().send(alice.contact(), reply);
         stage.run(Duration.ofMillis(10));
         assertThat(results).isEmpty();
-        bob.channel().send(alice.contact(), answer);
-        bob.channel().send(alice.contact(), answer);
+        bob.channel().send(alice.contact(), reply);
+        bob.channel().send(alice.contact(), reply);
         stage.run(Duration.ofMillis(10));
         assertThat(results).hasSize(1);
     }
@@ -300,7 +300,7 @@ class RpcTest {
     void greetsANodeWhoseNameItDoesNotKnowAndAsksItNothingElse() {
         Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
                 NodeState.JOINING, 0, "test", 7, false);
-        bob.rpc().on(Request.Hello.class, (_, _, answer) -> answer.accept(new Response.Welcome(who)));
+        bob.rpc().on(Request.Hello.class, (_, _, reply) -> reply.accept(new Response.Welcome(who)));
         answerPings();
         Contact unnamed = new Contact(Id.ZERO, bob.contact().endpoint());
         List<CallResult> greeted = alice.ask(unnamed, new Request.Hello(who), TIMEOUT);
@@ -315,9 +315,9 @@ class RpcTest {
     @Test
     void asksItselfWithoutTheNetworkAndNeverAtOnce() {
         List<String> order = new ArrayList<>();
-        alice.rpc().on(Request.Ping.class, (_, caller, answer) -> {
-            answer.accept(new Response.Pong(1));
-            answer.accept(new Response.Pong(2));
+        alice.rpc().on(Request.Ping.class, (_, caller, reply) -> {
+            reply.accept(new Response.Pong(1));
+            reply.accept(new Response.Pong(2));
             order.add("handled for " + (caller.equals(alice.contact()) ? "itself" : "another"));
         });
         alice.rpc().call(alice.contact(), PING, Call.within(TIMEOUT), _ -> order.add("answered"));
@@ -356,9 +356,9 @@ class RpcTest {
     }
 
     private void answerPings() {
-        bob.rpc().on(Request.Ping.class, (request, _, answer) -> {
+        bob.rpc().on(Request.Ping.class, (request, _, reply) -> {
             served.add(request);
-            answer.accept(new Response.Pong(2));
+            reply.accept(new Response.Pong(2));
         });
     }
 }

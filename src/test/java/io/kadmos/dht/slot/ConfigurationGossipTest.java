@@ -113,9 +113,9 @@ class ConfigurationGossipTest {
     }
 
     private void askOther(Request request, Consumer<CallResult> done) {
-        other.ask(new ConfigurationGossip(other.context, List::of, (_, _, _, _) -> {})::register, request, answer -> {
-            answers.add((Response.Successions) answer);
-            asker.context.loop().schedule(ofMillis(1), () -> done.accept(new CallResult.Answered(answer, ofMillis(1))));
+        other.ask(new ConfigurationGossip(other.context, List::of, (_, _, _, _) -> {})::register, request, reply -> {
+            answers.add((Response.Successions) reply);
+            asker.context.loop().schedule(ofMillis(1), () -> done.accept(new CallResult.Answered(reply, ofMillis(1))));
         });
     }
 

@@ -127,8 +127,8 @@ public final class PlayedCluster {
         return context.table().state(slot).orElseThrow();
     }
 
-    public <R extends Request> void answer(Class<R> kind, Function<R, Response> answer) {
-        answers.put(kind, request -> answer.apply(kind.cast(request)));
+    public <R extends Request> void reply(Class<R> kind, Function<R, Response> reply) {
+        answers.put(kind, request -> reply.apply(kind.cast(request)));
     }
 
     public void refuse(Class<? extends Request> kind) {
@@ -178,10 +178,10 @@ public final class PlayedCluster {
         if (silent.contains(node)) {
             village.loop().schedule(timeout, () -> done.accept(new CallResult.TimedOut()));
         } else {
-            Response answer = answers.getOrDefault(request.getClass(), PlayedCluster::agree).apply(request);
-            village.loop().schedule(roundTrip, () -> done.accept(answer instanceof Response.Unsupported
+            Response reply = answers.getOrDefault(request.getClass(), PlayedCluster::agree).apply(request);
+            village.loop().schedule(roundTrip, () -> done.accept(reply instanceof Response.Unsupported
                     ? CallResult.UNSUPPORTED
-                    : new CallResult.Answered(answer, roundTrip)));
+                    : new CallResult.Answered(reply, roundTrip)));
         }
     }
 

@@ -168,7 +168,7 @@ class SlotTableTest {
         table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
         ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
-        disk.answer();
+        disk.reply();
         disk.sync();
         assertThat(reloaded().state(SLOT).map(SlotState::transition)).contains(third);
         assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));
@@ -186,7 +186,7 @@ class SlotTableTest {
                 .recovering(new Decree(new Ballot(1, 5, 5), List.of(SELF)), SELF)), () -> {});
         disk.keepNextAnswer();
         table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
-        (whileRowsAreLoading ? List.of(recover, disk::answer) : List.of(disk::answer, recover)).forEach(Runnable::run);
+        (whileRowsAreLoading ? List.of(recover, disk::reply) : List.of(disk::reply, recover)).forEach(Runnable::run);
         disk.sync();
         assertThat(table.state(SLOT).map(SlotState::replica)).contains(ReplicaState.SEALED);
         assertThat(reloaded().state(SLOT)).isEqualTo(table.state(SLOT));

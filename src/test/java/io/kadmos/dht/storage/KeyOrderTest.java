@@ -154,7 +154,7 @@ class KeyOrderTest {
         rows.keyOrder().list(folders, 10, KeyOrderTest::slot, listed::set);
         change("users/1/a", isErased);
         rows.load(slot(Key.of("other")).orElseThrow(), Key.of("other"), _ -> {});
-        disk.answer();
+        disk.reply();
         KeyListing first = listed.get().orElseThrow();
         assertThat(first.rows()).noneMatch(KeyEntry::mayHaveValue).hasSize(isErased ? 0 : 1);
         assertThat(texts(list(folders.from(Objects.requireNonNull(first.until())), 10))).containsExactly("users/1/b");
@@ -198,7 +198,7 @@ class KeyOrderTest {
         disk.sync();
         change("deleted", false);
         change("erased", true);
-        disk.answer();
+        disk.reply();
         disk.sync();
         assertThat(rows.keyOrder().built()).isEqualTo(1);
         assertThat(disk.count('k')).isEqualTo(1);

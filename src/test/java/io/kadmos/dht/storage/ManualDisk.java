@@ -39,31 +39,31 @@ public final class ManualDisk implements Disk {
     }
 
     @Override
-    public void get(byte[] key, Consumer<Reading> answer) {
+    public void get(byte[] key, Consumer<Reading> reply) {
         if (unreadable) {
-            answer.accept(new Reading.Unreadable("for now"));
+            reply.accept(new Reading.Unreadable("for now"));
             return;
         }
         byte[] value = entries.get(key);
-        answer(answer, value == null ? new Reading.Absent() : new Reading.Found(value.clone()));
+        reply(reply, value == null ? new Reading.Absent() : new Reading.Found(value.clone()));
     }
 
     @Override
-    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> answer) {
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
         if (unreadable || from[0] == wornTable) {
-            answer.accept(new Scanned.Unreadable("for now"));
+            reply.accept(new Scanned.Unreadable("for now"));
             return;
         }
-        answer(answer, Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
+        reply(reply, Scanned.Entries.within(bounds, entries.subMap(from, to).entrySet().stream()
                 .map(entry -> new Entry(entry.getKey(), entry.getValue().clone())).iterator()));
     }
 
-    private <T> void answer(Consumer<T> answer, T read) {
+    private <T> void reply(Consumer<T> reply, T read) {
         if (keepsNextAnswer) {
             keepsNextAnswer = false;
-            keptAnswers.add(() -> answer.accept(read));
+            keptAnswers.add(() -> reply.accept(read));
         } else {
-            answer.accept(read);
+            reply.accept(read);
         }
     }
 
@@ -114,13 +114,13 @@ public final class ManualDisk implements Disk {
         wornTable = table;
     }
 
-    /** Keeps the answer to the next read until {@link #answer()}. */
+    /** Keeps the answer to the next read until {@link #reply()}. */
     public void keepNextAnswer() {
         keepsNextAnswer = true;
     }
 
     /** Gives the oldest answer that it kept. */
-    public void answer() {
+    public void reply() {
         keptAnswers.remove().run();
     }
 

@@ -105,7 +105,7 @@ class RowDamageTest extends RowsFixture {
         disk.keepNextAnswer();
         rows.store(row(), record(1, "value"), () -> {});
         rows.load(SLOT, erased, rows::erase);
-        disk.answer();
+        disk.reply();
         assertThat(rows.digest(SLOT)).isEqualTo(expected);
         assertThat(rows.values()).isEqualTo(600);
     }
@@ -268,10 +268,10 @@ class RowDamageTest extends RowsFixture {
         disk.keepNextAnswer();
         List<Row> loaded = new ArrayList<>();
         rows.load(SLOT, KEY, loaded::add);
-        disk.answer();
+        disk.reply();
         disk.sync();
         rows.load(SLOT, Key.of("other"), _ -> {});
-        disk.answer();
+        disk.reply();
         assertThat(List.of(loaded.getFirst(), row())).allMatch(row -> row.record().isEmpty());
     }
 

@@ -120,7 +120,7 @@ class RowsTest extends RowsFixture {
         List<Row> loaded = new ArrayList<>();
         rows.load(SLOT, KEY, loaded::add);
         rows.load(SLOT, KEY, loaded::add);
-        disk.answer();
+        disk.reply();
         assertThat(loaded).containsExactly(row(), row());
     }
 
@@ -251,7 +251,7 @@ class RowsTest extends RowsFixture {
         disk.keepNextAnswer();
         rows.load(SLOT, KEY, _ -> rows.load(SLOT, other, rows::erase));
         rows.load(SLOT, KEY, row -> row.promise(above));
-        disk.answer();
+        disk.reply();
         assertThat(row().promised(1)).isEqualTo(above);
     }
 

@@ -57,11 +57,11 @@ final class BrowserIT {
             "GET /console/ ~ Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: navigate|Sec-Fetch-Dest: iframe",
             "GET /console/app.js ~ Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: no-cors|Sec-Fetch-Dest: script"})
     void refusesPagesOfOtherOrigins(String line, String headers) throws IOException {
-        String answer = send(line, "localhost:HERE", headers);
-        assertThat(answer).startsWith("HTTP/1.1 403").contains("\r\nVary: Origin\r\n")
+        String reply = send(line, "localhost:HERE", headers);
+        assertThat(reply).startsWith("HTTP/1.1 403").contains("\r\nVary: Origin\r\n")
                 .doesNotContain("Access-Control-Allow-Origin");
         if (!line.startsWith("HEAD")) {
-            assertThat(answer).contains("/problems/forbidden", "kadmos.http.allowed-origins");
+            assertThat(reply).contains("/problems/forbidden", "kadmos.http.allowed-origins");
         }
     }
 

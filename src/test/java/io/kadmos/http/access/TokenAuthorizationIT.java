@@ -51,10 +51,10 @@ final class TokenAuthorizationIT {
     @ValueSource(strings = {"/kv/a", "/kv/..a", "/cluster", "/cluster/export", "/kv", "/problems/not-found", "/error",
             "/v3/api-docs/x", "/actuator/prometheus"})
     void asksForATokenWhereNoneIsShown(String path) {
-        HttpResponse<String> answer = gateway.get(path);
-        assertThat(answer.statusCode()).isEqualTo(401);
-        assertThat(answer.headers().firstValue("WWW-Authenticate")).contains("Bearer");
-        assertThat(answer.body()).contains("\"type\":\"/problems/unauthenticated\"");
+        HttpResponse<String> reply = gateway.get(path);
+        assertThat(reply.statusCode()).isEqualTo(401);
+        assertThat(reply.headers().firstValue("WWW-Authenticate")).contains("Bearer");
+        assertThat(reply.body()).contains("\"type\":\"/problems/unauthenticated\"");
     }
 
     /** They might be taken for another path than the one whose token was checked. */
@@ -100,15 +100,15 @@ final class TokenAuthorizationIT {
     void checksEveryOperationOfABatch() {
         String type = "Content-Type: application/x-ndjson";
         assertThat(gateway.send("POST", "/kv/", "{\"get\":\"a\"}", type).statusCode()).isEqualTo(401);
-        HttpResponse<String> answer = gateway.send("POST", "/kv/", """
+        HttpResponse<String> reply = gateway.send("POST", "/kv/", """
                 {"put":"log/2","text":"secret"}
                 {"get":"log/2"}
                 {"delete":"log/2"}
                 {"put":"carts/2","text":"x"}
                 """, type, WRITER);
-        assertThat(answer.body().lines().map(line -> line.replaceAll(".*\"status\":(\\d+).*", "$1")))
+        assertThat(reply.body().lines().map(line -> line.replaceAll(".*\"status\":(\\d+).*", "$1")))
                 .containsExactly("201", "403", "403", "403");
-        assertThat(answer.body()).doesNotContain("secret");
+        assertThat(reply.body()).doesNotContain("secret");
     }
 
     @Test

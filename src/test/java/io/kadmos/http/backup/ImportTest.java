@@ -168,8 +168,8 @@ final class ImportTest {
         return new Written(new Applied(new Version(1, 2), true, null, OptionalLong.of(1), null), 3, 3);
     }
 
-    private static Import running(Import.Target target, Duration patience) {
-        return new Import(new Import.Rules("name", Conditions.NONE), target, new RetryPolicy(patience), 4,
+    private static Import running(Import.Target target, Duration waitLimit) {
+        return new Import(new Import.Rules("name", Conditions.NONE), target, new RetryPolicy(waitLimit), 4,
                 InstantSource.fixed(NOW));
     }
 

@@ -31,9 +31,9 @@ final class BatchResultFormatTest {
                 throw gone;
             }
         };
-        SequencedMap<String, Object> answer = new LinkedHashMap<>();
-        answer.put("value", new byte[valueBytes]);
-        assertThatThrownBy(() -> format.write(1, new BatchOperation.Get(Key.of("k")), () -> answer, connection))
+        SequencedMap<String, Object> reply = new LinkedHashMap<>();
+        reply.put("value", new byte[valueBytes]);
+        assertThatThrownBy(() -> format.write(1, new BatchOperation.Get(Key.of("k")), () -> reply, connection))
                 .isSameAs(gone);
     }
 }

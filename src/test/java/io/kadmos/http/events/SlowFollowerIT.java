@@ -88,8 +88,8 @@ final class SlowFollowerIT {
     }
 
     private static void read(RunningGateway gateway, AtomicInteger told) {
-        HttpResponse<Stream<String>> answer = gateway.lines("/cluster/events");
-        try (Stream<String> lines = answer.body()) {
+        HttpResponse<Stream<String>> reply = gateway.lines("/cluster/events");
+        try (Stream<String> lines = reply.body()) {
             lines.filter("event: trouble"::equals).forEach(_ -> told.incrementAndGet());
         }
     }

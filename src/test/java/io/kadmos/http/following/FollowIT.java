@@ -121,9 +121,9 @@ final class FollowIT {
         String lines = IntStream.range(first, first + BATCH)
                 .mapToObj(i -> "{\"put\":\"slow/" + "k".repeat(200) + i + "\",\"text\":\"" + value + "\"}\n")
                 .collect(Collectors.joining());
-        String answer = gateway.send("POST", "/kv/", lines, TokenFile.ADMIN, "Content-Type: application/x-ndjson")
+        String reply = gateway.send("POST", "/kv/", lines, TokenFile.ADMIN, "Content-Type: application/x-ndjson")
                 .body();
-        assertThat(answer.lines().filter(line -> line.contains("\"status\":20"))).hasSize(BATCH);
+        assertThat(reply.lines().filter(line -> line.contains("\"status\":20"))).hasSize(BATCH);
     }
 
     @Test

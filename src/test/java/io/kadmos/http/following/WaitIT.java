@@ -37,10 +37,10 @@ final class WaitIT {
     @Test
     void answersWhenTheValueIsAnotherOne() {
         String tag = tag(gateway.put("/kv/color", "one"));
-        Timed answer = after(() -> gateway.put("/kv/color", "two"), "/kv/color?wait=20s", "If-None-Match: " + tag);
-        assertThat(answer.response().statusCode()).isEqualTo(200);
-        assertThat(answer.response().body()).isEqualTo("two");
-        assertThat(answer.sinceChange()).isLessThan(AT_ONCE);
+        Timed reply = after(() -> gateway.put("/kv/color", "two"), "/kv/color?wait=20s", "If-None-Match: " + tag);
+        assertThat(reply.response().statusCode()).isEqualTo(200);
+        assertThat(reply.response().body()).isEqualTo("two");
+        assertThat(reply.sinceChange()).isLessThan(AT_ONCE);
         assertThat(gateway.get("/kv/color?wait=20s", "If-None-Match: " + tag).body()).isEqualTo("two");
         assertThat(gateway.get("/kv/color?wait=20s").body()).isEqualTo("two");
     }
@@ -57,9 +57,9 @@ final class WaitIT {
 
     @Test
     void answersWhenThereIsAValue() {
-        Timed answer = after(() -> gateway.put("/kv/born", "x"), "/kv/born?wait=20s");
-        assertThat(answer.response().statusCode()).isEqualTo(200);
-        assertThat(answer.sinceChange()).isLessThan(AT_ONCE);
+        Timed reply = after(() -> gateway.put("/kv/born", "x"), "/kv/born?wait=20s");
+        assertThat(reply.response().statusCode()).isEqualTo(200);
+        assertThat(reply.sinceChange()).isLessThan(AT_ONCE);
     }
 
     @Test
@@ -78,9 +78,9 @@ final class WaitIT {
     @ValueSource(strings = {"wait=", "wait=soon", "wait=6m", "wait=-1s", "wait=1s&wait=2s",
             "wait=1s&consistency=local"})
     void refusesWhatItDoesNotUnderstand(String query) {
-        HttpResponse<String> answer = gateway.get("/kv/color?" + query);
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains("wait");
+        HttpResponse<String> reply = gateway.get("/kv/color?" + query);
+        assertThat(reply.statusCode()).isEqualTo(400);
+        assertThat(reply.body()).contains("wait");
     }
 
     @Test

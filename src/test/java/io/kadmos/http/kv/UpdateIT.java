@@ -77,9 +77,9 @@ final class UpdateIT {
             "1.5                 | add=1  | must be a signed 64-bit decimal integer"})
     void refusesWhatIsNoNumber(String value, String change, String why) {
         gateway.put("/kv/word", value);
-        HttpResponse<String> answer = post("/kv/word?" + change);
-        assertThat(answer.statusCode()).isEqualTo(409);
-        assertThat(answer.body()).contains("/problems/unsuitable-value", why);
+        HttpResponse<String> reply = post("/kv/word?" + change);
+        assertThat(reply.statusCode()).isEqualTo(409);
+        assertThat(reply.body()).contains("/problems/unsuitable-value", why);
         assertThat(gateway.get("/kv/word").body()).isEqualTo(value);
     }
 
@@ -176,8 +176,8 @@ final class UpdateIT {
         assertThat(gateway.send("PATCH", "/kv/json", large, MERGE).statusCode()).isEqualTo(413);
     }
 
-    private static long fence(HttpResponse<String> answer) {
-        return Long.parseLong(answer.headers().firstValue("Kadmos-Fence").orElseThrow());
+    private static long fence(HttpResponse<String> reply) {
+        return Long.parseLong(reply.headers().firstValue("Kadmos-Fence").orElseThrow());
     }
 
     private static HttpResponse<String> post(String path, String... headers) {

@@ -42,9 +42,9 @@ final class ListingIT {
     @Test
     void tellsWhatAValueIsWithoutTheValue() {
         HttpResponse<String> put = gateway.put("/kv/note?ttl=1h", "one", "Content-Type: text/plain");
-        HttpResponse<String> answer = gateway.get("/kv/?prefix=note");
-        assertThat(answer.headers().firstValue("Content-Type")).contains("application/json");
-        JsonNode note = JSON.readTree(answer.body()).get("keys").get(0);
+        HttpResponse<String> reply = gateway.get("/kv/?prefix=note");
+        assertThat(reply.headers().firstValue("Content-Type")).contains("application/json");
+        JsonNode note = JSON.readTree(reply.body()).get("keys").get(0);
         assertThat(note.get("key").asString()).isEqualTo("note");
         assertThat(put.headers().firstValue("ETag")).contains('"' + note.get("etag").asString() + '"');
         assertThat(note.get("bytes").asInt()).isEqualTo(3);
@@ -78,9 +78,9 @@ final class ListingIT {
 
     @Test
     void streamsAllPagesToAClientThatTakesLines() {
-        HttpResponse<String> answer = gateway.get("/kv/?prefix=many/", LINES);
-        assertThat(answer.headers().firstValue("Content-Type")).contains("application/x-ndjson");
-        assertThat(answer.body().lines().map(line -> JSON.readTree(line).get("key").asString())).hasSize(MANY)
+        HttpResponse<String> reply = gateway.get("/kv/?prefix=many/", LINES);
+        assertThat(reply.headers().firstValue("Content-Type")).contains("application/x-ndjson");
+        assertThat(reply.body().lines().map(line -> JSON.readTree(line).get("key").asString())).hasSize(MANY)
                 .isSorted();
         assertThat(gateway.get("/kv/?prefix=users/&delimiter=/", LINES).body().lines().toList()).hasSize(3)
                 .startsWith("{\"prefix\":\"users/1/\"}", "{\"prefix\":\"users/10/\"}");
@@ -88,9 +88,9 @@ final class ListingIT {
 
     @Test
     void answersHeadWithoutABody() {
-        HttpResponse<String> answer = gateway.send("HEAD", "/kv/", "");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body()).isEmpty();
+        HttpResponse<String> reply = gateway.send("HEAD", "/kv/", "");
+        assertThat(reply.statusCode()).isEqualTo(200);
+        assertThat(reply.body()).isEmpty();
     }
 
     @Test

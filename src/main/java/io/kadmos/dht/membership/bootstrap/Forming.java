@@ -142,74 +142,74 @@ public final class Forming {
         isAsking = true;
         context.caller().call(contact, new Request.AskFormation(), Call.within(settings.callTimeout()), result -> {
             isAsking = false;
-            if (answer(result) instanceof Response.AlreadyFormed(Formation theirs)) {
+            if (reply(result) instanceof Response.AlreadyFormed(Formation theirs)) {
                 learn(contact.id(), theirs);
             }
         });
     }
 
     /** Returns the bootstrap record, if this node has one. */
-    public void answer(Request.AskFormation request, Contact caller, Consumer<Response> answer) {
-        answer.accept(formation != null
+    public void reply(Request.AskFormation request, Contact caller, Consumer<Response> reply) {
+        reply.accept(formation != null
                 ? new Response.AlreadyFormed(formation)
                 : new Response.Disagrees("has not joined a cluster yet"));
     }
 
     /** Responds to the bootstrap coordinator's proposal (protocol.md F2). */
-    public void answer(Request.ProposeForming proposal, Contact caller, Consumer<Response> answer) {
-        if (answersWithoutProposal(answer)) {
+    public void reply(Request.ProposeForming proposal, Contact caller, Consumer<Response> reply) {
+        if (respondsWithoutProposal(reply)) {
             return;
         }
         Optional<String> objection = member.objection(proposal, caller.id());
         if (objection.isPresent()) {
-            disagree(objection.get(), answer);
+            disagree(objection.get(), reply);
         } else if (member.mayFollow(proposal.initiator())) {
-            follow(proposal.initiator(), answer);
+            follow(proposal.initiator(), reply);
         } else {
             initiatorCheck.ask(caller, member::told);
-            disagree("knows another disk of the bootstrap coordinator and is checking which is current", answer);
+            disagree("knows another disk of the bootstrap coordinator and is checking which is current", reply);
         }
     }
 
-    private void disagree(String objection, Consumer<Response> answer) {
+    private void disagree(String objection, Consumer<Response> reply) {
         disagreements.put(self.id(), self.nodeName() + " " + objection);
-        answer.accept(new Response.Disagrees(self.nodeName() + " " + objection));
+        reply.accept(new Response.Disagrees(self.nodeName() + " " + objection));
     }
 
-    private void follow(DiskId initiator, Consumer<Response> answer) {
+    private void follow(DiskId initiator, Consumer<Response> reply) {
         disagreements.clear();
         member.follow(initiator);
         context.metadata().rememberInitiator(initiator, () -> {
-            if (!answersWithoutProposal(answer)) {
-                answer.accept(new Response.Blank(self.disk()));
+            if (!respondsWithoutProposal(reply)) {
+                reply.accept(new Response.Blank(self.disk()));
             }
         });
     }
 
     /** Adopts a bootstrap record from the coordinator that this node follows (protocol.md F5). */
-    public void answer(Request.OfferFormation offer, Contact caller, Consumer<Response> answer) {
-        if (answersWithoutProposal(answer)) {
+    public void reply(Request.OfferFormation offer, Contact caller, Consumer<Response> reply) {
+        if (respondsWithoutProposal(reply)) {
             return;
         }
         if (!member.follows(offer.initiator())) {
-            answer.accept(new Response.Disagrees(self.nodeName() + " knows another disk of the bootstrap coordinator"));
+            reply.accept(new Response.Disagrees(self.nodeName() + " knows another disk of the bootstrap coordinator"));
         } else if (!offer.formation().members().contains(self.asMember())) {
-            answer.accept(new Response.Disagrees(self.nodeName() + " now has a different disk"));
+            reply.accept(new Response.Disagrees(self.nodeName() + " now has a different disk"));
         } else {
-            adopt(offer.formation(), () -> answer.accept(new Response.AlreadyFormed(offer.formation())));
+            adopt(offer.formation(), () -> reply.accept(new Response.AlreadyFormed(offer.formation())));
         }
     }
 
     /** Responds and returns true if this node is not blank, since the proposal or offer then does not matter. */
-    private boolean answersWithoutProposal(Consumer<Response> answer) {
+    private boolean respondsWithoutProposal(Consumer<Response> reply) {
         if (formation != null) {
-            answer.accept(new Response.AlreadyFormed(formation));
+            reply.accept(new Response.AlreadyFormed(formation));
             return true;
         }
         if (isBlank()) {
             return false;
         }
-        answer.accept(new Response.Busy());
+        reply.accept(new Response.Busy());
         return true;
     }
 
@@ -252,7 +252,7 @@ public final class Forming {
         Request proposal = new Request.ProposeForming(self.disk(), plan.initialMembers(), plan.replicationFactor(),
                 plan.slots().bits());
         context.caller().call(to, proposal, Call.within(settings.callTimeout()), result -> {
-            switch (answer(result)) {
+            switch (reply(result)) {
                 case Response.Blank(DiskId disk) -> {
                     disagreements.remove(to.id());
                     round.blank(to.id(), disk);
@@ -273,7 +273,7 @@ public final class Forming {
     private void offer(Contact to, Formation formed) {
         context.caller().call(to, new Request.OfferFormation(self.disk(), formed), Call.within(settings.callTimeout()),
                 result -> {
-                    switch (answer(result)) {
+                    switch (reply(result)) {
                         case Response.AlreadyFormed(Formation theirs) -> {
                             acknowledged.add(to.id());
                             learn(to.id(), theirs);
@@ -336,7 +336,7 @@ public final class Forming {
         return !name.equals(self.nodeName()) && book.peer(self.idOf(name)).filter(peer -> !peer.isSuspect()).isEmpty();
     }
 
-    private static Response answer(CallResult result) {
+    private static Response reply(CallResult result) {
         return result instanceof CallResult.Answered(Response response, Duration _) ? response : new Response.Busy();
     }
 }

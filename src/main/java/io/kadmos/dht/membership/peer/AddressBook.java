@@ -67,7 +67,7 @@ public final class AddressBook {
     }
 
     /** Adds or updates a node that completed a handshake at this contact. */
-    public AddressUpdate answered(Contact contact, Introduction introduction, Moment now) {
+    public AddressUpdate responded(Contact contact, Introduction introduction, Moment now) {
         Peer known = peers.get(contact.id());
         if (known == null) {
             return add(new Peer(contact, introduction, now, now, false));
@@ -80,7 +80,7 @@ public final class AddressBook {
         if (isOutdated(introduction, known)) {
             return new AddressUpdate.Outdated(known);
         }
-        Peer renewed = known.answeredAt(better(known, contact.endpoint(), introduction), introduction, now);
+        Peer renewed = known.respondedAt(better(known, contact.endpoint(), introduction), introduction, now);
         peers.put(renewed.id(), renewed);
         moving.remove(renewed.id());
         return isSame(known, renewed) ? new AddressUpdate.Same(renewed) : new AddressUpdate.Changed(known, renewed);
@@ -158,9 +158,9 @@ public final class AddressBook {
     }
 
     /** The known endpoint if it is the advertised one and the node is not suspect; otherwise the responding one. */
-    private static Endpoint better(Peer known, Endpoint answered, Introduction introduction) {
+    private static Endpoint better(Peer known, Endpoint responded, Introduction introduction) {
         boolean knownIsAdvertised = known.contact().endpoint().equals(introduction.advertised());
-        return knownIsAdvertised && !known.isSuspect() ? known.contact().endpoint() : answered;
+        return knownIsAdvertised && !known.isSuspect() ? known.contact().endpoint() : responded;
     }
 
     private static boolean isNewer(Introduction introduction, Peer known) {

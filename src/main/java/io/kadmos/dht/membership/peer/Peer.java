@@ -63,7 +63,7 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
         return new Peer(contact, newer, now, lastHeard, isSuspect);
     }
 
-    Peer answeredAt(Endpoint endpoint, Introduction newer, Moment now) {
+    Peer respondedAt(Endpoint endpoint, Introduction newer, Moment now) {
         return new Peer(new Contact(id(), endpoint), newer, now, now, false);
     }
 }

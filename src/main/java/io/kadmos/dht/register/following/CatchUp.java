@@ -33,7 +33,7 @@ final class CatchUp {
         boolean isListening();
 
         /** Whether the listener can take a page now. If not, it resumes the catch-up later. */
-        boolean isReady(Runnable goOn);
+        boolean isReady(Runnable proceed);
 
         /** Any change from now on is newer than the next page. */
         void pageBegins();
@@ -63,7 +63,7 @@ final class CatchUp {
             return;
         }
         listener.pageBegins();
-        ranges.changes(range, since, CALL, answer -> answer.ifPresentOrElse(page -> {
+        ranges.changes(range, since, CALL, reply -> reply.ifPresentOrElse(page -> {
             page.changes().forEach(listener::tell);
             left.remove();
             KeyRange rest = page.left();

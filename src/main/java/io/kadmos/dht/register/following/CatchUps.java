@@ -151,11 +151,11 @@ final class CatchUps {
         }
 
         @Override
-        public boolean isReady(Runnable goOn) {
+        public boolean isReady(Runnable proceed) {
             if (subscription.isReady()) {
                 return true;
             }
-            loop.schedule(PAUSE, () -> await(goOn));
+            loop.schedule(PAUSE, () -> await(proceed));
             giveTurn();
             return false;
         }
@@ -167,7 +167,7 @@ final class CatchUps {
 
         @Override
         public void tell(KeyChange change) {
-            subscription.tellEarlier(change);
+            subscription.deliverEarlier(change);
         }
 
         @Override
@@ -202,7 +202,7 @@ final class CatchUps {
             }
 
             @Override
-            public boolean isReady(Runnable goOn) {
+            public boolean isReady(Runnable proceed) {
                 return true; // readiness is checked per subscriber
             }
 

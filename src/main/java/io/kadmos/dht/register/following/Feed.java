@@ -24,7 +24,7 @@ final class Feed {
     private Map<Slot, Integer> epochs = Map.of();
     private int beginnings;
     private int interest;
-    private int questions;
+    private int requests;
 
     /** The next request asks for changes after this point. */
     ChangePoint heard() {
@@ -53,21 +53,21 @@ final class Feed {
 
     /** Records a new request to the node and returns its number. */
     int ask() {
-        return ++questions;
+        return ++requests;
     }
 
     /** Whether this is the latest request. */
-    boolean isLast(int question) {
-        return question == questions;
+    boolean isLast(int request) {
+        return request == requests;
     }
 
     /** Whether the feed covers the watched keys in all slots that the node should serve. */
-    boolean tellsAll(int wanted, Duty duty) {
-        return tells(wanted) && epochs.equals(duty.epochs());
+    boolean coversAllSlots(int wanted, Duty duty) {
+        return coversKeys(wanted) && epochs.equals(duty.epochs());
     }
 
     /** Whether the feed covers the watched keys. */
-    boolean tells(int wanted) {
+    boolean coversKeys(int wanted) {
         return interest >= wanted && until > 0;
     }
 

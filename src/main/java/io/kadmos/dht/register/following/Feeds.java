@@ -96,29 +96,29 @@ final class Feeds {
             feeds.remove(node, feed); // if the node serves slots again, a refresh resumes polling
             return;
         }
-        int question = feed.ask();
+        int request = feed.ask();
         int asking = interest;
         gateway.members().ask(duty.member(), new FollowKeys(feed.heard(), followed, duty.digest()), CALL, result -> {
             if (feeds.get(node) != feed) {
                 return;
             }
-            boolean isAnswer = result instanceof CallResult.Answered(KeysChanged _, _);
+            boolean identifiesItself = result instanceof CallResult.Answered(KeysChanged _, _);
             if (result instanceof CallResult.Answered(KeysChanged(var changes), _)) {
                 feed.take(changes, duty, asking);
                 told.accept(node, changes);
             }
-            if (isOpen && feed.isLast(question)) {
-                if (isAnswer && !isBusy.getAsBoolean()) {
+            if (isOpen && feed.isLast(request)) {
+                if (identifiesItself && !isBusy.getAsBoolean()) {
                     ask(node, feed);
                 } else {
-                    gateway.loop().schedule(PAUSE, () -> askAgain(node, feed, question));
+                    gateway.loop().schedule(PAUSE, () -> askAgain(node, feed, request));
                 }
             }
         });
     }
 
-    private void askAgain(Id node, Feed feed, int question) {
-        if (isOpen && feeds.get(node) == feed && feed.isLast(question)) {
+    private void askAgain(Id node, Feed feed, int request) {
+        if (isOpen && feeds.get(node) == feed && feed.isLast(request)) {
             ask(node, feed);
         }
     }
@@ -126,26 +126,26 @@ final class Feeds {
     /** Whether every write acknowledged from now on will be reported, because a quorum of each slot has a feed. */
     boolean isComplete() {
         Collection<Duty> duties = gateway.table().roster().duties();
-        if (!duties.isEmpty() && duties.stream().allMatch(this::tellsAll)) {
+        if (!duties.isEmpty() && duties.stream().allMatch(this::coversAllSlots)) {
             return true;
         }
         List<Configuration> slots = gateway.table().configurations();
         return !slots.isEmpty() && IntStream.range(0, slots.size()).allMatch(slot -> Votes.cast(slots.get(slot),
-                member -> speaker(member, new Slot(slot), slots.get(slot)).filter(feed -> feed.tells(interest))
+                member -> speaker(member, new Slot(slot), slots.get(slot)).filter(feed -> feed.coversKeys(interest))
                         .isPresent())
                 .isWon());
     }
 
-    private boolean tellsAll(Duty duty) {
+    private boolean coversAllSlots(Duty duty) {
         Feed feed = feeds.get(duty.member().node());
-        return feed != null && feed.tellsAll(interest, duty);
+        return feed != null && feed.coversAllSlots(interest, duty);
     }
 
     /**
      * The timestamp up to which a quorum of each slot has reported all changes since the given one; 0 if some may be
      * missing.
      */
-    long toldSince(long reading) {
+    long reportedSince(long reading) {
         List<Configuration> slots = gateway.table().configurations();
         return IntStream.range(0, slots.size()).mapToLong(slot -> {
             Configuration configuration = slots.get(slot);

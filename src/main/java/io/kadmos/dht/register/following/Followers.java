@@ -161,7 +161,7 @@ public final class Followers {
     /** The first subscriber receives no earlier changes. */
     private boolean isBegun() {
         if (!isFollowing) {
-            long begin = feeds.toldSince(EVER);
+            long begin = feeds.reportedSince(EVER);
             if (begin > 0) {
                 feeds.completion().accept(begin);
                 told = begin;
@@ -174,7 +174,7 @@ public final class Followers {
     }
 
     private void advance() {
-        long reached = feeds.toldSince(told);
+        long reached = feeds.reportedSince(told);
         boolean isLongBreak = reached - told > HybridClock.span(LONGEST_BREAK);
         boolean isOverdue = gateway.loop().uptime().minus(toldAt).compareTo(PATIENCE) > 0;
         if (reached > told && !isLongBreak) {
@@ -202,7 +202,7 @@ public final class Followers {
             return;
         }
         LongConsumer completion = feeds.completion();
-        long now = feeds.toldSince(EVER);
+        long now = feeds.reportedSince(EVER);
         if (now > 0) {
             List<KeyRange> ranges = feeds.followed().prefixes().stream()
                     .map(prefix -> new KeyRange(prefix, prefix, Bytes.EMPTY, 0)).toList();

@@ -146,7 +146,7 @@ final class HeardChanges {
         if (isChosen(key, each, said.ballot())) {
             choose(key, each, said.summary());
         }
-        look();
+        check();
     }
 
     private boolean isKnown(Key key, Ballot accepted) {
@@ -181,7 +181,7 @@ final class HeardChanges {
         return a.version().equals(b.version()) && a.expiresAtMillis() == b.expiresAtMillis();
     }
 
-    private void look() {
+    private void check() {
         if (!isLooking && !open.isEmpty()) {
             isLooking = true;
             registers.gateway().loop().schedule(LOOK, () -> {
@@ -191,7 +191,7 @@ final class HeardChanges {
                         .filter(each -> each.getValue().isOverdue(now))
                         .limit(ROUNDS_AT_ONCE - rounds).map(Map.Entry::getKey).toList();
                 late.forEach(this::decide);
-                look();
+                check();
             });
         }
     }

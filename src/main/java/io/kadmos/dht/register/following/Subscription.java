@@ -143,7 +143,7 @@ public final class Subscription implements Following {
     }
 
     /** Delivers a change from a page, unless a later change of the same key was delivered since the page began. */
-    void tellEarlier(KeyChange change) {
+    void deliverEarlier(KeyChange change) {
         if (!isOver && !overtaken.contains(change.key())) {
             follower.changed(change.at(position()));
         }

@@ -29,7 +29,7 @@ final class AsyncSemaphore {
     private static final class Waiting {
 
         private final Runnable task;
-        private EventLoop.Timer patience = () -> {};
+        private EventLoop.Timer waitLimit = () -> {};
 
         private Waiting(Runnable task) {
             this.task = task;
@@ -48,7 +48,7 @@ final class AsyncSemaphore {
             refused.run();
         } else {
             Waiting waiting = new Waiting(task);
-            waiting.patience = deadline.whenPassed(() -> {
+            waiting.waitLimit = deadline.whenPassed(() -> {
                 line.remove(waiting);
                 refused.run();
             });
@@ -87,7 +87,7 @@ final class AsyncSemaphore {
             while (taken < most && !line.isEmpty()) {
                 Waiting next = line.remove();
                 taken++;
-                next.patience.cancel();
+                next.waitLimit.cancel();
                 next.task.run();
             }
         } finally {

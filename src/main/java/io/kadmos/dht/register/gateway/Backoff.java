@@ -49,7 +49,7 @@ final class Backoff {
      * first, doubled after each retry. It never exceeds half of the remaining time, so that the next round can ask that
      * member again.
      */
-    Duration patience(Duration usual, Duration left) {
+    Duration waitLimit(Duration usual, Duration left) {
         return atMost(left.dividedBy(2), usual.multipliedBy(1L << Math.min(retries, MAX_PATIENCE_DOUBLINGS)));
     }
 

@@ -109,19 +109,19 @@ final class JointUpdate implements Function {
             return;
         }
         switch (all) {
-            case Written written -> tellEach(written, operation.base(written.applied().version()), operation);
-            case Refused _ -> tellEach(null, operation.base(operation.version()), operation);
-            case OutcomeUnknown _ -> tellNothing();
+            case Written written -> completeEach(written, operation.base(written.applied().version()), operation);
+            case Refused _ -> completeEach(null, operation.base(operation.version()), operation);
+            case OutcomeUnknown _ -> completeNone();
             default -> parts.forEach(part -> part.done.accept(all));
         }
     }
 
-    private void tellNothing() {
+    private void completeNone() {
         parts.forEach(part -> part.done.accept(new OutcomeUnknown(part.version, part.mutation.op())));
     }
 
     /** Replays the updates on the base value of the chosen round, to obtain the result of each. */
-    private void tellEach(@Nullable Written all, @Nullable Body base, Write operation) {
+    private void completeEach(@Nullable Written all, @Nullable Body base, Write operation) {
         List<Next> steps = inTurn(base);
         int count = made(steps).size();
         int number = 0;

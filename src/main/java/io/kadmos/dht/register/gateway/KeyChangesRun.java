@@ -41,14 +41,14 @@ final class KeyChangesRun {
     }
 
     void start() {
-        new RangeSurvey(context, range, PAGE, since, deadline).start(heard -> heard.ifPresentOrElse(answers -> {
-            Merged merged = answers.merge(PAGE);
-            new KeysToRead(context, deadline, reads -> tell(merged, reads))
+        new RangeSurvey(context, range, PAGE, since, deadline).start(heard -> heard.ifPresentOrElse(replies -> {
+            Merged merged = replies.merge(PAGE);
+            new KeysToRead(context, deadline, reads -> deliver(merged, reads))
                     .read(merged.toRead(context.gateway().trustedTime()));
         }, () -> done.accept(Optional.empty())));
     }
 
-    private void tell(Merged merged, Map<Key, Answer> reads) {
+    private void deliver(Merged merged, Map<Key, Answer> reads) {
         List<KeyChange> changes = new ArrayList<>(merged.candidates().size());
         for (Candidate candidate : merged.candidates()) {
             switch (reads.get(candidate.key())) {

@@ -40,7 +40,7 @@ final class KeyQueues {
         private final Turn turn;
         /** The uptime at which it arrived. */
         private final Duration since;
-        private EventLoop.Timer patience = () -> {};
+        private EventLoop.Timer waitLimit = () -> {};
 
         private Waiting(Turn turn, Duration since) {
             this.turn = turn;
@@ -63,7 +63,7 @@ final class KeyQueues {
             return false;
         }
         Waiting waiting = new Waiting(turn, deadline.loop().uptime());
-        waiting.patience = deadline.whenPassed(() -> {
+        waiting.waitLimit = deadline.whenPassed(() -> {
             line.remove(waiting);
             turn.done.accept(new Ending.NothingDone(Reason.NO_QUORUM));
         });
@@ -80,7 +80,7 @@ final class KeyQueues {
         if (next == null) {
             queues.remove(key);
         } else {
-            next.patience.cancel();
+            next.waitLimit.cancel();
             next.turn.task.run();
         }
     }
@@ -93,7 +93,7 @@ final class KeyQueues {
                 && waiting.turn.operation.isRefusedBy(seen.version())).toList();
         line.removeAll(refused);
         refused.forEach(waiting -> {
-            waiting.patience.cancel();
+            waiting.waitLimit.cancel();
             waiting.turn.done.accept(refusal);
         });
     }

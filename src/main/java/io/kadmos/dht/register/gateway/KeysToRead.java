@@ -25,7 +25,7 @@ final class KeysToRead {
     private final RangeContext context;
     private final Deadline deadline;
     private final Consumer<Map<Key, Answer>> done;
-    private final Map<Key, Answer> answers = new HashMap<>();
+    private final Map<Key, Answer> replies = new HashMap<>();
     private int open;
 
     /** The result of reading a key. */
@@ -47,7 +47,7 @@ final class KeysToRead {
     void read(List<Key> keys) {
         open = keys.size();
         if (keys.isEmpty()) {
-            done.accept(answers);
+            done.accept(replies);
             return;
         }
         Iterator<Key> left = keys.iterator();
@@ -61,16 +61,16 @@ final class KeysToRead {
         if (left.hasNext()) {
             Key key = left.next();
             context.reader().read(key, deadline, outcome -> {
-                answers.put(key, answer(key, outcome));
+                replies.put(key, reply(key, outcome));
                 context.gateway().loop().execute(() -> readNext(left));
                 if (--open == 0) {
-                    done.accept(answers);
+                    done.accept(replies);
                 }
             });
         }
     }
 
-    private static Answer answer(Key key, ReadOutcome outcome) {
+    private static Answer reply(Key key, ReadOutcome outcome) {
         return switch (outcome) {
             case NotApplied(var reason) -> new Answer.Unknown(reason);
             case Read(var value) -> new Answer.Known(value.map(held -> new Found(key, held.version(),

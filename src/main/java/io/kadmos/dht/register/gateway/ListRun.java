@@ -60,16 +60,16 @@ final class ListRun {
         private final QuorumListing listing;
         private final Fanout fanout;
         private final ConfigurationPoller whereabouts;
-        private @Nullable Timer patience;
+        private @Nullable Timer waitLimit;
 
         Round(Configuration configuration) {
             this.configuration = configuration;
             this.members = gateway.members().quickestFirst(configuration);
             this.listing = new QuorumListing(configuration);
-            ListRows question = new ListRows(new SlotEpoch(slot, configuration.epoch()), after);
-            this.whereabouts = new ConfigurationPoller(gateway, question.where(), () -> end(new Step.Impossible()));
+            ListRows request = new ListRows(new SlotEpoch(slot, configuration.epoch()), after);
+            this.whereabouts = new ConfigurationPoller(gateway, request.where(), () -> end(new Step.Impossible()));
             this.fanout = new Fanout(members,
-                    (member, ended) -> gateway.members().ask(member, question, deadline.call(), ended),
+                    (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
                     this::ended, whereabouts::look);
         }
 
@@ -81,13 +81,13 @@ final class ListRun {
 
         private void ended(Member member, CallResult result) {
             Step step = result instanceof CallResult.Answered(var response, _)
-                    ? listing.answered(member, response)
+                    ? listing.responded(member, response)
                     : listing.failed(member);
             if (!(step instanceof Step.Wait)) {
                 end(step);
-            } else if (patience == null && PreferredMembers.isRefusal(result)) {
+            } else if (waitLimit == null && PreferredMembers.isRefusal(result)) {
                 Duration usual = gateway.members().hedgeDelay(members, deadline);
-                patience = gateway.loop().schedule(backoff.patience(usual, deadline.remaining()),
+                waitLimit = gateway.loop().schedule(backoff.waitLimit(usual, deadline.remaining()),
                         () -> end(new Step.Impossible()));
             }
         }
@@ -96,8 +96,8 @@ final class ListRun {
         private void end(Step step) {
             fanout.cancel();
             whereabouts.cancel();
-            if (patience != null) {
-                patience.cancel();
+            if (waitLimit != null) {
+                waitLimit.cancel();
             }
             switch (step) {
                 case Step.Wait() -> {}

@@ -98,7 +98,7 @@ final class Proposal {
     }
 
     /** Processes a member's response to PREPARE. */
-    Step promiseAnswered(Member member, Response response, TrustedTime now) {
+    Step onPrepareResponse(Member member, Response response, TrustedTime now) {
         if (promises != null) {
             return new Step.Wait();
         }
@@ -131,7 +131,7 @@ final class Proposal {
     }
 
     /** Processes a member's response to ACCEPT. */
-    Step acceptAnswered(Member member, Response response) {
+    Step onAcceptResponse(Member member, Response response) {
         if (proposed == null) {
             return new Step.Wait();
         }
@@ -165,7 +165,7 @@ final class Proposal {
     }
 
     /** Continues after an idempotency record was read or stored. If the promises have lapsed, ACCEPT is rejected. */
-    Step goOn(TrustedTime now) {
+    Step proceed(TrustedTime now) {
         return propose(Objects.requireNonNull(promises), now);
     }
 

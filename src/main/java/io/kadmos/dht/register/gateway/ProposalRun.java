@@ -189,7 +189,7 @@ final class ProposalRun {
         private final List<Member> members;
         private final Fanout prepare;
         private final ConfigurationPoller whereabouts;
-        private @Nullable Timer patience;
+        private @Nullable Timer waitLimit;
         private @Nullable Seen seen;
         /** Whether the requests or responses of the current phase may carry a large value. */
         private boolean isLarge = bodies == Bodies.ALWAYS;
@@ -201,11 +201,11 @@ final class ProposalRun {
             this.configuration = configuration;
             this.ballot = new Ballot(configuration.epoch(), gateway.tick(), gateway.proposer());
             this.proposal = new Proposal(operation, configuration, ballot);
-            Prepare question = new Prepare(where, key, ballot, bodies);
+            Prepare request = new Prepare(where, key, ballot, bodies);
             this.members = gateway.members().quickestFirst(configuration);
             this.whereabouts = new ConfigurationPoller(gateway, where, this::moved);
             this.prepare = new Fanout(members,
-                    (member, ended) -> gateway.members().ask(member, question, deadline.call(), ended),
+                    (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
                     this::promiseEnded, whereabouts::look);
             this.watch = gateway.rounds().begin(Phase.PREPARE);
         }
@@ -219,7 +219,7 @@ final class ProposalRun {
         private void promiseEnded(Member member, CallResult result) {
             watch.replied(member, result);
             follow(result instanceof CallResult.Answered(var response, _)
-                    ? decide(() -> proposal.promiseAnswered(member, response, gateway.trustedTime()))
+                    ? decide(() -> proposal.onPrepareResponse(member, response, gateway.trustedTime()))
                     : unanswered(member, result));
             waitIfRefused(result);
         }
@@ -250,10 +250,10 @@ final class ProposalRun {
          * grows with each round, because a large value or a slow disk takes longer than a usual response.
          */
         private void waitIfRefused(CallResult result) {
-            if (current == this && patience == null && PreferredMembers.isRefusal(result)) {
+            if (current == this && waitLimit == null && PreferredMembers.isRefusal(result)) {
                 Duration usual = gateway.members().hedgeDelay(members, deadline);
-                patience = gateway.loop().schedule(backoff.patience(usual, deadline.remaining()), () -> {
-                    patience = null;
+                waitLimit = gateway.loop().schedule(backoff.waitLimit(usual, deadline.remaining()), () -> {
+                    waitLimit = null;
                     follow(proposal.overdue());
                 });
             }
@@ -276,9 +276,9 @@ final class ProposalRun {
             TrustedTime now = gateway.trustedTime();
             // An expiry is reported only after its tombstone is accepted (protocol.md G5).
             seen = wanted.isExpiredAt(now) ? null : new Seen(wanted.version(now), gateway.loop().uptime());
-            Accept question = new Accept(where, key, record);
+            Accept request = new Accept(where, key, record);
             new Gather<CallResult>(configuration.members(),
-                    (member, ended) -> gateway.members().ask(member, question, deadline.call(), ended),
+                    (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
                     this::acceptEnded, () -> {}).start();
         }
 
@@ -286,7 +286,7 @@ final class ProposalRun {
             if (current == this) {
                 watch.replied(member, result);
                 follow(result instanceof CallResult.Answered(var response, _)
-                        ? proposal.acceptAnswered(member, response)
+                        ? proposal.onAcceptResponse(member, response)
                         : unanswered(member, result));
                 waitIfRefused(result);
             }
@@ -298,11 +298,11 @@ final class ProposalRun {
                 case Step.Accept(var record) -> accept(record);
                 case Step.FindReceipt(var op) -> {
                     stopWaiting();
-                    receipts().find(op, answer -> goOn(answer, (held, known) -> known.read(op, held, ballot)));
+                    receipts().find(op, reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
                 }
                 case Step.WriteReceipt(var applied) -> {
                     stopWaiting();
-                    receipts().write(applied, answer -> goOn(answer, (_, known) -> known.withWritten(applied.op())));
+                    receipts().write(applied, reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
                 }
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);
@@ -348,12 +348,12 @@ final class ProposalRun {
         }
 
         /** Continues at the same ballot once the idempotency record is read or stored, and aborts if that failed. */
-        private void goOn(IdempotencyRecords.Answer answer,
+        private void proceed(IdempotencyRecords.Answer reply,
                 BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
-            switch (answer) {
+            switch (reply) {
                 case IdempotencyRecords.Answer.Known(var held) when !deadline.hasPassed() -> {
                     learn(known -> update.apply(held, known));
-                    follow(decide(() -> proposal.goOn(gateway.trustedTime())));
+                    follow(decide(() -> proposal.proceed(gateway.trustedTime())));
                 }
                 case IdempotencyRecords.Answer.Known _ -> {
                     end(RoundEnd.FAILED);
@@ -369,9 +369,9 @@ final class ProposalRun {
         private void stopWaiting() {
             prepare.cancel();
             whereabouts.cancel();
-            if (patience != null) {
-                patience.cancel();
-                patience = null;
+            if (waitLimit != null) {
+                waitLimit.cancel();
+                waitLimit = null;
             }
         }
 

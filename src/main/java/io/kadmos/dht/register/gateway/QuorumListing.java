@@ -52,7 +52,7 @@ final class QuorumListing {
         record Moved(ConfigurationTransition newer) implements Step {}
     }
 
-    Step answered(Member member, Response response) {
+    Step responded(Member member, Response response) {
         return switch (response) {
             case Rows(var rows, var more) when more && rows.isEmpty() -> failed(member);
             case Rows rows -> {

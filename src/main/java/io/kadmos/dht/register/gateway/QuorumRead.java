@@ -21,11 +21,11 @@ final class QuorumRead {
 
     private final Configuration configuration;
     private final Map<Member, ReplicaValue> held = new LinkedHashMap<>();
-    private final Votes answers;
+    private final Votes replies;
 
     QuorumRead(Configuration configuration) {
         this.configuration = configuration;
-        this.answers = Votes.of(configuration);
+        this.replies = Votes.of(configuration);
     }
 
     /** The next step, given the responses so far. */
@@ -49,10 +49,10 @@ final class QuorumRead {
         record Moved(ConfigurationTransition newer) implements Step {}
     }
 
-    Step answered(Member member, Response response) {
+    Step responded(Member member, Response response) {
         return switch (response) {
             case Response.Current(var header, var body) -> {
-                if (answers.grant(member)) {
+                if (replies.grant(member)) {
                     held.put(member, new ReplicaValue(header, body));
                 }
                 yield step();
@@ -63,26 +63,26 @@ final class QuorumRead {
     }
 
     Step failed(Member member) {
-        answers.deny(member);
+        replies.deny(member);
         return step();
     }
 
     /** Whether a quorum has responded, in agreement or not. */
     boolean hasQuorum() {
-        return answers.isWon();
+        return replies.isWon();
     }
 
     private Step step() {
         int epoch = configuration.epoch();
         Optional<ReplicaValue> newest = held.values().stream().reduce((a, b) -> ReplicaValue.newer(a, b, epoch));
         if (newest.isEmpty()) {
-            return answers.open() > 0 ? new Step.Wait() : new Step.Disagreement();
+            return replies.open() > 0 ? new Step.Wait() : new Step.Disagreement();
         }
         Votes alike = alike(newest.get().accepted(epoch));
         if (alike.isWon()) {
             return new Step.Agreed(newest.get(), alike.granting());
         }
-        boolean mayAgree = answers.open() > 0 && (!hasQuorum() || !alike.isLost());
+        boolean mayAgree = replies.open() > 0 && (!hasQuorum() || !alike.isLost());
         return mayAgree ? new Step.Wait() : new Step.Disagreement();
     }
 
@@ -92,7 +92,7 @@ final class QuorumRead {
      * hold it (protocol.md R9).
      */
     private Votes alike(Ballot greatest) {
-        return answers.narrowed(member -> greatest.epoch() == configuration.epoch() && holds(member, greatest));
+        return replies.narrowed(member -> greatest.epoch() == configuration.epoch() && holds(member, greatest));
     }
 
     private boolean holds(Member member, Ballot accepted) {

@@ -43,7 +43,7 @@ final class RangeResponses {
     private final KeyRange range;
     private final boolean tellsGone;
     /** By node, latest response first. */
-    private final Map<Id, Deque<Answer>> answers = new LinkedHashMap<>();
+    private final Map<Id, Deque<Answer>> replies = new LinkedHashMap<>();
 
     private record Answer(Map<Slot, Integer> epochs, Map<Key, KeyEntry> rows, @Nullable Bytes until) {
 
@@ -95,21 +95,21 @@ final class RangeResponses {
 
     /** Adds a response. Returns whether the node knows a later epoch of some slot than this node does. */
     boolean take(Duty asked, KeysListed listed) {
-        List<SlotEpoch> told = listed.served();
-        Map<Slot, Integer> epochs = told == null ? asked.epochs() : Roster.epochs(told);
+        List<SlotEpoch> reported = listed.served();
+        Map<Slot, Integer> epochs = reported == null ? asked.epochs() : Roster.epochs(reported);
         Map<Key, KeyEntry> rows = LinkedHashMap.newLinkedHashMap(listed.rows().size());
         listed.rows().forEach(row -> rows.put(row.key(), row));
-        Deque<Answer> ofNode = answers.computeIfAbsent(asked.member().node(), _ -> new ArrayDeque<>());
+        Deque<Answer> ofNode = replies.computeIfAbsent(asked.member().node(), _ -> new ArrayDeque<>());
         ofNode.addFirst(new Answer(epochs, rows, listed.until()));
         if (ofNode.size() > KEPT_OF_A_NODE) {
             ofNode.removeLast();
         }
-        return told != null && told.stream().anyMatch(this::isNews);
+        return reported != null && reported.stream().anyMatch(this::isNews);
     }
 
-    private boolean isNews(SlotEpoch told) {
-        return table.configuration(told.slot())
-                .filter(known -> Integer.compareUnsigned(told.epoch(), known.epoch()) > 0).isPresent();
+    private boolean isNews(SlotEpoch reported) {
+        return table.configuration(reported.slot())
+                .filter(known -> Integer.compareUnsigned(reported.epoch(), known.epoch()) > 0).isPresent();
     }
 
     /** The slots for which no majority of the members has responded yet. */
@@ -122,20 +122,20 @@ final class RangeResponses {
 
     /** Whether a member's responses cover all of its slots, as they do when no slot is moving. */
     private boolean isDone(Duty duty) {
-        Deque<Answer> ofNode = answers.get(duty.member().node());
+        Deque<Answer> ofNode = replies.get(duty.member().node());
         return ofNode != null && ofNode.getFirst().epochs().equals(duty.epochs());
     }
 
     private boolean isHeard(Slot slot) {
         return table.configuration(slot).filter(configuration -> Votes
-                .cast(configuration, member -> answer(member, slot, configuration.epoch()) != null).isWon())
+                .cast(configuration, member -> reply(member, slot, configuration.epoch()) != null).isWon())
                 .isPresent();
     }
 
-    private @Nullable Answer answer(Member member, Slot slot, int epoch) {
-        for (Answer answer : answers.getOrDefault(member.node(), new ArrayDeque<>())) {
-            if (answer.speaksFor(slot, epoch)) {
-                return answer;
+    private @Nullable Answer reply(Member member, Slot slot, int epoch) {
+        for (Answer reply : replies.getOrDefault(member.node(), new ArrayDeque<>())) {
+            if (reply.speaksFor(slot, epoch)) {
+                return reply;
             }
         }
         return null;
@@ -176,40 +176,40 @@ final class RangeResponses {
         Slot slot = table.slotOf(key);
         Bytes folder = range.folder(key);
         Verdict verdict = table.configuration(slot)
-                .map(configuration -> ListedKey.judge(configuration, told(key, slot, configuration)))
+                .map(configuration -> ListedKey.judge(configuration, reported(key, slot, configuration)))
                 .orElseGet(Verdict.Open::new);
         return new Candidate(key, verdict, folder, folder != null && isValueSomewhere(key));
     }
 
-    private Map<Member, Optional<Summary>> told(Key key, Slot slot, Configuration configuration) {
-        Map<Member, Optional<Summary>> told = new LinkedHashMap<>();
+    private Map<Member, Optional<Summary>> reported(Key key, Slot slot, Configuration configuration) {
+        Map<Member, Optional<Summary>> reported = new LinkedHashMap<>();
         for (Member member : configuration.members()) {
-            Answer answer = answer(member, slot, configuration.epoch());
-            KeyEntry row = answer == null ? null : answer.rows().get(key);
+            Answer reply = reply(member, slot, configuration.epoch());
+            KeyEntry row = reply == null ? null : reply.rows().get(key);
             boolean isTold = row == null ? !tellsGone : row.summary() != null; // an older row is left out, too
-            if (answer != null && isTold) {
-                told.put(member, Optional.ofNullable(row).map(KeyEntry::summary));
+            if (reply != null && isTold) {
+                reported.put(member, Optional.ofNullable(row).map(KeyEntry::summary));
             }
         }
-        return told;
+        return reported;
     }
 
     private boolean isValueSomewhere(Key key) {
-        return answers.values().stream().flatMap(Deque::stream).map(answer -> answer.rows().get(key))
+        return replies.values().stream().flatMap(Deque::stream).map(reply -> reply.rows().get(key))
                 .anyMatch(row -> row != null && row.mayHaveValue());
     }
 
     /** Sorted, with duplicates. Each response is already sorted, so sorting merges them. */
     private List<Key> keys() {
         List<Key> keys = new ArrayList<>();
-        answers.values().forEach(ofNode -> ofNode.forEach(answer -> keys.addAll(answer.rows().keySet())));
+        replies.values().forEach(ofNode -> ofNode.forEach(reply -> keys.addAll(reply.rows().keySet())));
         keys.sort(null);
         return keys;
     }
 
     /** The point after which some response has no information; null if all reach the end of the range. */
     private @Nullable Bytes horizon() {
-        return answers.values().stream().flatMap(Deque::stream).flatMap(answer -> Optional.ofNullable(answer.until())
+        return replies.values().stream().flatMap(Deque::stream).flatMap(reply -> Optional.ofNullable(reply.until())
                 .stream()).min(KeyRange::compare).orElse(null);
     }
 }

@@ -57,8 +57,8 @@ final class RangeRun {
         surveys++;
         int most = limit - entries.size();
         RangeSurvey survey = new RangeSurvey(context, left.first(), most, 0, deadline);
-        survey.start(heard -> heard.ifPresentOrElse(answers -> {
-            Merged merged = answers.merge(most);
+        survey.start(heard -> heard.ifPresentOrElse(replies -> {
+            Merged merged = replies.merge(most);
             new KeysToRead(context, deadline, reads -> take(merged, reads))
                     .read(merged.toRead(context.gateway().trustedTime()));
         }, () -> end(survey.obstacle())));
@@ -79,17 +79,17 @@ final class RangeRun {
             Optional<Found> found = reads.get(candidate.key()) instanceof Answer.Known(var value)
                     ? value
                     : candidate.found();
-            next = found.map(value -> tell(value, candidate)).orElse(behind);
+            next = found.map(value -> addToPage(value, candidate)).orElse(behind);
             if (found.isEmpty() && candidate.endsFolder()) {
-                goOn(next); // some nodes omitted the remaining keys of the folder
+                proceed(next); // some nodes omitted the remaining keys of the folder
                 return;
             }
         }
-        goOn(KeyRange.max(next, merged.until() == null ? left.first().end() : merged.until()));
+        proceed(KeyRange.max(next, merged.until() == null ? left.first().end() : merged.until()));
     }
 
     /** Adds a key or its folder to the page, and returns the point after it. */
-    private Bytes tell(Found found, Candidate candidate) {
+    private Bytes addToPage(Found found, Candidate candidate) {
         Bytes folder = candidate.folder();
         if (folder == null) {
             entries.add(found);
@@ -100,7 +100,7 @@ final class RangeRun {
         return behind;
     }
 
-    private void goOn(Bytes next) {
+    private void proceed(Bytes next) {
         int parts = left.parts().size();
         left = left.from(next);
         surveys = left.parts().size() == parts ? surveys : 0;

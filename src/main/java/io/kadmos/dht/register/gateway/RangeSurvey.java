@@ -36,7 +36,7 @@ final class RangeSurvey {
     private final int most;
     private final long since;
     private final Deadline deadline;
-    private final RangeResponses answers;
+    private final RangeResponses replies;
     private final Backoff backoff;
     private Reason obstacle = Reason.NO_QUORUM;
 
@@ -53,7 +53,7 @@ final class RangeSurvey {
         this.most = most;
         this.since = since;
         this.deadline = deadline;
-        this.answers = new RangeResponses(gateway.table(), range, since > 0);
+        this.replies = new RangeResponses(gateway.table(), range, since > 0);
         this.backoff = new Backoff(gateway.random());
     }
 
@@ -69,7 +69,7 @@ final class RangeSurvey {
 
     private void ended(List<Slot> missing, Consumer<Optional<RangeResponses>> heard) {
         if (missing.isEmpty()) {
-            heard.accept(Optional.of(answers));
+            heard.accept(Optional.of(replies));
             return;
         }
         missing.stream().limit(LOOKED_FOR_AT_ONCE).forEach(gateway.locator());
@@ -77,14 +77,14 @@ final class RangeSurvey {
             if (deadline.hasPassed()) {
                 heard.accept(Optional.empty());
             } else {
-                askAgain(answers.missing(), heard);
+                askAgain(replies.missing(), heard);
             }
         });
     }
 
     private void askAgain(List<Slot> missing, Consumer<Optional<RangeResponses>> heard) {
         if (missing.isEmpty()) { // since this node learned newer configurations
-            heard.accept(Optional.of(answers));
+            heard.accept(Optional.of(replies));
             return;
         }
         List<Duty> asked = gateway.table().roster().duties().stream()
@@ -100,7 +100,7 @@ final class RangeSurvey {
         private int open;
         private int awaited;
         private boolean isOver;
-        private Timer patience = () -> {};
+        private Timer waitLimit = () -> {};
 
         private Round(Collection<Duty> asked, Consumer<List<Slot>> ended) {
             this.asked = asked;
@@ -111,20 +111,20 @@ final class RangeSurvey {
             List<Member> members = asked.stream().map(Duty::member).toList();
             open = members.size();
             awaited = (int) members.stream().filter(gateway.members()::isTrusted).count();
-            patience = gateway.loop().schedule(gateway.members().hedgeDelay(members, deadline), () -> {
-                patience = gateway.loop().schedule(deadline.share(PATIENCE_DIVISOR),
-                        () -> end(answers.missing()));
+            waitLimit = gateway.loop().schedule(gateway.members().hedgeDelay(members, deadline), () -> {
+                waitLimit = gateway.loop().schedule(deadline.share(PATIENCE_DIVISOR),
+                        () -> end(replies.missing()));
                 endIfHeard();
             });
-            asked.forEach(duty -> gateway.members().ask(duty.member(), question(duty), deadline.call(),
-                    result -> answered(duty, result)));
+            asked.forEach(duty -> gateway.members().ask(duty.member(), nextRequest(duty), deadline.call(),
+                    result -> responded(duty, result)));
         }
 
-        private void answered(Duty duty, CallResult result) {
+        private void responded(Duty duty, CallResult result) {
             if (isOver) {
                 return;
             }
-            if (result instanceof CallResult.Answered(KeysListed listed, _) && answers.take(duty, listed)) {
+            if (result instanceof CallResult.Answered(KeysListed listed, _) && replies.take(duty, listed)) {
                 context.comparison().accept(duty.member());
             } else if (result instanceof CallResult.Answered(NotActive _, _)) {
                 obstacle = Reason.NO_INDEX;
@@ -132,14 +132,14 @@ final class RangeSurvey {
             open--;
             awaited -= gateway.members().isTrusted(duty.member()) ? 1 : 0;
             if (open == 0) {
-                end(answers.missing());
+                end(replies.missing());
             } else if (awaited <= 0) {
                 endIfHeard();
             }
         }
 
         private void endIfHeard() {
-            List<Slot> missing = answers.missing();
+            List<Slot> missing = replies.missing();
             if (missing.isEmpty()) {
                 end(missing);
             }
@@ -147,13 +147,13 @@ final class RangeSurvey {
 
         private void end(List<Slot> missing) {
             isOver = true;
-            patience.cancel();
+            waitLimit.cancel();
             ended.accept(missing);
         }
     }
 
     /** A node holds about the same share of the keys as of the slots, but may hold keys of every folder. */
-    private ListKeys question(Duty duty) {
+    private ListKeys nextRequest(Duty duty) {
         int wanted = most + 1;
         double share = (double) wanted * duty.epochs().size() / gateway.table().space().count();
         int asked = range.isFolded() ? wanted : (int) Math.ceil(share + DEVIATIONS * Math.sqrt(share));

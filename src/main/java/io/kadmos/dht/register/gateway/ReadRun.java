@@ -76,7 +76,7 @@ final class ReadRun {
     private static final class EarlyBody {
 
         private final Member member;
-        private @Nullable CallResult answer;
+        private @Nullable CallResult reply;
         private Consumer<CallResult> waiting = _ -> {};
 
         private EarlyBody(Member member) {
@@ -84,15 +84,15 @@ final class ReadRun {
         }
 
         private void came(CallResult result) {
-            answer = result;
+            reply = result;
             waiting.accept(result);
         }
 
         private void await(Consumer<CallResult> taken) {
-            if (answer == null) {
+            if (reply == null) {
                 waiting = taken;
             } else {
-                taken.accept(answer);
+                taken.accept(reply);
             }
         }
     }
@@ -136,7 +136,7 @@ final class ReadRun {
         private final Fanout fanout;
         private final RoundTrace.Watch watch;
         private final ConfigurationPoller whereabouts;
-        private @Nullable Timer patience;
+        private @Nullable Timer waitLimit;
 
         Round(Slot slot, Configuration configuration) {
             this.where = new SlotEpoch(slot, configuration.epoch());
@@ -179,13 +179,13 @@ final class ReadRun {
         private void ended(Member member, CallResult result) {
             watch.replied(member, result);
             Step step = result instanceof CallResult.Answered(var response, _)
-                    ? read.answered(member, response)
+                    ? read.responded(member, response)
                     : read.failed(member);
             if (!(step instanceof Step.Wait)) {
                 end(step);
-            } else if (patience == null && (read.hasQuorum() || PreferredMembers.isRefusal(result))) {
+            } else if (waitLimit == null && (read.hasQuorum() || PreferredMembers.isRefusal(result))) {
                 Duration usual = gateway.members().hedgeDelay(members, deadline);
-                patience = gateway.loop().schedule(backoff.patience(usual, deadline.remaining()),
+                waitLimit = gateway.loop().schedule(backoff.waitLimit(usual, deadline.remaining()),
                         () -> end(new Step.Disagreement()));
             }
         }
@@ -197,8 +197,8 @@ final class ReadRun {
         private void end(Step step) {
             fanout.cancel();
             whereabouts.cancel();
-            if (patience != null) {
-                patience.cancel();
+            if (waitLimit != null) {
+                waitLimit.cancel();
             }
             watch.ended(kind(step));
             follow(step);

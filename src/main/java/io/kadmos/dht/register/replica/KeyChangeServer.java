@@ -68,16 +68,16 @@ public final class KeyChangeServer {
         server.on(FollowKeys.class, this::follow);
     }
 
-    private void follow(FollowKeys request, Contact caller, Consumer<Response> answer) {
+    private void follow(FollowKeys request, Contact caller, Consumer<Response> reply) {
         if (!log.isOpen()) {
             log.open(clock, random, this::changed);
             loop.schedule(FORGOTTEN_AFTER, this::forgetGateways);
         }
         if (gateways.size() == MOST_GATEWAYS && !gateways.containsKey(caller.id())) {
-            answer.accept(new Response.Busy());
+            reply.accept(new Response.Busy());
             return;
         }
-        gateways.computeIfAbsent(caller.id(), _ -> new Gateway()).ask(request, answer);
+        gateways.computeIfAbsent(caller.id(), _ -> new Gateway()).ask(request, reply);
     }
 
     private void changed(Key key) {
@@ -105,24 +105,24 @@ public final class KeyChangeServer {
         private Duration statedAt = Duration.ZERO;
         private Optional<Question> open = Optional.empty();
 
-        private void ask(FollowKeys request, Consumer<Response> answer) {
-            open.ifPresent(Question::answer);
+        private void ask(FollowKeys request, Consumer<Response> reply) {
+            open.ifPresent(Question::reply);
             boolean isNew = !followed.equals(request.followed()) || request.behind().log() != log.end().log();
             followed = request.followed();
             askedAt = loop.uptime();
-            Question question = new Question(this, request, answer);
-            open = Optional.of(question);
+            Question query = new Question(this, request, reply);
+            open = Optional.of(query);
             boolean isBehind = log.behind(request.behind(), followed).filter(told -> told.rows().isEmpty()).isEmpty();
             if (isNew) {
-                question.answer();
+                query.reply();
             } else {
-                question.answerAfter(isBehind ? GATHERING : KeyChanges.HELD);
+                query.replyAfter(isBehind ? GATHERING : KeyChanges.HELD);
             }
         }
 
         private void changed(Key key) {
-            open.filter(question -> !question.isGathering && followed.cover(key))
-                    .ifPresent(question -> question.answerAfter(GATHERING));
+            open.filter(query -> !query.isGathering && followed.cover(key))
+                    .ifPresent(query -> query.replyAfter(GATHERING));
         }
     }
 
@@ -131,23 +131,23 @@ public final class KeyChangeServer {
 
         private final Gateway gateway;
         private final FollowKeys request;
-        private final Consumer<Response> answer;
+        private final Consumer<Response> reply;
         private Timer timer = () -> {};
         private boolean isGathering;
 
-        private Question(Gateway gateway, FollowKeys request, Consumer<Response> answer) {
+        private Question(Gateway gateway, FollowKeys request, Consumer<Response> reply) {
             this.gateway = gateway;
             this.request = request;
-            this.answer = answer;
+            this.reply = reply;
         }
 
-        private void answerAfter(Duration pause) {
+        private void replyAfter(Duration pause) {
             timer.cancel();
             isGathering = pause.equals(GATHERING);
-            timer = loop.schedule(pause, this::answer);
+            timer = loop.schedule(pause, this::reply);
         }
 
-        private void answer() {
+        private void reply() {
             timer.cancel();
             gateway.open = Optional.empty();
             Optional<Told> told = log.behind(request.behind(), request.followed());
@@ -157,7 +157,7 @@ public final class KeyChangeServer {
             Told rows = told.orElseGet(() -> new Told(List.of(), log.end(), true));
             if (!isStatement) {
                 List<SlotEpoch> served = areAccepted(rows) ? null : table.open().epochs();
-                answer.accept(new Response.KeysChanged(new KeyChanges(rows.upTo(), true, 0, served, rows.rows())));
+                reply.accept(new Response.KeysChanged(new KeyChanges(rows.upTo(), true, 0, served, rows.rows())));
                 return;
             }
             gateway.statedAt = loop.uptime();
@@ -176,7 +176,7 @@ public final class KeyChangeServer {
             long until = log.complete();
             OpenSlots served = table.open();
             boolean isBelieved = served.digest() == request.believed() && areAccepted(told);
-            closedTimestamps.keep(until, () -> answer.accept(new Response.KeysChanged(
+            closedTimestamps.keep(until, () -> reply.accept(new Response.KeysChanged(
                     new KeyChanges(told.upTo(), continues, until, isBelieved ? null : served.epochs(), told.rows()))));
         }
     }

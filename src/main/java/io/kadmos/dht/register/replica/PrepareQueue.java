@@ -27,17 +27,17 @@ final class PrepareQueue {
     private static final Duration LONGEST = Duration.ofMillis(100);
 
     private final EventLoop loop;
-    private final Function<Slot, Duration> patience;
+    private final Function<Slot, Duration> waitLimit;
     private final Map<Key, Line> lines = new HashMap<>();
 
     /**
      * Creates an empty queue.
      *
-     * @param patience the time within which nearly all responses from a slot's members arrive
+     * @param waitLimit the time within which nearly all responses from a slot's members arrive
      */
-    PrepareQueue(EventLoop loop, Function<Slot, Duration> patience) {
+    PrepareQueue(EventLoop loop, Function<Slot, Duration> waitLimit) {
         this.loop = loop;
-        this.patience = patience;
+        this.waitLimit = waitLimit;
     }
 
     /** A round that waits, with what to do when its turn comes. */
@@ -85,7 +85,7 @@ final class PrepareQueue {
     /** The time that is left to the round which has the promise; none if it has ended. */
     private Duration left(Row row) {
         return row.awaitedSince().map(since -> {
-            Duration usual = patience.apply(row.slot());
+            Duration usual = waitLimit.apply(row.slot());
             return (usual.compareTo(LONGEST) < 0 ? usual : LONGEST).minus(loop.uptime().minus(since));
         }).orElse(Duration.ZERO);
     }

@@ -44,26 +44,26 @@ public final class RangeServer {
 
     /** Registers the handler. */
     public void register(HandlerRegistry server) {
-        server.on(ListKeys.class, (request, caller, answer) -> list(request, answer));
+        server.on(ListKeys.class, (request, caller, reply) -> list(request, reply));
     }
 
-    void list(ListKeys request, Consumer<Response> answer) {
+    void list(ListKeys request, Consumer<Response> reply) {
         if (running < MOST_AT_ONCE) {
             running++;
-            run(request, answer);
+            run(request, reply);
         } else if (waiting.size() < MOST_WAITING) {
-            waiting.add(() -> run(request, answer));
+            waiting.add(() -> run(request, reply));
         } else {
-            answer.accept(new Response.Busy());
+            reply.accept(new Response.Busy());
         }
     }
 
-    private void run(ListKeys request, Consumer<Response> answer) {
+    private void run(ListKeys request, Consumer<Response> reply) {
         OpenSlots served = table.open();
         rows.keyOrder().list(request.range(), request.limit(),
                 key -> Optional.of(table.slotOf(key)).filter(served::contains), listed -> {
                     next();
-                    answer.accept(listed.map(listing -> answer(request, served, listing))
+                    reply.accept(listed.map(listing -> reply(request, served, listing))
                             .orElseGet(() -> rows.keyOrder().built() < 1
                                     ? new Response.NotActive()
                                     : new Response.Busy()));
@@ -79,7 +79,7 @@ public final class RangeServer {
         }
     }
 
-    private Response answer(ListKeys request, OpenSlots servedBefore, KeyListing listing) {
+    private Response reply(ListKeys request, OpenSlots servedBefore, KeyListing listing) {
         OpenSlots served = table.stillOpen(servedBefore);
         boolean isBelieved = served.digest() == request.believed();
         List<KeyEntry> rows = request.since() == 0 || closedTimestamps.isBrokenAt(request.since())

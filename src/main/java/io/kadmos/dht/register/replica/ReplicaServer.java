@@ -43,36 +43,36 @@ public final class ReplicaServer {
     /**
      * The server is idle until {@link #register}.
      *
-     * @param patience the time within which nearly all responses from a slot's members arrive
+     * @param waitLimit the time within which nearly all responses from a slot's members arrive
      */
-    public ReplicaServer(ReplicaContext replica, EventLoop loop, Function<Slot, Duration> patience) {
+    public ReplicaServer(ReplicaContext replica, EventLoop loop, Function<Slot, Duration> waitLimit) {
         this.table = replica.table();
         this.rows = replica.rows();
         this.ceiling = replica.ceiling();
         this.closedTimestamps = replica.closedTimestamps();
-        this.turns = new PrepareQueue(loop, patience);
+        this.turns = new PrepareQueue(loop, waitLimit);
     }
 
     /** Registers the three handlers. */
     public void register(HandlerRegistry server) {
-        server.on(Query.class, (query, caller, answer) -> query(query, answer));
-        server.on(Prepare.class, (prepare, caller, answer) -> prepare(prepare, answer));
-        server.on(Accept.class, (accept, caller, answer) -> accept(accept, answer));
+        server.on(Query.class, (query, caller, reply) -> query(query, reply));
+        server.on(Prepare.class, (prepare, caller, reply) -> prepare(prepare, reply));
+        server.on(Accept.class, (accept, caller, reply) -> accept(accept, reply));
     }
 
-    void query(Query query, Consumer<Response> answer) {
-        withRow(query, answer, row -> {
+    void query(Query query, Consumer<Response> reply) {
+        withRow(query, reply, row -> {
             if (row.isDamaged()) {
-                answer.accept(new Response.Damaged());
+                reply.accept(new Response.Damaged());
                 return;
             }
             StoredRecord record = row.record().orElse(null);
-            row.whenDurable(() -> answer.accept(new Response.Current(header(record), body(record, query.bodies()))));
+            row.whenDurable(() -> reply.accept(new Response.Current(header(record), body(record, query.bodies()))));
         });
     }
 
-    void prepare(Prepare prepare, Consumer<Response> answer) {
-        ceiling.cover(prepare.ballot().hlc(), () -> withRow(prepare, answer, row -> {
+    void prepare(Prepare prepare, Consumer<Response> reply) {
+        ceiling.cover(prepare.ballot().hlc(), () -> withRow(prepare, reply, row -> {
             switch (Acceptor.prepare(row, prepare.ballot())) {
                 case Verdict.Refuse(var refusal) -> {
                     if (row.isDamaged()) {
@@ -80,38 +80,38 @@ public final class ReplicaServer {
                         // after it.
                         row.promiseAtLeast(prepare.ballot());
                     }
-                    answer.accept(refusal);
+                    reply.accept(refusal);
                 }
                 case Verdict.Grant() when turns.isTaken(row, prepare.ballot()) ->
-                    turns.await(row, prepare.ballot(), () -> prepare(prepare, answer));
+                    turns.await(row, prepare.ballot(), () -> prepare(prepare, reply));
                 case Verdict.Grant(), Verdict.Repeat() -> {
                     row.promise(prepare.ballot());
                     turns.begin(row);
                     StoredRecord record = row.record().orElse(null);
-                    row.whenDurable(() -> answer.accept(
+                    row.whenDurable(() -> reply.accept(
                             new Response.Promised(header(record), body(record, prepare.bodies()), rows.isFull())));
                 }
             }
         }));
     }
 
-    void accept(Accept accept, Consumer<Response> answer) {
+    void accept(Accept accept, Consumer<Response> reply) {
         StoredRecord record = accept.record();
         if (record.accepted().epoch() != accept.where().epoch()) {
-            answer.accept(new Response.NotActive());
+            reply.accept(new Response.NotActive());
             return;
         }
         if (rows.isBehind() && !Bodies.IF_SMALL.carries(record.body().value().length())) {
-            answer.accept(new Response.Busy());
+            reply.accept(new Response.Busy());
             return;
         }
-        ceiling.cover(record.accepted().hlc(), () -> withRow(accept, answer, row -> {
-            Runnable accepted = () -> answer.accept(new Response.Accepted());
+        ceiling.cover(record.accepted().hlc(), () -> withRow(accept, reply, row -> {
+            Runnable accepted = () -> reply.accept(new Response.Accepted());
             switch (Acceptor.accept(row, record)) {
-                case Verdict.Refuse(var refusal) -> answer.accept(refusal);
+                case Verdict.Refuse(var refusal) -> reply.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
                 case Verdict.Grant() when closedTimestamps.isTooLate(record) -> // protocol.md R22
-                    answer.accept(
+                    reply.accept(
                             new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
                     rows.store(row, record, accepted);
@@ -121,15 +121,15 @@ public final class ReplicaServer {
         }));
     }
 
-    private void withRow(KeyRequest request, Consumer<Response> answer, Consumer<Row> decide) {
+    private void withRow(KeyRequest request, Consumer<Response> reply, Consumer<Row> decide) {
         if (!table.slotOf(request.key()).equals(request.where().slot())) {
-            answer.accept(new Response.NotActive());
+            reply.accept(new Response.NotActive());
             return;
         }
         rows.load(request.where().slot(), request.key(), row -> {
             Optional<Refusal> refusal = table.refusal(request.where());
             if (refusal.isPresent()) {
-                answer.accept(refusal.get());
+                reply.accept(refusal.get());
             } else {
                 decide.accept(row);
             }

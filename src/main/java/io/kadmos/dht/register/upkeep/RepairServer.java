@@ -37,8 +37,8 @@ public final class RepairServer {
 
     /** Registers the two handlers. */
     public void register(HandlerRegistry server) {
-        server.on(CompareSlots.class, (request, caller, answer) -> answer.accept(compare(request)));
-        server.on(ListRows.class, (request, caller, answer) -> list(request, answer));
+        server.on(CompareSlots.class, (request, caller, reply) -> reply.accept(compare(request)));
+        server.on(ListRows.class, (request, caller, reply) -> list(request, reply));
     }
 
     private Response compare(CompareSlots request) {
@@ -52,18 +52,18 @@ public final class RepairServer {
                 && replica.rows().digest(digest.where().slot()) != digest.digest();
     }
 
-    private void list(ListRows request, Consumer<Response> answer) {
+    private void list(ListRows request, Consumer<Response> reply) {
         Optional<Refusal> refusal = replica.table().refusal(request.where());
         if (refusal.isPresent()) {
-            answer.accept(refusal.get());
+            reply.accept(refusal.get());
             return;
         }
         Slot slot = request.where().slot();
         replica.rows().list(slot, request.after(), Rows.MAX_ROWS, found -> found.ifPresentOrElse(
-                listing -> answer.accept(rows(listing)),
+                listing -> reply.accept(rows(listing)),
                 () -> replica.rows().salvage(slot, request.after(), Rows.MAX_ROWS, left -> {
                     Rows rows = rows(left);
-                    answer.accept(new SalvagedRows(rows.rows(), rows.more()));
+                    reply.accept(new SalvagedRows(rows.rows(), rows.more()));
                 })));
     }
 

@@ -99,21 +99,22 @@ final class SlotPull {
         }
     }
 
-    private void pull(RowDigest theirs, Runnable goOn) {
+    private void pull(RowDigest theirs, Runnable proceed) {
         if (theirs.isDamaged()) {
-            goOn.run();
+            proceed.run();
             return;
         }
         replica.rows().load(where.slot(), theirs.key(), row -> {
             Ballot ours = row.isDamaged() ? null : row.record().map(StoredRecord::accepted).orElse(null);
             if (isYoung(theirs.accepted()) || (!row.isDamaged() && isUpToDate(ours, theirs.accepted()))) {
-                goOn.run();
+                proceed.run();
             } else if (theirs.accepted().epoch() == where.epoch() && !row.isDamaged()) {
-                take(theirs.key(), goOn);
+                take(theirs.key(), proceed);
             } else if (ours == null && !row.isDamaged()) {
-                unlessDeleted(theirs.key(), () -> identityRound(theirs.key(), row.promised(where.epoch()), goOn), goOn);
+                unlessDeleted(theirs.key(), () -> identityRound(theirs.key(), row.promised(where.epoch()), proceed),
+                        proceed);
             } else {
-                identityRound(theirs.key(), row.promised(where.epoch()), goOn);
+                identityRound(theirs.key(), row.promised(where.epoch()), proceed);
             }
         });
     }
@@ -143,25 +144,25 @@ final class SlotPull {
      * (protocol.md G2). An identity round would make a new one, in the current epoch, at all members.
      * {@link MissingRows} decides about a value.
      */
-    private void unlessDeleted(Key key, Runnable round, Runnable goOn) {
+    private void unlessDeleted(Key key, Runnable round, Runnable proceed) {
         members.ask(source, new Query(where, key, Bodies.IF_SMALL), CALL, result -> {
             boolean isValue = result instanceof CallResult.Answered(Response.Current(var header, _), _)
                     && header != null && !header.tombstone();
             if (isValue) {
-                missing.check(where, key, needsRound -> (needsRound ? round : goOn).run());
+                missing.check(where, key, needsRound -> (needsRound ? round : proceed).run());
             } else {
-                goOn.run();
+                proceed.run();
             }
         });
     }
 
-    private void take(Key key, Runnable goOn) {
+    private void take(Key key, Runnable proceed) {
         members.ask(source, new Query(where, key, Bodies.ALWAYS), CALL, result -> {
             if (result instanceof CallResult.Answered(Response.Current(var header, var body), _) && header != null
                     && header.accepted().epoch() == where.epoch()) {
-                accept(key, new ReplicaValue(header, body).record(header.accepted()), goOn);
+                accept(key, new ReplicaValue(header, body).record(header.accepted()), proceed);
             } else {
-                goOn.run();
+                proceed.run();
             }
         });
     }
@@ -170,12 +171,12 @@ final class SlotPull {
      * Accepts the record here. If a promise of this replica forbids the ballot, for example the promise up to the
      * ceiling after a start, an identity round decides.
      */
-    private void accept(Key key, StoredRecord record, Runnable goOn) {
+    private void accept(Key key, StoredRecord record, Runnable proceed) {
         members.ask(replica.self(), new Accept(where, key, record), CALL, result -> {
             if (result instanceof CallResult.Answered(Response.Outbid(var promised), _)) {
-                identityRound(key, promised, goOn);
+                identityRound(key, promised, proceed);
             } else {
-                goOn.run();
+                proceed.run();
             }
         });
     }
@@ -185,8 +186,8 @@ final class SlotPull {
      * a row that cannot be read counts as promised up to the ceiling. A round below it would succeed at the other
      * members and never reach this replica (protocol.md R15).
      */
-    private void identityRound(Key key, Ballot promised, Runnable goOn) {
+    private void identityRound(Key key, Ballot promised, Runnable proceed) {
         registers.gateway().clock().observe(promised.hlc());
-        registers.repair(key, CALL, outcome -> goOn.run());
+        registers.repair(key, CALL, outcome -> proceed.run());
     }
 }

@@ -42,14 +42,14 @@ public final class ChangeAcceptor {
 
     /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
-        server.on(PrepareChange.class, (request, caller, answer) -> prepare(request, answer));
-        server.on(AcceptChange.class, (request, caller, answer) -> accept(request, answer));
-        server.on(TellSuccessions.class, (request, caller, answer) -> learn(request, answer));
+        server.on(PrepareChange.class, (request, caller, reply) -> prepare(request, reply));
+        server.on(AcceptChange.class, (request, caller, reply) -> accept(request, reply));
+        server.on(TellSuccessions.class, (request, caller, reply) -> learn(request, reply));
     }
 
-    void prepare(PrepareChange request, Consumer<Response> answer) {
+    void prepare(PrepareChange request, Consumer<Response> reply) {
         Ballot ballot = request.ballot();
-        judge(request.slots(), ballot, answer, (state, slot) -> {
+        judge(request.slots(), ballot, reply, (state, slot) -> {
             if (isBelow(ballot, state.promised())) {
                 return new Step(new ChangeVerdict.Outbid(slot, Objects.requireNonNull(state.promised())), null);
             }
@@ -57,9 +57,9 @@ public final class ChangeAcceptor {
         });
     }
 
-    void accept(AcceptChange request, Consumer<Response> answer) {
+    void accept(AcceptChange request, Consumer<Response> reply) {
         Decree decree = request.decree();
-        judge(request.slots(), decree.ballot(), answer, (state, slot) -> {
+        judge(request.slots(), decree.ballot(), reply, (state, slot) -> {
             if (isBelow(decree.ballot(), state.promised())) {
                 return new Step(new ChangeVerdict.Outbid(slot, Objects.requireNonNull(state.promised())), null);
             }
@@ -69,8 +69,8 @@ public final class ChangeAcceptor {
         });
     }
 
-    private void learn(TellSuccessions request, Consumer<Response> answer) {
-        table.learn(request.transitions(), () -> answer.accept(new Response.Standings(
+    private void learn(TellSuccessions request, Consumer<Response> reply) {
+        table.learn(request.transitions(), () -> reply.accept(new Response.Standings(
                 request.transitions().stream().map(SlotTransition::slot).distinct().map(this::standing)
                         .flatMap(Optional::stream).toList())));
     }
@@ -83,7 +83,7 @@ public final class ChangeAcceptor {
     /** The verdict about one slot, and its new state if there is one. */
     private record Step(ChangeVerdict verdict, @Nullable SlotState next) {}
 
-    private void judge(List<SlotEpoch> slots, Ballot ballot, Consumer<Response> answer,
+    private void judge(List<SlotEpoch> slots, Ballot ballot, Consumer<Response> reply,
             BiFunction<SlotState, Slot, Step> rule) {
         List<ChangeVerdict> verdicts = new ArrayList<>(slots.size());
         Map<Slot, SlotState> changed = new LinkedHashMap<>();
@@ -100,7 +100,7 @@ public final class ChangeAcceptor {
                 changed.put(slot, step.next());
             }
         }
-        table.replace(changed, () -> answer.accept(new Response.ChangeVerdicts(verdicts)));
+        table.replace(changed, () -> reply.accept(new Response.ChangeVerdicts(verdicts)));
     }
 
     /**

@@ -75,7 +75,7 @@ final class ChangeProposal {
     }
 
     /** Handles a member's verdict in the first phase. */
-    void promiseAnswered(Member member, ChangeVerdict verdict) {
+    void onPrepareResponse(Member member, ChangeVerdict verdict) {
         if (state != State.PREPARING) {
             return;
         }
@@ -96,7 +96,7 @@ final class ChangeProposal {
     }
 
     /** Handles a member's verdict in the second phase. */
-    void acceptAnswered(Member member, ChangeVerdict verdict) {
+    void onAcceptResponse(Member member, ChangeVerdict verdict) {
         if (state != State.ACCEPTING) {
             return;
         }

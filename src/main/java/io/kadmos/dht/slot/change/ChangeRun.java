@@ -164,7 +164,7 @@ final class ChangeRun {
 
     private void promiseEnded(Member member, CallResult result, Ballot ballot) {
         List<ChangeProposal> before = in(State.PREPARING);
-        take(result, before, (proposal, verdict) -> proposal.promiseAnswered(member, verdict));
+        take(result, before, (proposal, verdict) -> proposal.onPrepareResponse(member, verdict));
         Map<List<Member>, List<ChangeProposal>> byValue = new LinkedHashMap<>();
         before.stream().filter(proposal -> proposal.state() == State.ACCEPTING)
                 .forEach(proposal -> byValue.computeIfAbsent(proposal.value(), _ -> new ArrayList<>()).add(proposal));
@@ -175,15 +175,15 @@ final class ChangeRun {
     private void accept(Decree decree, List<ChangeProposal> ready) {
         List<SlotEpoch> slots = ready.stream().map(ChangeProposal::where).toList();
         ask(new AcceptChange(slots, decree), (member, result) -> {
-            take(result, ready, (proposal, verdict) -> proposal.acceptAnswered(member, verdict));
+            take(result, ready, (proposal, verdict) -> proposal.onAcceptResponse(member, verdict));
             endIfComplete();
         });
     }
 
     /** Sends a request to the current members. Late responses are still processed, for their newer transitions. */
-    private void ask(Request request, BiConsumer<Member, CallResult> answered) {
+    private void ask(Request request, BiConsumer<Member, CallResult> responded) {
         new Gather<>(change.present(), (member, ended) -> context.calls().ask(member, request, CALL_TIMEOUT, ended),
-                answered, () -> {}).start();
+                responded, () -> {}).start();
     }
 
     /** Passes one member's verdicts to the proposals. A missing verdict counts as a rejection. */

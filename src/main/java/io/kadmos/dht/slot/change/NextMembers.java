@@ -85,9 +85,10 @@ final class NextMembers {
     private Optional<List<Member>> step(Configuration current, List<Member> joining, List<Member> leaving,
             boolean isLeft) {
         List<Member> next = new ArrayList<>(current.members());
-        boolean hasRoom = next.size() < replicationFactor;
+        boolean hasCapacity = next.size() < replicationFactor;
         if (!joining.isEmpty()) {
-            boolean isReplaced = !hasRoom || (!leaving.isEmpty() && condition(leaving.getFirst()) != Condition.READY);
+            boolean isReplaced = !hasCapacity
+                    || (!leaving.isEmpty() && condition(leaving.getFirst()) != Condition.READY);
             if (isReplaced && !leaving.isEmpty() && (next.size() > 1 || replicationFactor == 1)) {
                 next.remove(leaving.getFirst());
             }

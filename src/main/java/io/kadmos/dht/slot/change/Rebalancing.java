@@ -67,7 +67,7 @@ public final class Rebalancing {
     private final Predicate<Slot> wantsNewEpoch;
     private final NodeConditions conditions;
     private final long proposer;
-    private final Map<Slot, PendingReconfiguration> wishes = new HashMap<>();
+    private final Map<Slot, PendingReconfiguration> pendingReconfigurations = new HashMap<>();
     /** Never iterated. */
     private final Set<Slot> busy = new HashSet<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
@@ -135,7 +135,7 @@ public final class Rebalancing {
     }
 
     /** Checks before the next tick, because a member wants to leave. */
-    public void lookSoon() {
+    public void checkSoon() {
         if (nextLook != null && !isSoon) {
             isSoon = true;
             nextLook.cancel();
@@ -168,7 +168,8 @@ public final class Rebalancing {
     private void propose(int replicationFactor, Map<Member, Condition> conditions) {
         NextMembers rule = new NextMembers(replicationFactor, conditions);
         List<Slot> served = context.table().served();
-        wishes.keySet().removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isEmpty());
+        pendingReconfigurations.keySet()
+                .removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isEmpty());
         if (!conditions.equals(seen)) {
             seen = conditions;
             satisfied.clear();
@@ -179,7 +180,7 @@ public final class Rebalancing {
             Optional<List<Member>> next = step(rule, slot, current)
                     .or(() -> rule.again(current).filter(_ -> wantsNewEpoch.test(slot)));
             if (next.isEmpty()) {
-                wishes.remove(slot);
+                pendingReconfigurations.remove(slot);
             } else if (isDue(slot, current, next.get(), conditions)) {
                 due.computeIfAbsent(change(current.members(), next.get(), conditions), _ -> new ArrayList<>())
                         .add(slot);
@@ -246,14 +247,14 @@ public final class Rebalancing {
 
     /** Whether this node has wanted the same members for so long that it is this node's turn. */
     private boolean isDue(Slot slot, Configuration current, List<Member> next, Map<Member, Condition> conditions) {
-        PendingReconfiguration wish = wishes.computeIfAbsent(slot,
+        PendingReconfiguration pending = pendingReconfigurations.computeIfAbsent(slot,
                 _ -> new PendingReconfiguration(context.settings().tick()));
         Duration now = context.loop().uptime();
         boolean isUrgent = isAnyLeaving(current.members(), conditions);
-        if (wish.change(next, now) && isUrgent) {
-            lookSoon();
+        if (pending.change(next, now) && isUrgent) {
+            checkSoon();
         }
-        return !busy.contains(slot) && wish.isTurnOf(context.self(), current.members(),
+        return !busy.contains(slot) && pending.isTurnOf(context.self(), current.members(),
                 member -> membership.isSuspect(member.node()), isUrgent ? haste() : context.settings().tick(), now);
     }
 
@@ -316,7 +317,7 @@ public final class Rebalancing {
             activating--;
             context.loop().execute(this::next);
             if (running.isEmpty() && activating == 0 && waiting.isEmpty() && !decided.isEmpty()) {
-                lookSoon();
+                checkSoon();
             }
         }).start();
         context.loop().execute(this::next);
@@ -326,11 +327,11 @@ public final class Rebalancing {
         context.events().accept(new NodeEvent.Reconfigured(reason, change.slots().size(), decided.size(), elapsed));
         List<Slot> moved = decided.stream().map(SlotTransition::slot).toList();
         for (Slot slot : change.slots()) {
-            PendingReconfiguration wish = wishes.get(slot);
-            if (wish != null && !moved.contains(slot)) {
-                wish.failed(context.loop().uptime());
+            PendingReconfiguration pending = pendingReconfigurations.get(slot);
+            if (pending != null && !moved.contains(slot)) {
+                pending.failed(context.loop().uptime());
             } else {
-                wishes.remove(slot);
+                pendingReconfigurations.remove(slot);
             }
         }
         if (!decided.isEmpty()) {

@@ -111,10 +111,10 @@ final class ReadBack {
         /** Lists the rows of a member up to the end of the range, and reports whether the list is complete. */
         private void list(Member member, @Nullable Key behind, Consumer<Boolean> listed) {
             context.calls().list(member, new ListRows(new SlotEpoch(slot, members.epoch()), behind), TIMEOUT,
-                    result -> answered(member, result, listed));
+                    result -> responded(member, result, listed));
         }
 
-        private void answered(Member member, CallResult result, Consumer<Boolean> listed) {
+        private void responded(Member member, CallResult result, Consumer<Boolean> listed) {
             if (!(result instanceof CallResult.Answered(Response.Rows(var rows, var more), _))) {
                 listed.accept(false);
                 return;

@@ -49,7 +49,7 @@ public final class Releases {
 
     /** Registers the handler for draining nodes. */
     public void register(HandlerRegistry server) {
-        server.on(AskRelease.class, this::answer);
+        server.on(AskRelease.class, this::reply);
     }
 
     /** The members that have yet to release this node. */
@@ -71,10 +71,10 @@ public final class Releases {
             releasedBy.clear();
         }
         awaited().stream().filter(beingAsked::add).forEach(member -> context.calls().ask(member,
-                new AskRelease(context.self().disk()), CALL_TIMEOUT, result -> answered(member, result)));
+                new AskRelease(context.self().disk()), CALL_TIMEOUT, result -> responded(member, result)));
     }
 
-    private void answered(Member member, CallResult result) {
+    private void responded(Member member, CallResult result) {
         beingAsked.remove(member);
         // A member that does not support the request would otherwise block the drain until it is upgraded.
         if (result instanceof CallResult.Answered(Response.Released(), _) || result.equals(CallResult.UNSUPPORTED)) {
@@ -82,8 +82,8 @@ public final class Releases {
         }
     }
 
-    private void answer(AskRelease request, Contact caller, Consumer<Response> answer) {
-        answer.accept(needs(new Member(caller.id(), request.disk()))
+    private void reply(AskRelease request, Contact caller, Consumer<Response> reply) {
+        reply.accept(needs(new Member(caller.id(), request.disk()))
                 ? new Response.Disagrees("a slot of one or two members lists this disk, or is about to")
                 : new Response.Released());
     }

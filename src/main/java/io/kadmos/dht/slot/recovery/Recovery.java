@@ -147,14 +147,14 @@ public final class Recovery {
                 then.run();
                 return;
             }
-            ask(living, new SurveySlots(new Slot(first)), answers -> {
-                for (Map.Entry<Member, Response> answer : answers.entrySet()) {
-                    if (!(answer.getValue() instanceof Response.Surveyed(var slots))) {
-                        refuse(name(answer.getKey()) + " did not report its slots: "
-                                + answer.getValue().summary());
+            ask(living, new SurveySlots(new Slot(first)), replies -> {
+                for (Map.Entry<Member, Response> reply : replies.entrySet()) {
+                    if (!(reply.getValue() instanceof Response.Surveyed(var slots))) {
+                        refuse(name(reply.getKey()) + " did not report its slots: "
+                                + reply.getValue().summary());
                         return;
                     }
-                    plan.surveyed(answer.getKey(), slots);
+                    plan.surveyed(reply.getKey(), slots);
                 }
                 survey(first + Request.MAX_BATCH, then);
             });
@@ -270,7 +270,7 @@ public final class Recovery {
         private void ask(List<Member> members, Request request, Consumer<Map<Member, Response>> then) {
             RollCall.ask(context.calls(), members, request, CALL_TIMEOUT, heard -> {
                 switch (heard) {
-                    case Heard.All(var answers) -> then.accept(answers);
+                    case Heard.All(var replies) -> then.accept(replies);
                     case Heard.Silent(var member) ->
                         refuse(name(member) + " does not respond: if it has just failed, try"
                                 + " again in ten seconds");

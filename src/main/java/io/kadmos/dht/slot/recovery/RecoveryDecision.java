@@ -101,8 +101,8 @@ final class RecoveryDecision {
             List<ChangeVerdict.Granted> granted = new ArrayList<>();
             Optional<String> objection = switch (heard) {
                 case Heard.Silent(var member) -> Optional.of("node " + member.node() + " does not respond");
-                case Heard.All(var answers) -> answers.entrySet().stream()
-                        .flatMap(answer -> objection(answer.getKey(), answer.getValue(), granted).stream())
+                case Heard.All(var replies) -> replies.entrySet().stream()
+                        .flatMap(reply -> objection(reply.getKey(), reply.getValue(), granted).stream())
                         .findFirst();
             };
             objection.ifPresentOrElse(reason -> done.accept(new Ended.Stopped(reason)), () -> then.accept(granted));

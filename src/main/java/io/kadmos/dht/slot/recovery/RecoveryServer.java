@@ -35,12 +35,12 @@ public final class RecoveryServer {
 
     /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
-        server.on(SurveySlots.class, (request, caller, answer) -> answer.accept(survey(request.first())));
-        server.on(GiveUpDisks.class, (request, caller, answer) -> {
+        server.on(SurveySlots.class, (request, caller, reply) -> reply.accept(survey(request.first())));
+        server.on(GiveUpDisks.class, (request, caller, reply) -> {
             List<Member> others = request.lost().stream().filter(member -> !member.equals(table.self())).toList();
             others.forEach(member -> LOG.warn("an operator force-removed a disk: node={} disk={}",
                     member.node().shortHex(), member.disk().hex()));
-            watermarks.giveUp(others, () -> answer.accept(new Response.DisksGivenUp()));
+            watermarks.giveUp(others, () -> reply.accept(new Response.DisksGivenUp()));
         });
     }
 

@@ -89,7 +89,7 @@ public final class RollbackDetector {
      * this node's own disk is untrusted (protocol.md B3).
      */
     public void register(HandlerRegistry server) {
-        server.on(CompareDisk.class, this::answer);
+        server.on(CompareDisk.class, this::reply);
     }
 
     /** Starts asking and reporting to the verifiers, until the loop ends. */
@@ -135,19 +135,19 @@ public final class RollbackDetector {
         }
     }
 
-    private void answer(CompareDisk request, Contact caller, Consumer<Response> answer) {
+    private void reply(CompareDisk request, Contact caller, Consumer<Response> reply) {
         if (!isStarted || trust().isContradicted()) {
-            answer.accept(new Response.Busy());
+            reply.accept(new Response.Busy());
             return;
         }
         if (!request.witness().equals(context.self().disk())) {
-            answer.accept(new Response.Disagrees("the node has a different disk now"));
+            reply.accept(new Response.Disagrees("the node has a different disk now"));
             return;
         }
         Member asker = new Member(caller.id(), request.disk());
         long seen = own.watermarks.of(asker);
         own.watermarks.seen(asker, request.edits());
-        answer.accept(new Response.DiskSeen(seen));
+        reply.accept(new Response.DiskSeen(seen));
     }
 
     private void askAgain() {
@@ -169,13 +169,13 @@ public final class RollbackDetector {
             if (!trust().isConfirmedBy(verifier) && !isSilent.test(verifier.node()) && beingAsked.add(verifier)) {
                 context.calls().ask(verifier, request(verifier, trust().startedWith()), CALL_TIMEOUT, result -> {
                     beingAsked.remove(verifier);
-                    answered(verifier, result);
+                    responded(verifier, result);
                 });
             }
         }
     }
 
-    private void answered(Member verifier, CallResult result) {
+    private void responded(Member verifier, CallResult result) {
         if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)) {
             seen(verifier, edits);
         }

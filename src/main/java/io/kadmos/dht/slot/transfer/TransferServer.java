@@ -56,15 +56,15 @@ public final class TransferServer {
 
     /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
-        server.on(ListTakeover.class, (request, caller, answer) -> list(request, answer));
-        server.on(FetchRecords.class, (request, caller, answer) -> fetch(request, answer));
+        server.on(ListTakeover.class, (request, caller, reply) -> list(request, reply));
+        server.on(FetchRecords.class, (request, caller, reply) -> fetch(request, reply));
     }
 
     /**
      * Lists rows only if the replica is durably sealed in the previous epoch or active in the new one, and its disk is
      * trusted (protocol.md T1, B1).
      */
-    private void list(ListTakeover request, Consumer<Response> answer) {
+    private void list(ListTakeover request, Consumer<Response> reply) {
         Slot slot = request.taking().slot();
         ConfigurationTransition taking = request.taking().transition();
         table.learn(List.of(request.taking()), () -> {
@@ -72,13 +72,13 @@ public final class TransferServer {
             if (state == null || taking.isNewerThan(state.transition())) {
                 // This node had no bootstrap record when the request arrived, so it has learned nothing and is not
                 // sealed.
-                answer.accept(new Response.NotActive());
+                reply.accept(new Response.NotActive());
             } else if (state.transition().isNewerThan(taking)) {
-                answer.accept(new Response.WrongEpoch(state.transition()));
+                reply.accept(new Response.WrongEpoch(state.transition()));
             } else if (!table.isActivating(slot) && mayHandOver(state, taking)) {
-                list(slot, request.after(), state.isActive(), answer);
+                list(slot, request.after(), state.isActive(), reply);
             } else {
-                answer.accept(new Response.NotActive());
+                reply.accept(new Response.NotActive());
             }
         });
     }
@@ -90,8 +90,8 @@ public final class TransferServer {
                 : previous != null && state.isSealedFor(taking) && table.trust().covers(previous);
     }
 
-    private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> answer) {
-        rows.list(slot, after, Response.Rows.MAX_ROWS, found -> answer.accept(found
+    private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> reply) {
+        rows.list(slot, after, Response.Rows.MAX_ROWS, found -> reply.accept(found
                 .<Response>map(listing -> new Response.TakeoverPage(active, digests(listing), listing.damaged(),
                         listing.more(), closedTimestamps.handOver()))
                 .orElseGet(Response.Busy::new)));
@@ -101,42 +101,42 @@ public final class TransferServer {
         return listing.items().stream().map(item -> new RowDigest(item.key(), item.record().accepted())).toList();
     }
 
-    private void fetch(FetchRecords request, Consumer<Response> answer) {
+    private void fetch(FetchRecords request, Consumer<Response> reply) {
         SlotEpoch where = request.where();
         boolean hasRows = table.state(where.slot()).filter(state -> state.replica() != ReplicaState.INACTIVE
                 && Integer.compareUnsigned(state.replicaEpoch(), where.epoch()) >= 0).isPresent();
         if (hasRows) {
-            load(where.slot(), new ArrayDeque<>(request.keys()), new ArrayList<>(), 0, answer);
+            load(where.slot(), new ArrayDeque<>(request.keys()), new ArrayList<>(), 0, reply);
         } else {
-            answer.accept(new Response.NotActive());
+            reply.accept(new Response.NotActive());
         }
     }
 
-    private void load(Slot slot, Queue<Key> keys, List<KeyedRecord> found, int bytes, Consumer<Response> answer) {
+    private void load(Slot slot, Queue<Key> keys, List<KeyedRecord> found, int bytes, Consumer<Response> reply) {
         Key key = keys.poll();
         if (key == null) {
-            send(slot, found, bytes, answer);
+            send(slot, found, bytes, reply);
             return;
         }
         rows.load(slot, key, row -> {
             StoredRecord record = row.isDamaged() ? null : row.record().orElse(null);
             if (record == null) {
-                load(slot, keys, found, bytes, answer);
+                load(slot, keys, found, bytes, reply);
                 return;
             }
             int size = bytes + key.length() + RecordCodec.size(record);
             if (size > FULL_BYTES && !found.isEmpty()) {
-                send(slot, found, bytes, answer);
+                send(slot, found, bytes, reply);
                 return;
             }
             found.add(new KeyedRecord(key, record));
-            row.whenDurable(() -> load(slot, keys, found, size, answer));
+            row.whenDurable(() -> load(slot, keys, found, size, reply));
         });
     }
 
-    private void send(Slot slot, List<KeyedRecord> found, int bytes, Consumer<Response> answer) {
+    private void send(Slot slot, List<KeyedRecord> found, int bytes, Consumer<Response> reply) {
         progress.moved(found.size(), bytes);
         events.accept(new NodeEvent.RowsMoved(slot.index(), Direction.SENT, found.size(), bytes));
-        answer.accept(new Response.Records(found));
+        reply.accept(new Response.Records(found));
     }
 }

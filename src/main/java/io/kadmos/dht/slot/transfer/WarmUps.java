@@ -75,7 +75,7 @@ public final class WarmUps {
 
     /** Registers the handler for proposers' requests. */
     public void register(HandlerRegistry server) {
-        server.on(WarmUp.class, (request, caller, answer) -> answer.accept(warmUp(request)));
+        server.on(WarmUp.class, (request, caller, reply) -> reply.accept(warmUp(request)));
     }
 
     /** Starts dropping slots that no proposer asks about any more, until the loop ends. */

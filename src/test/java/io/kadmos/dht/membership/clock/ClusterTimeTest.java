@@ -35,7 +35,7 @@ class ClusterTimeTest {
     @CsvSource({"-PT2M, 0", "PT23H, 0", "PT25H, 1"})
     void aRejectedTimestampIsLoggedOnlyIfItIsFarAheadOfTheWallClock(Duration ahead, int warnings) {
         Contact peer = new Contact(Key.of("other").id(), MembershipFixture.endpoint(1));
-        book.answered(peer, new Introduction("other", new DiskId(1, 1), 1, peer.endpoint(), null, NodeState.ACTIVE, 0,
+        book.responded(peer, new Introduction("other", new DiskId(1, 1), 1, peer.endpoint(), null, NodeState.ACTIVE, 0,
                 "test", 0, false), now);
 
         assertThat(LogLines.warnings(ClusterTime.class.getName(),

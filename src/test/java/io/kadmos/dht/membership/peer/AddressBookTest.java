@@ -26,63 +26,64 @@ class AddressBookTest {
 
     @Test
     void takesWhoAnswered() {
-        assertThat(answered(HOME, introduction(DISK, 1, HOME), 0)).isInstanceOf(AddressUpdate.New.class);
-        assertThat(answered(HOME, introduction(DISK, 1, HOME), 1)).isInstanceOf(AddressUpdate.Same.class);
+        assertThat(responded(HOME, introduction(DISK, 1, HOME), 0)).isInstanceOf(AddressUpdate.New.class);
+        assertThat(responded(HOME, introduction(DISK, 1, HOME), 1)).isInstanceOf(AddressUpdate.Same.class);
         assertThat(book.peer(ADA)).map(Peer::lastHeard).contains(at(1));
     }
 
     @Test
     void followsARestartToItsNewAddress() {
-        answered(HOME, introduction(DISK, 1, HOME), 0);
-        assertThat(answered(ELSEWHERE, introduction(DISK, 2, ELSEWHERE), 1)).isInstanceOf(AddressUpdate.Changed.class);
+        responded(HOME, introduction(DISK, 1, HOME), 0);
+        assertThat(responded(ELSEWHERE, introduction(DISK, 2, ELSEWHERE), 1)).isInstanceOf(AddressUpdate.Changed.class);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, ELSEWHERE));
     }
 
     @Test
     void ignoresALateAnswerOfAnEarlierStart() {
-        answered(HOME, introduction(DISK, 2, HOME), 0);
-        assertThat(answered(ELSEWHERE, introduction(DISK, 1, ELSEWHERE), 1)).isInstanceOf(AddressUpdate.Outdated.class);
+        responded(HOME, introduction(DISK, 2, HOME), 0);
+        assertThat(responded(ELSEWHERE, introduction(DISK, 1, ELSEWHERE), 1))
+                .isInstanceOf(AddressUpdate.Outdated.class);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, HOME));
     }
 
     /** Its disk was put back. Else what the process before it said last would stand for ever. */
     @Test
     void believesAStartThatHasWonItsPlaceThoughItCountsFewerStarts() {
-        answered(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
+        responded(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
         Introduction putBack = introduction(DISK, 2, HOME).ofStart(2);
-        assertThat(answered(HOME, putBack, 1)).isInstanceOf(AddressUpdate.Outdated.class);
+        assertThat(responded(HOME, putBack, 1)).isInstanceOf(AddressUpdate.Outdated.class);
         book.succeed(new Contact(ADA, HOME), putBack.start());
-        assertThat(answered(HOME, putBack, 2)).isInstanceOf(AddressUpdate.Changed.class);
+        assertThat(responded(HOME, putBack, 2)).isInstanceOf(AddressUpdate.Changed.class);
         assertThat(book.peer(ADA)).map(Peer::state).contains(NodeState.ACTIVE);
     }
 
     @Test
     void hearsWhatSuchAStartSaysWithoutBeingAsked() {
-        answered(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
+        responded(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
         book.succeed(new Contact(ADA, HOME), 2);
         assertThat(book.introduced(ADA, introduction(DISK, 2, HOME).ofStart(2), at(1))).isTrue();
     }
 
     @Test
     void doesNotCompareTheIncarnationsOfTwoDisks() {
-        answered(HOME, introduction(DISK, 9, HOME), 0);
-        assertThat(answered(ELSEWHERE, introduction(OTHER_DISK, 1, ELSEWHERE), 1))
+        responded(HOME, introduction(DISK, 9, HOME), 0);
+        assertThat(responded(ELSEWHERE, introduction(OTHER_DISK, 1, ELSEWHERE), 1))
                 .isInstanceOf(AddressUpdate.Rival.class);
         assertThat(book.peer(ADA)).map(Peer::disk).contains(DISK);
     }
 
     @Test
     void prefersTheAdvertisedAddressOnceItAnswered() {
-        answered(ELSEWHERE, introduction(DISK, 1, HOME), 0);
+        responded(ELSEWHERE, introduction(DISK, 1, HOME), 0);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, ELSEWHERE));
-        answered(HOME, introduction(DISK, 1, HOME), 1);
-        answered(ELSEWHERE, introduction(DISK, 1, HOME), 2);
+        responded(HOME, introduction(DISK, 1, HOME), 1);
+        responded(ELSEWHERE, introduction(DISK, 1, HOME), 2);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, HOME));
     }
 
     @Test
     void aSuspectThatIsHeardIsWhatItWasBefore() {
-        answered(HOME, introduction(DISK, 1, HOME), 0);
+        responded(HOME, introduction(DISK, 1, HOME), 0);
         assertThat(book.suspect(ADA)).map(Peer::state).contains(NodeState.SUSPECT);
         assertThat(book.suspect(ADA)).isEmpty();
         assertThat(book.heardCount()).isZero();
@@ -93,19 +94,19 @@ class AddressBookTest {
     @Test
     void atItsBoundForgetsTheLongestSilentAndNoOther() {
         for (int i = 1; i <= 2; i++) {
-            book.answered(new Contact(new Id(i, 0, 0), HOME), introduction(DISK, 1, HOME), at(i));
+            book.responded(new Contact(new Id(i, 0, 0), HOME), introduction(DISK, 1, HOME), at(i));
         }
         Contact third = new Contact(new Id(3, 0, 0), HOME);
-        assertThat(book.answered(third, introduction(DISK, 1, HOME), at(3))).isEqualTo(new AddressUpdate.NoRoom());
+        assertThat(book.responded(third, introduction(DISK, 1, HOME), at(3))).isEqualTo(new AddressUpdate.NoRoom());
 
         book.suspect(new Id(2, 0, 0));
         book.suspect(new Id(1, 0, 0));
-        assertThat(book.answered(third, introduction(DISK, 1, HOME), at(3))).isInstanceOf(AddressUpdate.New.class);
+        assertThat(book.responded(third, introduction(DISK, 1, HOME), at(3))).isInstanceOf(AddressUpdate.New.class);
         assertThat(book.peers()).extracting(Peer::id).containsExactly(new Id(2, 0, 0), third.id());
     }
 
-    private AddressUpdate answered(Endpoint where, Introduction introduction, int second) {
-        return book.answered(new Contact(ADA, where), introduction, at(second));
+    private AddressUpdate responded(Endpoint where, Introduction introduction, int second) {
+        return book.responded(new Contact(ADA, where), introduction, at(second));
     }
 
     private static Introduction introduction(DiskId disk, long incarnation, Endpoint advertised) {

@@ -30,10 +30,10 @@ class FeedTest {
     @Test
     void aNodeTellsAllFromItsFirstStatementOn() {
         take(new ChangePoint(1, 0), false, 0);
-        assertThat(feed.tells(1)).isFalse();
+        assertThat(feed.coversKeys(1)).isFalse();
         take(new ChangePoint(1, 0), true, 100);
         take(new ChangePoint(1, 0), true, 200);
-        assertThat(feed.tells(1)).isTrue();
+        assertThat(feed.coversKeys(1)).isTrue();
         assertThat(feed.told(99)).isZero();
         assertThat(feed.told(100)).isEqualTo(200);
     }

@@ -172,9 +172,9 @@ final class FollowedCluster {
 
     private void ask(Id to, Request request, Consumer<CallResult> done) {
         asked.add(request);
-        Response answer = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElse(newcomer)
-                .answer(request, now());
+        Response reply = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElse(newcomer)
+                .reply(request, now());
         Duration delay = slow.contains(request.getClass()) ? ofSeconds(1) : ROUND_TRIP;
-        stage.schedule(delay, () -> done.accept(new CallResult.Answered(answer, delay)));
+        stage.schedule(delay, () -> done.accept(new CallResult.Answered(reply, delay)));
     }
 }

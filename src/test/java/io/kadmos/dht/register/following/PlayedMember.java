@@ -66,7 +66,7 @@ final class PlayedMember {
         starts++;
     }
 
-    Response answer(Request request, long now) {
+    Response reply(Request request, long now) {
         if (refused.contains(request.getClass())) {
             return new Response.Busy();
         }

@@ -43,17 +43,17 @@ class BackoffTest {
     @Test
     void theLongerAnOperationTriesTheLongerItWaitsForAnAnswer() {
         Duration usual = Duration.ofMillis(10);
-        assertThat(backoff.patience(usual, AMPLE)).isEqualTo(usual);
+        assertThat(backoff.waitLimit(usual, AMPLE)).isEqualTo(usual);
         for (int millis = 20; millis <= 1_280; millis *= 2) {
             backoff.next(AMPLE);
-            assertThat(backoff.patience(usual, AMPLE)).isEqualTo(Duration.ofMillis(millis));
+            assertThat(backoff.waitLimit(usual, AMPLE)).isEqualTo(Duration.ofMillis(millis));
         }
     }
 
     @Test
     void aMemberThatRefusedIsAskedAgainBeforeTheTimeIsOver() {
         pauses().limit(20).forEach(pause -> {});
-        assertThat(backoff.patience(Duration.ofMillis(10), Duration.ofMillis(300))).isEqualTo(Duration.ofMillis(150));
+        assertThat(backoff.waitLimit(Duration.ofMillis(10), Duration.ofMillis(300))).isEqualTo(Duration.ofMillis(150));
     }
 
     private Stream<Duration> pauses() {

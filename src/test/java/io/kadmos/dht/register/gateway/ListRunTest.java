@@ -31,25 +31,25 @@ class ListRunTest {
     @Test
     void aListingGoesOnInTheEpochThatAMemberTells() {
         list();
-        gateway.answer(new WrongEpoch(NEWER), A);
+        gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.latest(A, ListRows.class).where().epoch()).isEqualTo(NEWER.epoch());
     }
 
     @Test
     void aSlotWhoseMembersRefuseIsLookedForAndListedAgain() {
         list();
-        gateway.answer(new NotActive(), A, B);
+        gateway.reply(new NotActive(), A, B);
         assertThat(gateway.sought).containsExactly(SLOT);
         gateway.pass(PAUSE);
-        gateway.answer(new Response.Rows(List.of(), false), A, B);
+        gateway.reply(new Response.Rows(List.of(), false), A, B);
         assertThat(told).singleElement().isInstanceOf(KeyPage.class);
     }
 
     @Test
     void aListingAsksAgainAMemberThatRefusedWhileAnotherIsSilent() {
         gateway.registers.list(new Slot(0), null, CALL, told::add);
-        gateway.answer(new Response.Rows(List.of(), false), A);
-        gateway.answer(new NotActive(), B);
+        gateway.reply(new Response.Rows(List.of(), false), A);
+        gateway.reply(new NotActive(), B);
         gateway.pass(CALL.timeout());
         assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
     }
@@ -57,7 +57,7 @@ class ListRunTest {
     @Test
     void aListingWaitsForSlowMembersUntilTheSlotHasMoved() {
         list();
-        gateway.answer(new Response.Rows(List.of(), false), A);
+        gateway.reply(new Response.Rows(List.of(), false), A);
         gateway.pass(ofSeconds(3));
         assertThat(gateway.askedOf(A)).hasSize(1);
         gateway.learn(NEWER);
@@ -69,8 +69,8 @@ class ListRunTest {
     void aListingThatIsCompleteLooksForNothingMore() {
         list();
         gateway.pass(ScriptedGateway.OVERDUE);
-        gateway.answer(new NotActive(), B);
-        gateway.answer(new Response.Rows(List.of(), false), A, C);
+        gateway.reply(new NotActive(), B);
+        gateway.reply(new Response.Rows(List.of(), false), A, C);
         gateway.pass(CALL.timeout());
         assertThat(told).hasSize(1);
         assertThat(gateway.sought).isEmpty();

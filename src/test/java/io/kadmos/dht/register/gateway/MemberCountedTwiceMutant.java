@@ -15,9 +15,9 @@ public final class MemberCountedTwiceMutant {
 
     private MemberCountedTwiceMutant() {}
 
-    static Step acceptAnswered(Proposal proposal, Member member, Response response) {
-        Step first = proposal.acceptAnswered(member, response);
-        return first instanceof Step.Wait ? proposal.acceptAnswered(member, response) : first;
+    static Step onAcceptResponse(Proposal proposal, Member member, Response response) {
+        Step first = proposal.onAcceptResponse(member, response);
+        return first instanceof Step.Wait ? proposal.onAcceptResponse(member, response) : first;
     }
 
     /** Counts a member once for each time it grants. */

@@ -21,8 +21,8 @@ final class OlderEpochReadMutant {
     private static final int QUORUM = 3;
     private static final Map<QuorumRead, Map<Member, ReplicaValue>> HELD = new WeakHashMap<>();
 
-    static Step answered(QuorumRead read, Member member, Response response) {
-        Step step = read.answered(member, response);
+    static Step responded(QuorumRead read, Member member, Response response) {
+        Step step = read.responded(member, response);
         if (response instanceof Response.Current(var header, var body)) {
             Map<Member, ReplicaValue> all = HELD.computeIfAbsent(read, _ -> new HashMap<>());
             all.put(member, new ReplicaValue(header, body));

@@ -74,7 +74,7 @@ class ProposalRunTest {
     @Test
     void aMemberThatRefusedIsAskedAgainWhenTheOthersAreSilent() {
         write(PUT);
-        gateway.answer(new NotActive(), A);
+        gateway.reply(new NotActive(), A);
         gateway.pass(OVERDUE.plus(PAUSE));
         assertThat(gateway.askedOf(A)).hasSize(2);
         assertThat(gateway.sought).containsExactly(gateway.context.table().slotOf(KEY));
@@ -83,7 +83,7 @@ class ProposalRunTest {
     @Test
     void aWriteGoesOnInTheEpochThatAMemberTells() {
         write(PUT);
-        gateway.answer(new WrongEpoch(NEWER), A);
+        gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.latest(A, Prepare.class).where().epoch()).isEqualTo(NEWER.epoch());
         assertThat(gateway.rounds()).containsExactly("PREPARE MOVED");
     }
@@ -100,7 +100,7 @@ class ProposalRunTest {
     @Test
     void aWriteThatIsOutbidBeforeItIsSentGetsInLineAgainAtOnce() {
         write(PUT);
-        gateway.answer(new Outbid(RIVAL), A, B);
+        gateway.reply(new Outbid(RIVAL), A, B);
         gateway.pass(ofMillis(1));
         assertThat(gateway.latest(A, Prepare.class).ballot()).isGreaterThan(RIVAL);
     }
@@ -109,7 +109,7 @@ class ProposalRunTest {
     void aLargeValueThatIsOutbidLeavesTheRivalTime() {
         write(new Mutation(OP, Conditions.NONE, new Effect.Put(LARGE.body(), null)));
         outbidTheAccept();
-        gateway.answer(NOTHING, A, B);
+        gateway.reply(NOTHING, A, B);
         gateway.pass(ofMillis(1));
         assertThat(gateway.askedOf(A)).last().isInstanceOf(Query.class);
         gateway.pass(PAUSE);
@@ -120,7 +120,7 @@ class ProposalRunTest {
     void aWriteThatARivalHasLeftBehindIsKnownNotToBeApplied() {
         write(PUT);
         outbidTheAccept();
-        gateway.answer(current(held(record(1, "rival").at(RIVAL))), A, B);
+        gateway.reply(current(held(record(1, "rival").at(RIVAL))), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
     }
@@ -129,9 +129,9 @@ class ProposalRunTest {
     void aLargeUpdateThatARivalHasTakenOverStillTellsItsValue() {
         write(update(_ -> new Next.Value(LARGE.body())));
         StoredRecord taken = outbidTheAccept().at(RIVAL);
-        gateway.answer(current(headerOnly(taken)), A, B);
+        gateway.reply(current(headerOnly(taken)), A, B);
         gateway.pass(PAUSE);
-        gateway.answer(promised(headerOnly(taken)), A, B);
+        gateway.reply(promised(headerOnly(taken)), A, B);
         gateway.grant(promised(held(taken)));
         assertThat(told).singleElement().isInstanceOfSatisfying(Ending.Succeeded.class,
                 end -> assertThat(((Operation.Result.Done) end.result()).applied().value()).isEqualTo(LARGE.body()));
@@ -140,7 +140,7 @@ class ProposalRunTest {
     @Test
     void aWriteWhoseAcceptGetsNoAnswerEndsAsUncertain() {
         write(PUT);
-        gateway.answer(PROMISE, A, B);
+        gateway.reply(PROMISE, A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.Uncertain());
     }
@@ -148,10 +148,10 @@ class ProposalRunTest {
     @Test
     void aWriteThatTheRecordMayHaveForgottenEndsAsUncertain() {
         write(PUT);
-        gateway.answer(PROMISE, A, B);
-        gateway.answer(new NotActive(), A, B);
+        gateway.reply(PROMISE, A, B);
+        gateway.reply(new NotActive(), A, B);
         gateway.pass(PAUSE);
-        gateway.answer(promised(FORGETFUL), A, B);
+        gateway.reply(promised(FORGETFUL), A, B);
         assertThat(told).containsExactly(new Ending.Uncertain());
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT FAILED", "PREPARE SUCCEEDED");
     }
@@ -160,7 +160,7 @@ class ProposalRunTest {
     void anUpdateOfALargeValueThatGetsNoPermitEndsAsOverloaded() {
         gateway.takePermits(PERMITS);
         write(update(_ -> new Next.Value(body("new"))));
-        gateway.answer(promised(headerOnly(LARGE)), A, B);
+        gateway.reply(promised(headerOnly(LARGE)), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.NothingDone(Reason.OVERLOADED));
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
@@ -169,7 +169,7 @@ class ProposalRunTest {
     @Test
     void aFullDiskEndsTheRoundAndTheWrite() {
         write(PUT);
-        gateway.answer(new Response.Promised(null, null, true), A, B);
+        gateway.reply(new Response.Promised(null, null, true), A, B);
         assertThat(told).containsExactly(new Ending.NothingDone(Reason.STORAGE_FULL));
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
     }
@@ -179,7 +179,7 @@ class ProposalRunTest {
         write(update(_ -> {
             throw new IllegalStateException("a bug");
         }));
-        assertThatIllegalStateException().isThrownBy(() -> gateway.answer(PROMISE, A, B));
+        assertThatIllegalStateException().isThrownBy(() -> gateway.reply(PROMISE, A, B));
         assertThat(told).containsExactly(new Ending.Uncertain());
         assertThat(gateway.rounds()).containsExactly("PREPARE FAILED");
     }
@@ -187,7 +187,7 @@ class ProposalRunTest {
     @Test
     void aWriteWhoseReceiptCannotBeReadIsNotApplied() {
         write(KEYED);
-        gateway.answer(promised(FORGETFUL), A, B);
+        gateway.reply(promised(FORGETFUL), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
         assertThat(gateway.rounds()).containsExactly("QUERY FAILED", "PREPARE FAILED");
@@ -196,9 +196,9 @@ class ProposalRunTest {
 
     @Test
     void aWriteWhoseReceiptIsReadAtTheDeadlineIsNotApplied() {
-        gateway.deadline().whenPassed(() -> gateway.answer(NOTHING, A, B));
+        gateway.deadline().whenPassed(() -> gateway.reply(NOTHING, A, B));
         write(KEYED);
-        gateway.answer(promised(FORGETFUL), A, B);
+        gateway.reply(promised(FORGETFUL), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
         assertThat(gateway.rounds()).containsExactly("QUERY SUCCEEDED", "PREPARE FAILED");
@@ -207,13 +207,13 @@ class ProposalRunTest {
     @Test
     void aWriteThatWasSeenChosenGetsItsReceiptThoughTheNextPromisesDiffer() {
         write(PUT);
-        gateway.answer(promised(held(fullOfKeyedWrites())), A);
-        gateway.answer(PROMISE, B);
+        gateway.reply(promised(held(fullOfKeyedWrites())), A);
+        gateway.reply(PROMISE, B);
         StoredRecord chosen = gateway.latest(A, Accept.class).record();
-        gateway.answer(new Accepted(), A, C);
+        gateway.reply(new Accepted(), A, C);
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT SUCCEEDED");
-        gateway.answer(promised(held(chosen)), A);
-        gateway.answer(PROMISE, B);
+        gateway.reply(promised(held(chosen)), A);
+        gateway.reply(PROMISE, B);
         assertThat(gateway.latest(A, Prepare.class).key().isReceipt()).isTrue();
         assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Accept.class);
     }
@@ -225,9 +225,9 @@ class ProposalRunTest {
 
     /** Returns the record that was sent. */
     private StoredRecord outbidTheAccept() {
-        gateway.answer(PROMISE, A, B);
+        gateway.reply(PROMISE, A, B);
         StoredRecord sent = gateway.latest(A, Accept.class).record();
-        gateway.answer(new Outbid(RIVAL), A, B);
+        gateway.reply(new Outbid(RIVAL), A, B);
         return sent;
     }
 

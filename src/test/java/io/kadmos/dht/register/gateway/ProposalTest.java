@@ -36,10 +36,10 @@ class ProposalTest {
 
     @Test
     void oneQuorumPromisesAndOneAccepts() {
-        assertThat(proposal.promiseAnswered(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        assertThat(proposal.promiseAnswered(B, PROMISED, TIME)).isInstanceOf(Step.Accept.class);
-        assertThat(proposal.acceptAnswered(C, new Response.Accepted())).isEqualTo(new Step.Wait());
-        assertThat(proposal.acceptAnswered(A, new Response.Accepted()))
+        assertThat(proposal.onPrepareResponse(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
+        assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isInstanceOf(Step.Accept.class);
+        assertThat(proposal.onAcceptResponse(C, new Response.Accepted())).isEqualTo(new Step.Wait());
+        assertThat(proposal.onAcceptResponse(A, new Response.Accepted()))
                 .isEqualTo(new Step.Done(new Result.Done(
                         new Applied(version(1), true, null, OptionalLong.of(WriteHistory.beginningIn(EPOCH).fence(1)),
                                 null)),
@@ -48,95 +48,97 @@ class ProposalTest {
 
     @Test
     void aMemberThatAnswersTwiceCountsOnce() {
-        proposal.promiseAnswered(A, PROMISED, TIME);
-        assertThat(proposal.promiseAnswered(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        proposal.promiseAnswered(B, PROMISED, TIME);
-        proposal.acceptAnswered(A, new Response.Accepted());
-        assertThat(proposal.acceptAnswered(A, new Response.Accepted())).isEqualTo(new Step.Wait());
+        proposal.onPrepareResponse(A, PROMISED, TIME);
+        assertThat(proposal.onPrepareResponse(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
+        proposal.onPrepareResponse(B, PROMISED, TIME);
+        proposal.onAcceptResponse(A, new Response.Accepted());
+        assertThat(proposal.onAcceptResponse(A, new Response.Accepted())).isEqualTo(new Step.Wait());
     }
 
     @Test
     void aMemberOfAnotherConfigurationHasNoVote() {
-        proposal.promiseAnswered(A, PROMISED, TIME);
+        proposal.onPrepareResponse(A, PROMISED, TIME);
         StoredRecord foreign = record(3, "foreign");
         Response promised = new Response.Promised(foreign.header(), foreign.body(), false);
-        assertThat(proposal.promiseAnswered(STRANGER, promised, TIME)).isEqualTo(new Step.Wait());
+        assertThat(proposal.onPrepareResponse(STRANGER, promised, TIME)).isEqualTo(new Step.Wait());
         assertThat(proposal.failed(STRANGER)).isEqualTo(new Step.Wait());
-        assertThat(proposal.promiseAnswered(B, PROMISED, TIME)).isInstanceOfSatisfying(Step.Accept.class,
+        assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isInstanceOfSatisfying(Step.Accept.class,
                 accept -> assertThat(accept.record().header().history().chainCount()).isEqualTo(1));
-        proposal.acceptAnswered(A, new Response.Accepted());
-        assertThat(proposal.acceptAnswered(STRANGER, new Response.Accepted())).isEqualTo(new Step.Wait());
+        proposal.onAcceptResponse(A, new Response.Accepted());
+        assertThat(proposal.onAcceptResponse(STRANGER, new Response.Accepted())).isEqualTo(new Step.Wait());
     }
 
     @Test
     void aRoundThatCannotFindAQuorumRunsAgainAboveWhatOutbidIt() {
-        assertThat(proposal.promiseAnswered(A, new Response.Outbid(ballot(30)), TIME)).isEqualTo(new Step.Wait());
-        assertThat(proposal.promiseAnswered(B, new Response.Outbid(ballot(20)), TIME))
+        assertThat(proposal.onPrepareResponse(A, new Response.Outbid(ballot(30)), TIME)).isEqualTo(new Step.Wait());
+        assertThat(proposal.onPrepareResponse(B, new Response.Outbid(ballot(20)), TIME))
                 .isEqualTo(new Step.Outbid(ballot(30)));
     }
 
     @Test
     void aRoundThatWasRefusedDoesNotWaitForThoseWhoAreLate() {
         assertThat(proposal.overdue()).isEqualTo(new Step.Wait());
-        proposal.promiseAnswered(A, new Response.Outbid(ballot(30)), TIME);
+        proposal.onPrepareResponse(A, new Response.Outbid(ballot(30)), TIME);
         assertThat(proposal.overdue()).isEqualTo(new Step.Outbid(ballot(30)));
     }
 
     @Test
     void silenceCountsLikeARefusal() {
         proposal.failed(A);
-        assertThat(proposal.promiseAnswered(C, new Response.Busy(), TIME)).isEqualTo(new Step.NoQuorum());
+        assertThat(proposal.onPrepareResponse(C, new Response.Busy(), TIME)).isEqualTo(new Step.NoQuorum());
     }
 
     @Test
     void refusalsOfTheFirstPhaseDoNotCountInTheSecond() {
-        proposal.promiseAnswered(A, new Response.Damaged(), TIME);
-        assertThat(proposal.promiseAnswered(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        proposal.promiseAnswered(C, PROMISED, TIME);
+        proposal.onPrepareResponse(A, new Response.Damaged(), TIME);
+        assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
+        proposal.onPrepareResponse(C, PROMISED, TIME);
         assertThat(proposal.failed(C)).isEqualTo(new Step.Wait());
-        proposal.acceptAnswered(B, new Response.Accepted());
-        assertThat(proposal.acceptAnswered(A, new Response.Accepted())).isInstanceOf(Step.Done.class);
+        proposal.onAcceptResponse(B, new Response.Accepted());
+        assertThat(proposal.onAcceptResponse(A, new Response.Accepted())).isInstanceOf(Step.Done.class);
     }
 
     @Test
     void aLatePromiseIsIgnored() {
-        proposal.promiseAnswered(A, PROMISED, TIME);
-        proposal.promiseAnswered(B, PROMISED, TIME);
-        assertThat(proposal.promiseAnswered(C, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        assertThat(proposal.acceptAnswered(A, new Response.Accepted())).isEqualTo(new Step.Wait());
+        proposal.onPrepareResponse(A, PROMISED, TIME);
+        proposal.onPrepareResponse(B, PROMISED, TIME);
+        assertThat(proposal.onPrepareResponse(C, PROMISED, TIME)).isEqualTo(new Step.Wait());
+        assertThat(proposal.onAcceptResponse(A, new Response.Accepted())).isEqualTo(new Step.Wait());
     }
 
     @Test
     void oneFullDiskInTheQuorumIsEnoughToRefuseAValue() {
-        proposal.promiseAnswered(A, new Response.Promised(null, null, true), TIME);
-        assertThat(proposal.promiseAnswered(B, PROMISED, TIME)).isEqualTo(new Step.Full());
+        proposal.onPrepareResponse(A, new Response.Promised(null, null, true), TIME);
+        assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isEqualTo(new Step.Full());
     }
 
     @Test
     void aDamagedRowIsGivenUpOnlyWhenEveryMemberHasAnswered() {
         Proposal givingUp = new Proposal(new DiscardCorruptRows(_ -> false), CONFIGURATION, ballot(10));
-        assertThat(givingUp.promiseAnswered(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        assertThat(givingUp.promiseAnswered(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        assertThat(givingUp.promiseAnswered(C, new Response.Damaged(), TIME)).isInstanceOfSatisfying(Step.Accept.class,
+        assertThat(givingUp.onPrepareResponse(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
+        assertThat(givingUp.onPrepareResponse(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
+        assertThat(givingUp.onPrepareResponse(C, new Response.Damaged(), TIME)).isInstanceOfSatisfying(
+                Step.Accept.class,
                 accept -> assertThat(accept.record().header().tombstone()).isTrue());
     }
 
     @Test
     void anAcceptThatEveryMemberRefusedCountsAsSentNevertheless() {
-        proposal.promiseAnswered(A, PROMISED, TIME);
-        proposal.promiseAnswered(B, PROMISED, TIME);
-        proposal.acceptAnswered(A, new Response.Outbid(ballot(30)));
-        assertThat(proposal.acceptAnswered(B, new Response.Outbid(ballot(20))))
+        proposal.onPrepareResponse(A, PROMISED, TIME);
+        proposal.onPrepareResponse(B, PROMISED, TIME);
+        proposal.onAcceptResponse(A, new Response.Outbid(ballot(30)));
+        assertThat(proposal.onAcceptResponse(B, new Response.Outbid(ballot(20))))
                 .isEqualTo(new Step.Outbid(ballot(30)));
-        proposal.acceptAnswered(C, new Response.Outbid(ballot(20)));
+        proposal.onAcceptResponse(C, new Response.Outbid(ballot(20)));
         assertThat(operation.isSent()).isTrue();
     }
 
     @Test
     void aNewerConfigurationIsFollowedAndAnOlderOneIsNot() {
-        assertThat(proposal.promiseAnswered(A, new Response.WrongEpoch(NEWER), TIME)).isEqualTo(new Step.Moved(NEWER));
+        assertThat(proposal.onPrepareResponse(A, new Response.WrongEpoch(NEWER), TIME))
+                .isEqualTo(new Step.Moved(NEWER));
         ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
         assertThat(new Proposal(operation, CONFIGURATION, ballot(10))
-                .promiseAnswered(B, new Response.WrongEpoch(ours), TIME)).isEqualTo(new Step.Wait());
+                .onPrepareResponse(B, new Response.WrongEpoch(ours), TIME)).isEqualTo(new Step.Wait());
     }
 }

@@ -31,85 +31,85 @@ class QuorumListingTest {
 
     @Test
     void tellsWhatAnyMemberOfAQuorumHolds() {
-        assertThat(listing.answered(A, rows(false, 1, 3))).isEqualTo(new Step.Wait());
-        assertThat(listing.answered(C, rows(false, 0, 1))).isEqualTo(page(false, 0, 1, 3));
+        assertThat(listing.responded(A, rows(false, 1, 3))).isEqualTo(new Step.Wait());
+        assertThat(listing.responded(C, rows(false, 0, 1))).isEqualTo(page(false, 0, 1, 3));
     }
 
     @Test
     void tellsNothingBehindTheFirstPlaceWhereAMemberHasMore() {
-        listing.answered(A, rows(false, 0, 2, 3));
-        assertThat(listing.answered(B, rows(true, 0, 1))).isEqualTo(page(true, 0, 1));
+        listing.responded(A, rows(false, 0, 2, 3));
+        assertThat(listing.responded(B, rows(true, 0, 1))).isEqualTo(page(true, 0, 1));
     }
 
     @Test
     void anEmptySlotHasNoKeys() {
-        listing.answered(A, rows(false));
-        assertThat(listing.answered(B, rows(false))).isEqualTo(page(false));
+        listing.responded(A, rows(false));
+        assertThat(listing.responded(B, rows(false))).isEqualTo(page(false));
     }
 
     @Test
     void whoDoesNotAnswerHoldsNothingForTheQuorum() {
         assertThat(listing.failed(A)).isEqualTo(new Step.Wait());
-        listing.answered(B, rows(false, 0));
-        assertThat(listing.answered(C, new Response.Busy())).isEqualTo(new Step.Impossible());
+        listing.responded(B, rows(false, 0));
+        assertThat(listing.responded(C, new Response.Busy())).isEqualTo(new Step.Impossible());
     }
 
     @Test
     void aMemberOfAnotherConfigurationHasNoVoteAndNoKeys() {
-        listing.answered(A, rows(false, 0));
-        assertThat(listing.answered(STRANGER, rows(false, 1))).isEqualTo(new Step.Wait());
-        assertThat(listing.answered(A, rows(false, 2))).isEqualTo(new Step.Wait());
+        listing.responded(A, rows(false, 0));
+        assertThat(listing.responded(STRANGER, rows(false, 1))).isEqualTo(new Step.Wait());
+        assertThat(listing.responded(A, rows(false, 2))).isEqualTo(new Step.Wait());
         assertThat(listing.failed(STRANGER)).isEqualTo(new Step.Wait());
-        assertThat(listing.answered(B, rows(false, 3))).isEqualTo(page(false, 0, 3));
+        assertThat(listing.responded(B, rows(false, 3))).isEqualTo(page(false, 0, 3));
     }
 
     @Test
     void anAnswerThatContradictsItselfIsNone() {
-        listing.answered(A, rows(true));
-        listing.answered(B, rows(false, 1));
-        assertThat(listing.answered(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
+        listing.responded(A, rows(true));
+        listing.responded(B, rows(false, 1));
+        assertThat(listing.responded(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
     }
 
     @Test
     void whatIsLeftOfRowsCountsOnlyWhereNoQuorumReadsAllOfThem() {
-        assertThat(listing.answered(A, salvaged(0))).isEqualTo(new Step.Wait());
-        listing.answered(B, rows(false, 1));
-        assertThat(listing.answered(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
+        assertThat(listing.responded(A, salvaged(0))).isEqualTo(new Step.Wait());
+        listing.responded(B, rows(false, 1));
+        assertThat(listing.responded(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
 
         QuorumListing damaged = new QuorumListing(CONFIGURATION);
-        damaged.answered(A, salvaged(0));
-        assertThat(damaged.answered(B, salvaged(0, 1))).isEqualTo(new Step.Wait());
-        assertThat(damaged.answered(C, rows(false, 2))).isEqualTo(new Step.Complete(
+        damaged.responded(A, salvaged(0));
+        assertThat(damaged.responded(B, salvaged(0, 1))).isEqualTo(new Step.Wait());
+        assertThat(damaged.responded(C, rows(false, 2))).isEqualTo(new Step.Complete(
                 KeyPage.of(IntStream.of(0, 1, 2).mapToObj(KEYS::get).toList(), Set.of(), false).withGaps()));
     }
 
     @Test
     void whatIsLeftOfRowsIsNoListingWhenTooFewMembersAnswer() {
-        listing.answered(A, salvaged(0));
+        listing.responded(A, salvaged(0));
         listing.failed(B);
         assertThat(listing.failed(C)).isEqualTo(new Step.Impossible());
 
         QuorumListing contradicted = new QuorumListing(CONFIGURATION);
-        contradicted.answered(A, new Response.SalvagedRows(List.of(), true));
-        contradicted.answered(B, salvaged(0));
-        assertThat(contradicted.answered(C, rows(false, 2))).isEqualTo(new Step.Complete(
+        contradicted.responded(A, new Response.SalvagedRows(List.of(), true));
+        contradicted.responded(B, salvaged(0));
+        assertThat(contradicted.responded(C, rows(false, 2))).isEqualTo(new Step.Complete(
                 KeyPage.of(List.of(KEYS.get(0), KEYS.get(2)), Set.of(), false).withGaps()));
     }
 
     @Test
     void aKeyIsDamagedIfOneMemberCannotReadIt() {
-        listing.answered(A, rows(false, 0, 1));
+        listing.responded(A, rows(false, 0, 1));
         Response damaged = new Response.Rows(
                 List.of(new RowDigest(KEYS.get(0), ballot(0)), RowDigest.damaged(KEYS.get(1))), false);
-        assertThat(listing.answered(B, damaged)).isEqualTo(new Step.Complete(
+        assertThat(listing.responded(B, damaged)).isEqualTo(new Step.Complete(
                 KeyPage.of(KEYS.subList(0, 2), Set.of(KEYS.get(1)), false)));
     }
 
     @Test
     void aNewerConfigurationIsFollowedAndAnOlderOneIsNot() {
-        assertThat(listing.answered(A, new Response.WrongEpoch(NEWER))).isEqualTo(new Step.Moved(NEWER));
+        assertThat(listing.responded(A, new Response.WrongEpoch(NEWER))).isEqualTo(new Step.Moved(NEWER));
         ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
-        assertThat(listing.answered(B, new Response.WrongEpoch(ours))).isEqualTo(new Step.Wait());
+        assertThat(listing.responded(B, new Response.WrongEpoch(ours))).isEqualTo(new Step.Wait());
     }
 
     private static Step page(boolean more, int... keys) {

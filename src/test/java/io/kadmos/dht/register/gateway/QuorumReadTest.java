@@ -31,77 +31,77 @@ class QuorumReadTest {
 
     @Test
     void aQuorumThatHoldsTheSameAgrees() {
-        assertThat(read.answered(A, current(record(1, "one")))).isEqualTo(new Step.Wait());
-        assertThat(read.answered(B, header(record(1, "one"))))
+        assertThat(read.responded(A, current(record(1, "one")))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(B, header(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(held(record(1, "one")), Set.of(A, B)));
     }
 
     @Test
     void theBodyMayComeFromAnyOfThem() {
-        read.answered(A, header(record(1, "one")));
-        assertThat(read.answered(B, current(record(1, "one"))))
+        read.responded(A, header(record(1, "one")));
+        assertThat(read.responded(B, current(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(held(record(1, "one")), Set.of(A, B)));
     }
 
     @Test
     void aQuorumThatHoldsNothingAgrees() {
-        read.answered(A, NOTHING);
-        assertThat(read.answered(C, NOTHING)).isEqualTo(new Step.Agreed(ReplicaValue.NOTHING, Set.of(A, C)));
+        read.responded(A, NOTHING);
+        assertThat(read.responded(C, NOTHING)).isEqualTo(new Step.Agreed(ReplicaValue.NOTHING, Set.of(A, C)));
     }
 
     @Test
     void theBodyIsMissingIfNoMemberSentIt() {
-        read.answered(A, header(record(1, "one")));
-        assertThat(read.answered(B, header(record(1, "one"))))
+        read.responded(A, header(record(1, "one")));
+        assertThat(read.responded(B, header(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(headerOnly(record(1, "one")), Set.of(A, B)));
     }
 
     @Test
     void aNewerRecordOfOneMemberMustBeConfirmedByAnother() {
-        read.answered(A, current(record(2, "two")));
-        assertThat(read.answered(B, current(record(1, "one")))).isEqualTo(new Step.Wait());
-        assertThat(read.answered(C, current(record(2, "two"))))
+        read.responded(A, current(record(2, "two")));
+        assertThat(read.responded(B, current(record(1, "one")))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(C, current(record(2, "two"))))
                 .isEqualTo(new Step.Agreed(held(record(2, "two")), Set.of(A, C)));
     }
 
     @Test
     void anOlderQuorumIsOutvotedByANewerRecord() {
-        read.answered(A, current(record(2, "two")));
-        read.answered(B, current(record(1, "one")));
-        assertThat(read.answered(C, current(record(1, "one")))).isEqualTo(new Step.Disagreement());
+        read.responded(A, current(record(2, "two")));
+        read.responded(B, current(record(1, "one")));
+        assertThat(read.responded(C, current(record(1, "one")))).isEqualTo(new Step.Disagreement());
         assertThat(read.hasQuorum()).isTrue();
     }
 
     @Test
     void aRecordThatOneMemberDoesNotHaveDisagreesWhenTheThirdIsSilent() {
-        read.answered(A, current(record(1, "one")));
-        read.answered(B, NOTHING);
+        read.responded(A, current(record(1, "one")));
+        read.responded(B, NOTHING);
         assertThat(read.failed(C)).isEqualTo(new Step.Disagreement());
     }
 
     @Test
     void recordsOfAnOlderEpochAreNeverToldInOneRoundTrip() {
         StoredRecord older = record(new Ballot(EPOCH - 1, ballot(1).hlc(), 7), 1, "older", RecordHeader.NEVER);
-        assertThat(read.answered(A, current(older))).isEqualTo(new Step.Wait());
-        assertThat(read.answered(B, current(older))).isEqualTo(new Step.Disagreement());
+        assertThat(read.responded(A, current(older))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(B, current(older))).isEqualTo(new Step.Disagreement());
         assertThat(read.hasQuorum()).isTrue();
     }
 
     @Test
     void aMemberOfAnotherConfigurationHasNoVote() {
-        read.answered(A, current(record(1, "one")));
-        assertThat(read.answered(STRANGER, current(record(1, "one")))).isEqualTo(new Step.Wait());
-        assertThat(read.answered(STRANGER, current(record(2, "two")))).isEqualTo(new Step.Wait());
+        read.responded(A, current(record(1, "one")));
+        assertThat(read.responded(STRANGER, current(record(1, "one")))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(STRANGER, current(record(2, "two")))).isEqualTo(new Step.Wait());
         assertThat(read.hasQuorum()).isFalse();
-        assertThat(read.answered(B, current(record(1, "one"))))
+        assertThat(read.responded(B, current(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(held(record(1, "one")), Set.of(A, B)));
     }
 
     @Test
     void withoutAQuorumThereIsNoAnswer() {
         read.failed(A);
-        read.answered(B, new Response.Damaged());
-        assertThat(read.answered(C, current(record(1, "one")))).isEqualTo(new Step.Disagreement());
+        read.responded(B, new Response.Damaged());
+        assertThat(read.responded(C, current(record(1, "one")))).isEqualTo(new Step.Disagreement());
         assertThat(read.hasQuorum()).isFalse();
     }
 
@@ -114,9 +114,9 @@ class QuorumReadTest {
 
     @Test
     void aNewerConfigurationIsFollowedAndAnOlderOneIsNot() {
-        assertThat(read.answered(A, new Response.WrongEpoch(NEWER))).isEqualTo(new Step.Moved(NEWER));
+        assertThat(read.responded(A, new Response.WrongEpoch(NEWER))).isEqualTo(new Step.Moved(NEWER));
         ConfigurationTransition ours = new ConfigurationTransition(null, CONFIGURATION);
-        assertThat(read.answered(B, new Response.WrongEpoch(ours))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(B, new Response.WrongEpoch(ours))).isEqualTo(new Step.Wait());
     }
 
     private static Response.Current current(StoredRecord record) {

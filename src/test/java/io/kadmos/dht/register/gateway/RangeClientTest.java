@@ -55,16 +55,16 @@ class RangeClientTest {
     @Test
     void aFolderWhoseFirstKeyTurnsOutToBeGoneIsAskedAboutAgain() {
         list();
-        gateway.answer(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B, C);
-        gateway.answer(GONE, A, B);
-        gateway.answer(listed(row("a/2", VALUE), row("b", VALUE)), A, B, C);
+        gateway.reply(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B, C);
+        gateway.reply(GONE, A, B);
+        gateway.reply(listed(row("a/2", VALUE), row("b", VALUE)), A, B, C);
         assertThat(told).containsExactly(new RangePage(List.of(new RangePage.Folder("a/"), found("b")), null));
     }
 
     @Test
     void aPageEndsBeforeAKeyThatCannotBeRead() {
         list();
-        gateway.answer(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B, C);
+        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B, C);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new RangePage(List.of(found("a")), "a"));
     }
@@ -81,9 +81,9 @@ class RangeClientTest {
     void allKeysInDoubtAreReadHoweverManyTheyAre() {
         list();
         KeyEntry[] rows = IntStream.range(10, 90).mapToObj(i -> row("k" + i, EXPIRED)).toArray(KeyEntry[]::new);
-        gateway.answer(listed(rows), A, B, C);
+        gateway.reply(listed(rows), A, B, C);
         for (int i = 0; i < rows.length; i++) {
-            gateway.answer(GONE, A, B);
+            gateway.reply(GONE, A, B);
             gateway.pass(Duration.ZERO);
         }
         assertThat(told).containsExactly(new RangePage(List.of(), null));
@@ -102,8 +102,8 @@ class RangeClientTest {
     @Test
     void changesTellAnExpiryFromADeletion() {
         gateway.ranges.changes(ALL, 1, CALL, told::add);
-        gateway.answer(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B, C);
-        gateway.answer(GONE, A, B);
+        gateway.reply(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B, C);
+        gateway.reply(GONE, A, B);
         assertThat(told).containsExactly(Optional.of(new KeyChangesPage(
                 List.of(KeyChange.of(Key.of("a"), null, true), KeyChange.of(Key.of("b"), null, false)), null)));
     }
@@ -111,7 +111,7 @@ class RangeClientTest {
     @Test
     void noChangesAreToldIfOneKeyCannotBeRead() {
         gateway.ranges.changes(ALL, 1, CALL, told::add);
-        gateway.answer(listed(row("a", VALUE), row("b", EXPIRED)), A, B, C);
+        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED)), A, B, C);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(Optional.empty());
     }
@@ -122,7 +122,7 @@ class RangeClientTest {
 
     /** All members list one row, and say nothing about what follows. */
     private void allListOnly(KeyEntry only) {
-        gateway.answer(new KeysListed(null, List.of(only), KeyRange.behind(only.key())), A, B, C);
+        gateway.reply(new KeysListed(null, List.of(only), KeyRange.behind(only.key())), A, B, C);
     }
 
     private static RangePage.Found found(String key) {

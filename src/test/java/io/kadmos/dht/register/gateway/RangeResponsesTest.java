@@ -79,8 +79,8 @@ class RangeResponsesTest {
         assertThat(answers.merge(10).candidates()).isEmpty();
     }
 
-    private void take(KeysListed answer, Member... members) {
+    private void take(KeysListed reply, Member... members) {
         table.roster().duties().stream().filter(duty -> List.of(members).contains(duty.member()))
-                .forEach(duty -> answers.take(duty, answer));
+                .forEach(duty -> answers.take(duty, reply));
     }
 }

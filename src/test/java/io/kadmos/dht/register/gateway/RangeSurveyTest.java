@@ -35,7 +35,7 @@ class RangeSurveyTest {
     @Test
     void aTrustedNodeIsAwaitedUntilItsAnswerIsOverdue() {
         survey("");
-        gateway.answer(listed(), A, B);
+        gateway.reply(listed(), A, B);
         assertThat(told).isEmpty();
         gateway.pass(OVERDUE);
         assertThat(told.getFirst()).isPresent();
@@ -45,15 +45,15 @@ class RangeSurveyTest {
     void aSuspectedNodeIsNotAwaited() {
         gateway.suspect(C);
         survey("");
-        gateway.answer(listed(), A, B);
+        gateway.reply(listed(), A, B);
         assertThat(told.getFirst()).isPresent();
     }
 
     @Test
     void aNodeThatRefusedIsAskedAgainThoughAnotherStaysSilent() {
         survey("");
-        gateway.answer(listed(), A);
-        gateway.answer(new NotActive(), B);
+        gateway.reply(listed(), A);
+        gateway.reply(new NotActive(), B);
         gateway.pass(CALL.timeout().dividedBy(3));
         assertThat(gateway.askedOf(B)).hasSize(2);
     }
@@ -62,10 +62,10 @@ class RangeSurveyTest {
     void onlyTheSlotsThatAreMissingAreLookedForAndAskedAboutAgain() {
         giveASlotToTheStranger();
         survey("");
-        gateway.answer(listed(), A, B, C);
-        gateway.answer(new NotActive(), STRANGER);
+        gateway.reply(listed(), A, B, C);
+        gateway.reply(new NotActive(), STRANGER);
         gateway.pass(PAUSE);
-        gateway.answer(listed(), STRANGER);
+        gateway.reply(listed(), STRANGER);
         assertThat(told.getFirst()).isPresent();
         assertThat(gateway.sought).containsExactly(SLOT);
         assertThat(gateway.askedOf(A)).hasSize(1);
@@ -74,9 +74,9 @@ class RangeSurveyTest {
     @Test
     void onlyANodeThatServesALaterEpochIsAskedForItsConfigurations() {
         survey("");
-        gateway.answer(serving(EPOCH - 1), A);
-        gateway.answer(serving(EPOCH), B);
-        gateway.answer(serving(EPOCH + 1), C);
+        gateway.reply(serving(EPOCH - 1), A);
+        gateway.reply(serving(EPOCH), B);
+        gateway.reply(serving(EPOCH + 1), C);
         assertThat(gateway.compared).containsExactly(C);
     }
 
@@ -93,7 +93,7 @@ class RangeSurveyTest {
     void answersOfALaterEpochCountAsSoonAsTheGatewayKnowsIt() {
         survey("");
         List<SlotEpoch> later = List.of(new SlotEpoch(new Slot(0), EPOCH + 1), new SlotEpoch(new Slot(1), EPOCH + 1));
-        gateway.answer(new KeysListed(later, List.of(), null), A, B, C);
+        gateway.reply(new KeysListed(later, List.of(), null), A, B, C);
         gateway.learn(new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(A, B, C))));
         gateway.pass(PAUSE);
         assertThat(told.getFirst()).isPresent();

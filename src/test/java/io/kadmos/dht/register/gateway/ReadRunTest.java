@@ -42,8 +42,8 @@ class ReadRunTest {
     @Test
     void theQuickestMemberAloneSendsALargeValueWithItsFirstAnswer() {
         read();
-        gateway.answer(current(held(LARGE)), A);
-        gateway.answer(current(headerOnly(LARGE)), B);
+        gateway.reply(current(held(LARGE)), A);
+        gateway.reply(current(headerOnly(LARGE)), B);
         assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.ALWAYS);
         assertThat(bodiesAskedOf(B)).containsExactly(Bodies.IF_SMALL);
@@ -54,9 +54,9 @@ class ReadRunTest {
     void withoutASparePermitALargeValueIsFetchedWhenAQuorumAgrees() {
         gateway.takePermits(PERMITS / 2);
         read();
-        gateway.answer(current(headerOnly(LARGE)), A, B);
+        gateway.reply(current(headerOnly(LARGE)), A, B);
         assertThat(hasMadeWay).isTrue();
-        gateway.answer(current(held(LARGE)), A);
+        gateway.reply(current(held(LARGE)), A);
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.IF_SMALL, Bodies.ALWAYS);
         assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
     }
@@ -65,7 +65,7 @@ class ReadRunTest {
     void aReadOfALargeValueThatGetsNoPermitEndsAsOverloaded() {
         gateway.takePermits(PERMITS);
         read();
-        gateway.answer(current(headerOnly(LARGE)), A, B);
+        gateway.reply(current(headerOnly(LARGE)), A, B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.Failed(Reason.OVERLOADED));
     }
@@ -75,19 +75,19 @@ class ReadRunTest {
         ReplicaValue newer = held(record(3, "newer"));
         gateway.takePermits(PERMITS / 2);
         read();
-        gateway.answer(current(headerOnly(LARGE)), A, B);
-        gateway.answer(current(newer), A);
-        gateway.answer(current(newer), A, B);
+        gateway.reply(current(headerOnly(LARGE)), A, B);
+        gateway.reply(current(newer), A);
+        gateway.reply(current(newer), A, B);
         assertThat(told).containsExactly(new Ending.Agreed(newer));
     }
 
     @Test
     void aValueThatIsOnItsWaySinceAnEarlierRoundIsNotAskedForAgain() {
         read();
-        gateway.answer(new NotActive(), B);
+        gateway.reply(new NotActive(), B);
         gateway.pass(OVERDUE.plus(PAUSE));
-        gateway.answer(current(headerOnly(LARGE)), A, B);
-        gateway.answer(current(held(LARGE)), A);
+        gateway.reply(current(headerOnly(LARGE)), A, B);
+        gateway.reply(current(held(LARGE)), A);
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.ALWAYS, Bodies.IF_SMALL);
         assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
     }
@@ -95,9 +95,9 @@ class ReadRunTest {
     @Test
     void aRoundThatNobodyRefusesWaitsForASlowQuorum() {
         read();
-        gateway.answer(NOTHING, A);
+        gateway.reply(NOTHING, A);
         gateway.pass(ofSeconds(5));
-        gateway.answer(NOTHING, B);
+        gateway.reply(NOTHING, B);
         assertThat(gateway.rounds()).containsExactly("QUERY SUCCEEDED");
     }
 
@@ -105,8 +105,8 @@ class ReadRunTest {
     void nothingGoesOnWhenAReadHasEnded() {
         read();
         gateway.pass(OVERDUE);
-        gateway.answer(new NotActive(), A);
-        gateway.answer(NOTHING, B, C);
+        gateway.reply(new NotActive(), A);
+        gateway.reply(NOTHING, B, C);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(new Ending.Agreed(ReplicaValue.NOTHING));
         assertThat(gateway.sought).isEmpty();
@@ -116,9 +116,9 @@ class ReadRunTest {
     void onlyTheThirdDisagreementCallsForAnIdentityRound() {
         read();
         for (int look = 0; look < 3; look++) {
-            gateway.answer(NOTHING, A);
-            gateway.answer(current(headerOnly(LARGE)), B);
-            gateway.answer(NOTHING, C);
+            gateway.reply(NOTHING, A);
+            gateway.reply(current(headerOnly(LARGE)), B);
+            gateway.reply(NOTHING, C);
             gateway.pass(PAUSE);
         }
         assertThat(told).containsExactly(new Ending.NeedsIdentityRound());
@@ -128,14 +128,14 @@ class ReadRunTest {
     @Test
     void anExpiredValueCallsForAnIdentityRound() {
         read();
-        gateway.answer(current(held(EXPIRED)), A, B);
+        gateway.reply(current(held(EXPIRED)), A, B);
         assertThat(told).containsExactly(new Ending.NeedsIdentityRound());
     }
 
     @Test
     void aReadGoesOnInTheEpochThatAMemberTells() {
         read();
-        gateway.answer(new WrongEpoch(NEWER), A);
+        gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.latest(A, Query.class).where().epoch()).isEqualTo(NEWER.epoch());
         assertThat(gateway.rounds()).containsExactly("QUERY MOVED");
     }
@@ -143,7 +143,7 @@ class ReadRunTest {
     @Test
     void aSlotWhoseMembersRefuseIsLookedFor() {
         read();
-        gateway.answer(new NotActive(), A, B, C);
+        gateway.reply(new NotActive(), A, B, C);
         assertThat(gateway.sought).containsExactly(gateway.context.table().slotOf(KEY));
         assertThat(gateway.rounds()).containsExactly("QUERY FAILED");
     }

@@ -19,8 +19,8 @@ final class ReadWithoutIdentityRoundMutant {
 
     private ReadWithoutIdentityRoundMutant() {}
 
-    static Step answered(QuorumRead read, Member member, Response response) {
-        Step step = read.answered(member, response);
+    static Step responded(QuorumRead read, Member member, Response response) {
+        Step step = read.responded(member, response);
         List<ReplicaValue> answers = ANSWERS.computeIfAbsent(read, _ -> new ArrayList<>());
         if (response instanceof Response.Current(var header, var body)) {
             answers.add(new ReplicaValue(header, body));

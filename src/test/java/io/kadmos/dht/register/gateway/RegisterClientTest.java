@@ -73,23 +73,23 @@ class RegisterClientTest {
     @Test
     void aLocalReadTellsTheValueOfTheFirstMemberThatAnswers() {
         gateway.registers.readLocal(KEY, CALL, told::add);
-        gateway.answer(new NotActive(), A);
+        gateway.reply(new NotActive(), A);
         gateway.pass(CALL.timeout().dividedBy(2));
-        gateway.answer(current(VALUE), C);
+        gateway.reply(current(VALUE), C);
         assertThat(told).containsExactly(VALUE.read());
     }
 
     @Test
     void aLocalReadTellsNoExpiredValue() {
         gateway.registers.readLocal(KEY, CALL, told::add);
-        gateway.answer(current(held(EXPIRED)), A);
+        gateway.reply(current(held(EXPIRED)), A);
         assertThat(told).containsExactly(new Read(Optional.empty()));
     }
 
     @Test
     void aLocalReadFailsWhenAllMembersRefuse() {
         gateway.registers.readLocal(KEY, CALL, told::add);
-        gateway.answer(new NotActive(), A, B, C);
+        gateway.reply(new NotActive(), A, B, C);
         assertThat(told).containsExactly(new NotApplied(Reason.NO_QUORUM));
     }
 
@@ -104,8 +104,8 @@ class RegisterClientTest {
     @Test
     void onlyAMemberThatAnswersWithALivingValueHasAVersion() {
         gateway.registers.versions(KEY, CALL, told::add);
-        gateway.answer(current(VALUE), A);
-        gateway.answer(current(held(EXPIRED)), B);
+        gateway.reply(current(VALUE), A);
+        gateway.reply(current(held(EXPIRED)), B);
         gateway.pass(CALL.timeout());
         assertThat(told).containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
     }
@@ -119,10 +119,10 @@ class RegisterClientTest {
     @Test
     void aLocalReadGoesOnInTheEpochThatAMemberTells() {
         gateway.registers.readLocal(KEY, CALL, told::add);
-        gateway.answer(new WrongEpoch(NEWER), A);
+        gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY)))
                 .contains(NEWER.current());
-        gateway.answer(NOTHING, A);
+        gateway.reply(NOTHING, A);
         assertThat(told).containsExactly(new Read(Optional.empty()));
     }
 
@@ -130,7 +130,7 @@ class RegisterClientTest {
     void aWriteAsksAgainAMemberThatWasBusyWhileAnotherIsSuspected() {
         gateway.suspect(C);
         gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
-        gateway.answer(PROMISE, A);
+        gateway.reply(PROMISE, A);
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
         assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
@@ -139,7 +139,7 @@ class RegisterClientTest {
     @Test
     void aWriteWaitsForASlowMemberRatherThanAskABusyOneAgain() {
         gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
-        gateway.answer(PROMISE, A);
+        gateway.reply(PROMISE, A);
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
         assertThat(gateway.askedOf(B)).hasSize(1);
@@ -148,9 +148,9 @@ class RegisterClientTest {
     @Test
     void aWriteBeginsAnotherRoundIfItsAcceptIsRefusedBesideASilentMember() {
         gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
-        gateway.answer(PROMISE, A, B);
-        gateway.answer(new Response.Accepted(), A);
-        gateway.answer(new Response.NotActive(), B);
+        gateway.reply(PROMISE, A, B);
+        gateway.reply(new Response.Accepted(), A);
+        gateway.reply(new Response.NotActive(), B);
         gateway.pass(CALL.timeout().dividedBy(2));
         assertThat(gateway.askedOf(B)).hasSize(3);
     }

@@ -39,9 +39,9 @@ class RoundLogTest {
     void anExplanationTellsWhoAnsweredWhatAndWhen() {
         ReplicaValue value = held(record(2, "v"));
         gateway.registers.explain(KEY, CALL, told::add);
-        gateway.answer(NOTHING, A);
+        gateway.reply(NOTHING, A);
         gateway.pass(ofMillis(3));
-        gateway.answer(current(value), B, C);
+        gateway.reply(current(value), B, C);
         Optional<Version> found = Optional.of(version(2));
         List<Reply> replies = List.of(new Reply(A, "nothing", Optional.empty(), Duration.ZERO),
                 new Reply(B, "value", found, ofMillis(3)), new Reply(C, "value", found, ofMillis(3)));
@@ -53,7 +53,7 @@ class RoundLogTest {
     @Test
     void anExplanationHasTheIdentityRoundOfItsRead() {
         gateway.registers.explain(KEY, CALL, told::add);
-        gateway.answer(current(held(EXPIRED)), A, B);
+        gateway.reply(current(held(EXPIRED)), A, B);
         gateway.grant(promised(held(EXPIRED)));
         assertThat(told.getFirst().rounds()).flatMap(Explanation.Round::replies).map(Reply::outcome)
                 .containsExactly("value", "value", "promised", "promised", "accepted", "accepted");
@@ -63,10 +63,10 @@ class RoundLogTest {
     void allRoundsAreCountedAndOnlyTheFirstAreExplained() {
         gateway.registers.explain(KEY, CALL, told::add);
         for (int i = 1; i <= RoundLog.MAX_ROUNDS; i++) {
-            gateway.answer(new WrongEpoch(new ConfigurationTransition(null, new Configuration(EPOCH + i, List.of(A)))),
+            gateway.reply(new WrongEpoch(new ConfigurationTransition(null, new Configuration(EPOCH + i, List.of(A)))),
                     A);
         }
-        gateway.answer(NOTHING, A);
+        gateway.reply(NOTHING, A);
         assertThat(told.getFirst().rounds()).hasSize(RoundLog.MAX_ROUNDS);
         assertThat(gateway.rounds()).hasSize(RoundLog.MAX_ROUNDS + 1);
     }

@@ -125,7 +125,7 @@ final class ScriptedGateway {
     }
 
     /** Each of these members answers the latest of its open questions. */
-    void answer(Response response, Member... members) {
+    void reply(Response response, Member... members) {
         for (Member member : members) {
             end(new CallResult.Answered(response, Duration.ZERO), member);
         }
@@ -138,8 +138,8 @@ final class ScriptedGateway {
 
     /** A quorum promises so, and accepts what follows. */
     void grant(Response promise) {
-        answer(promise, A, B);
-        answer(new Accepted(), A, B);
+        reply(promise, A, B);
+        reply(new Accepted(), A, B);
     }
 
     void pass(Duration time) {

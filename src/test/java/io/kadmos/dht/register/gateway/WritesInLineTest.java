@@ -71,9 +71,9 @@ class WritesInLineTest {
     @Test
     void aWriteThatCameBehindTheAcceptHasARoundOfItsOwn() {
         write(1, ABSENT, PUT);
-        gateway.answer(PROMISE, A, B);
+        gateway.reply(PROMISE, A, B);
         write(2, ABSENT, PUT);
-        gateway.answer(new Accepted(), A, B);
+        gateway.reply(new Accepted(), A, B);
         gateway.grant(promised(held(tombstone(2))));
         gateway.pass(CALL.timeout());
         assertThat(told).hasSize(2).hasOnlyElementsOfType(Written.class);

@@ -77,7 +77,7 @@ class KeyChangeServerTest {
     private void ask(ChangePoint behind) {
         FollowKeys question = new FollowKeys(behind, KeyPrefixes.covering(List.of(Bytes.EMPTY)),
                 table.open().digest());
-        lone.ask(server::register, question, answer -> told.add(((Response.KeysChanged) answer).changes()));
+        lone.ask(server::register, question, reply -> told.add(((Response.KeysChanged) reply).changes()));
         lone.pass();
     }
 }

@@ -68,7 +68,7 @@ class RangeServerTest {
         assertThat(waiting).allMatch(List::isEmpty);
         assertThat(node.ask(question)).containsExactly(new Response.Busy());
 
-        node.disk.answer();
+        node.disk.reply();
         assertThat(waiting).containsOnly(List.of(listed(question)));
     }
 

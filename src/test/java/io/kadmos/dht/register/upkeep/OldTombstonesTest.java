@@ -118,7 +118,7 @@ class OldTombstonesTest {
         disk.keepNextAnswer();
         started.load(SLOT, KEY, row -> started.store(row, anew, () -> {}));
         new OldTombstones(table, started).forgetAll(SECOND);
-        disk.answer();
+        disk.reply();
         disk.sync();
         started.load(SLOT, KEY, row -> assertThat(row.record()).contains(anew));
     }

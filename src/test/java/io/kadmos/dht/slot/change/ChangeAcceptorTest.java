@@ -135,7 +135,7 @@ class ChangeAcceptorTest {
 
     private void take(Response response) {
         assertThat(response).isInstanceOfSatisfying(Response.ChangeVerdicts.class,
-                answer -> verdicts.addAll(answer.verdicts()));
+                reply -> verdicts.addAll(reply.verdicts()));
     }
 
     private static Decree decree(long hlc) {

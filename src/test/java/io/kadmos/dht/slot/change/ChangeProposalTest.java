@@ -33,12 +33,12 @@ class ChangeProposalTest {
 
     @Test
     void decidesWhatItWantsWithAQuorumInBothPhases() {
-        proposal.promiseAnswered(A, PROMISED);
+        proposal.onPrepareResponse(A, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
-        proposal.promiseAnswered(B, PROMISED);
+        proposal.onPrepareResponse(B, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.ACCEPTING);
-        proposal.acceptAnswered(B, PROMISED);
-        proposal.acceptAnswered(C, PROMISED);
+        proposal.onAcceptResponse(B, PROMISED);
+        proposal.onAcceptResponse(C, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.DECIDED);
         assertThat(proposal.decision())
                 .isEqualTo(
@@ -49,91 +49,91 @@ class ChangeProposalTest {
     void carriesOnWhatMayHaveBeenDecidedBefore() {
         ChangeVerdict older = new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(A)));
         ChangeVerdict newer = new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(2, 1), List.of(C)));
-        proposal.promiseAnswered(A, older);
-        proposal.promiseAnswered(C, newer);
+        proposal.onPrepareResponse(A, older);
+        proposal.onPrepareResponse(C, newer);
         assertThat(proposal.value()).containsExactly(C);
         ChangeProposal another = proposal(Set.of());
-        another.promiseAnswered(A, newer);
-        another.promiseAnswered(C, older);
+        another.onPrepareResponse(A, newer);
+        another.onPrepareResponse(C, older);
         assertThat(another.value()).containsExactly(C);
     }
 
     @Test
     void aPromiseThatComesLateIsNoAcceptance() {
-        proposal.promiseAnswered(A, PROMISED);
-        proposal.promiseAnswered(B, PROMISED);
-        proposal.promiseAnswered(C, PROMISED);
-        proposal.acceptAnswered(A, PROMISED);
+        proposal.onPrepareResponse(A, PROMISED);
+        proposal.onPrepareResponse(B, PROMISED);
+        proposal.onPrepareResponse(C, PROMISED);
+        proposal.onAcceptResponse(A, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.ACCEPTING);
     }
 
     @Test
     void oneAnswerCountsOnce() {
         ChangeProposal careful = proposal(Set.of(A, B));
-        careful.promiseAnswered(A, PROMISED);
-        careful.promiseAnswered(A, PROMISED);
+        careful.onPrepareResponse(A, PROMISED);
+        careful.onPrepareResponse(A, PROMISED);
         assertThat(careful.state()).isEqualTo(State.PREPARING);
-        careful.promiseAnswered(A, new ChangeVerdict.NoSay(SLOT));
+        careful.onPrepareResponse(A, new ChangeVerdict.NoSay(SLOT));
         assertThat(careful.state()).isEqualTo(State.PREPARING);
     }
 
     @Test
     void aMemberOfTheNextEpochAloneHasNoVote() {
-        proposal.promiseAnswered(A, PROMISED);
-        proposal.promiseAnswered(D, new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
+        proposal.onPrepareResponse(A, PROMISED);
+        proposal.onPrepareResponse(D, new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
         assertThat(proposal.value()).isEqualTo(WANTED);
-        proposal.promiseAnswered(B, new ChangeVerdict.NoSay(SLOT));
-        proposal.promiseAnswered(D, new ChangeVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(B, new ChangeVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(D, new ChangeVerdict.NoSay(SLOT));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
-        proposal.promiseAnswered(C, PROMISED);
-        proposal.acceptAnswered(A, PROMISED);
-        proposal.acceptAnswered(D, PROMISED);
+        proposal.onPrepareResponse(C, PROMISED);
+        proposal.onAcceptResponse(A, PROMISED);
+        proposal.onAcceptResponse(D, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.ACCEPTING);
     }
 
     @Test
     void failsWhenNoQuorumIsLeft() {
-        proposal.promiseAnswered(A, new ChangeVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(A, new ChangeVerdict.NoSay(SLOT));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
-        proposal.promiseAnswered(B, new ChangeVerdict.Outbid(SLOT, Decree.ballot(9, 9)));
+        proposal.onPrepareResponse(B, new ChangeVerdict.Outbid(SLOT, Decree.ballot(9, 9)));
         assertThat(proposal.state()).isEqualTo(State.FAILED);
         ChangeProposal promised = proposal(Set.of());
-        promised.promiseAnswered(A, PROMISED);
-        promised.promiseAnswered(B, PROMISED);
-        promised.acceptAnswered(A, new ChangeVerdict.NoSay(SLOT));
+        promised.onPrepareResponse(A, PROMISED);
+        promised.onPrepareResponse(B, PROMISED);
+        promised.onAcceptResponse(A, new ChangeVerdict.NoSay(SLOT));
         assertThat(promised.state()).isEqualTo(State.ACCEPTING);
-        promised.acceptAnswered(B, new ChangeVerdict.NoSay(SLOT));
+        promised.onAcceptResponse(B, new ChangeVerdict.NoSay(SLOT));
         assertThat(promised.state()).isEqualTo(State.FAILED);
     }
 
     @Test
     void aMemberThatFailedInTheFirstPhaseMayAcceptInTheSecond() {
-        proposal.promiseAnswered(A, new ChangeVerdict.NoSay(SLOT));
-        proposal.promiseAnswered(B, PROMISED);
-        proposal.promiseAnswered(C, PROMISED);
-        proposal.acceptAnswered(A, PROMISED);
-        proposal.acceptAnswered(C, new ChangeVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(A, new ChangeVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(B, PROMISED);
+        proposal.onPrepareResponse(C, PROMISED);
+        proposal.onAcceptResponse(A, PROMISED);
+        proposal.onAcceptResponse(C, new ChangeVerdict.NoSay(SLOT));
         assertThat(proposal.state()).isEqualTo(State.ACCEPTING);
-        proposal.acceptAnswered(B, PROMISED);
+        proposal.onAcceptResponse(B, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.DECIDED);
     }
 
     @Test
     void proposesNothingNewWithoutThePromisesOfThoseWhoStay() {
         ChangeProposal careful = proposal(Set.of(A, B));
-        careful.promiseAnswered(A, PROMISED);
-        careful.promiseAnswered(C, PROMISED);
+        careful.onPrepareResponse(A, PROMISED);
+        careful.onPrepareResponse(C, PROMISED);
         assertThat(careful.state()).isEqualTo(State.PREPARING);
-        careful.promiseAnswered(B, new ChangeVerdict.NoSay(SLOT));
+        careful.onPrepareResponse(B, new ChangeVerdict.NoSay(SLOT));
         assertThat(careful.state()).isEqualTo(State.FAILED);
     }
 
     @Test
     void finishesWhatMayBeDecidedWithAnyQuorum() {
         ChangeProposal careful = proposal(Set.of(A, B));
-        careful.promiseAnswered(A, new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
-        careful.promiseAnswered(C, PROMISED);
+        careful.onPrepareResponse(A, new ChangeVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
+        careful.onPrepareResponse(C, PROMISED);
         assertThat(careful.state()).isEqualTo(State.ACCEPTING);
         assertThat(careful.value()).containsExactly(D);
     }

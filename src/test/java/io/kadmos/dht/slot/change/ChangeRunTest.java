@@ -91,7 +91,7 @@ class ChangeRunTest {
 
     @Test
     void aNewcomerThatAnswersButStaysColdIsGivenHalfAMinute() {
-        cluster.answer(WarmUp.class, _ -> new Response.Warm(List.of()));
+        cluster.reply(WarmUp.class, _ -> new Response.Warm(List.of()));
         propose(cluster.successors);
         cluster.pass(ofSeconds(29));
         assertThat(ended).isEmpty();
@@ -102,7 +102,7 @@ class ChangeRunTest {
     @Test
     void nothingIsProposedIfAMemberThatStaysCannotListALaterPage() {
         RowDigest row = new RowDigest(Key.of("k"), Decree.ballot(1, 1));
-        cluster.answer(ListRows.class,
+        cluster.reply(ListRows.class,
                 asked -> asked.after() == null ? new Response.Rows(List.of(row), true) : new Response.Busy());
         propose(cluster.present, cluster.second);
         assertThat(ended).containsExactly(List.of());
@@ -110,7 +110,7 @@ class ChangeRunTest {
 
     @Test
     void aProposerLearnsFromAListingThatItIsBehind() {
-        cluster.answer(ListRows.class, _ -> new Response.WrongEpoch(moved));
+        cluster.reply(ListRows.class, _ -> new Response.WrongEpoch(moved));
         propose(cluster.present, cluster.second);
         assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
     }
@@ -122,7 +122,7 @@ class ChangeRunTest {
     }
 
     private void answerPrepares(ChangeVerdict verdict) {
-        cluster.answer(PrepareChange.class, _ -> new Response.ChangeVerdicts(List.of(verdict)));
+        cluster.reply(PrepareChange.class, _ -> new Response.ChangeVerdicts(List.of(verdict)));
     }
 
     private List<TellSuccessions> told(Member member) {

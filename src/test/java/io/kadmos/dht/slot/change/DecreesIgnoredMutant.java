@@ -8,8 +8,8 @@ final class DecreesIgnoredMutant {
 
     private DecreesIgnoredMutant() {}
 
-    static void promiseAnswered(ChangeProposal proposal, Member member, ChangeVerdict verdict) {
-        proposal.promiseAnswered(member, verdict instanceof ChangeVerdict.Granted(var slot, _)
+    static void onPrepareResponse(ChangeProposal proposal, Member member, ChangeVerdict verdict) {
+        proposal.onPrepareResponse(member, verdict instanceof ChangeVerdict.Granted(var slot, _)
                 ? new ChangeVerdict.Granted(slot, null)
                 : verdict);
     }

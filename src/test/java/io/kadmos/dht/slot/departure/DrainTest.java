@@ -68,13 +68,13 @@ class DrainTest {
 
     @Test
     void doesNotEndBeforeItIsReleasedAndSaysByWhom() {
-        cluster.answer(AskRelease.class, _ -> new Response.Disagrees("not yet"));
+        cluster.reply(AskRelease.class, _ -> new Response.Disagrees("not yet"));
         drain.begin();
         cluster.pass(BEYOND_PATIENCE);
         assertThat(drain.status().state()).isEqualTo(DrainStatus.State.FAILED);
         assertThat(drain.status().detail()).startsWith("0 of 0 slots are handed over; waiting for second to confirm");
         assertThat(drain.status().awaited()).isOne();
-        cluster.answer(AskRelease.class, _ -> new Response.Released());
+        cluster.reply(AskRelease.class, _ -> new Response.Released());
         cluster.pass(TICK);
         assertThat(drain.status().state()).isEqualTo(DrainStatus.State.DRAINED);
     }

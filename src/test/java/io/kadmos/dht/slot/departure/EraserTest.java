@@ -38,7 +38,7 @@ class EraserTest {
         cluster.disk.keepNextAnswer();
         erase();
         cluster.move(SLOT, cluster.present);
-        cluster.disk.answer();
+        cluster.disk.reply();
         assertThat(rows.onDisk(SLOT)).isOne();
     }
 
@@ -61,7 +61,7 @@ class EraserTest {
         eraser.erase(NEXT);
         cluster.pass(A_MOMENT);
         assertThat(rows.onDisk(NEXT)).isOne();
-        cluster.disk.answer();
+        cluster.disk.reply();
         assertThat(rows.onDisk(SLOT)).isPositive();
         cluster.pass(A_MOMENT);
         assertThat(rows.onDisk(SLOT)).isZero();
@@ -89,7 +89,7 @@ class EraserTest {
         eraser.erase(NEXT);
         cluster.pass(A_MOMENT);
         assertThat(rows.onDisk(NEXT)).isOne();
-        cluster.disk.answer();
+        cluster.disk.reply();
         cluster.pass(A_MOMENT);
         assertThat(rows.onDisk(SLOT)).isZero();
         assertThat(rows.onDisk(NEXT)).isZero();
@@ -99,7 +99,7 @@ class EraserTest {
     void leavesARowWhoseSlotIsKeptByTheTimeItIsRead() {
         eraseUpToTheReadOfADamagedRow();
         kept.add(SLOT);
-        cluster.disk.answer();
+        cluster.disk.reply();
         cluster.pass(A_MOMENT);
         assertThat(rows.onDisk(SLOT)).isOne();
     }
@@ -110,7 +110,7 @@ class EraserTest {
         cluster.disk.keepNextAnswer();
         erase();
         cluster.disk.keepNextAnswer();
-        cluster.disk.answer();
+        cluster.disk.reply();
     }
 
     private void erase() {

@@ -49,7 +49,7 @@ final class HandedRows {
 
     /** The successors have values of the first keys of every slot. */
     void successorsHave(int count) {
-        cluster.answer(ListRows.class, asked -> {
+        cluster.reply(ListRows.class, asked -> {
             Key after = asked.after();
             List<RowDigest> rest = keys(asked.where().slot(), count).sorted(Key.BY_ID)
                     .filter(key -> after == null || Key.BY_ID.compare(key, after) > 0)

@@ -62,7 +62,7 @@ class ReadBackTest {
     @Test
     void anEmptyPageThatPromisesMoreEndsTheListing() {
         rows.storeValues(SLOT, 1);
-        cluster.answer(ListRows.class, _ -> new Response.Rows(List.of(), true));
+        cluster.reply(ListRows.class, _ -> new Response.Rows(List.of(), true));
         assertThat(readBack()).hasSize(1);
     }
 

@@ -60,7 +60,7 @@ class ReleasesTest {
 
     @Test
     void doesNotWaitForAMemberOfAnOlderRelease() {
-        cluster.answer(AskRelease.class, _ -> new Response.Unsupported());
+        cluster.reply(AskRelease.class, _ -> new Response.Unsupported());
         releases.ask();
         cluster.pass(MOMENT);
         assertThat(releases.awaited()).isEmpty();

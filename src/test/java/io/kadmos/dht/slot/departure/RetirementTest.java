@@ -124,7 +124,7 @@ class RetirementTest {
         cluster.pass(ONE_LOOK);
         new LoneReplica(_ -> new Response.Busy()).ask(warmUps::register,
                 new WarmUp(List.of(new SlotEpoch(returning, 1)), List.of(cluster.second)), _ -> {});
-        cluster.disk.answer();
+        cluster.disk.reply();
         cluster.pass(MOMENT);
         assertThat(rows.onDisk(SLOT)).isZero();
         assertThat(rows.onDisk(returning)).isOne();

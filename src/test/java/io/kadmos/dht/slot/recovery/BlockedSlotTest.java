@@ -43,26 +43,26 @@ class BlockedSlotTest {
         cluster.move(SLOT, cluster.successors);
         cluster.present.forEach(member -> says(member, ReplicaState.SEALED, 1));
         says(cluster.newcomer, ReplicaState.INACTIVE, 0);
-        cluster.answer(SurveySlots.class,
+        cluster.reply(SurveySlots.class,
                 _ -> new Response.Surveyed(List.of(requireNonNull(surveys.get(cluster.askedLast())))));
     }
 
     @Test
     void itBeginsAnewIfDamageBlocksIt() {
-        cluster.answer(ListTakeover.class, _ -> DAMAGED);
+        cluster.reply(ListTakeover.class, _ -> DAMAGED);
         assertThat(recoveredSlots()).isOne();
     }
 
     @Test
     void itIsLeftAloneIfOnlyAMemberThatMissedTheEpochBeforeHasToWait() {
         says(cluster.second, ReplicaState.INACTIVE, 0);
-        cluster.answer(ListTakeover.class, _ -> new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
+        cluster.reply(ListTakeover.class, _ -> new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
         assertThat(recoveredSlots()).isZero();
     }
 
     @Test
     void itIsLeftAloneIfAMemberHasTakenItOverSinceTheSurvey() {
-        cluster.answer(ListTakeover.class, _ -> {
+        cluster.reply(ListTakeover.class, _ -> {
             says(cluster.newcomer, ReplicaState.ACTIVE, 2);
             return DAMAGED;
         });

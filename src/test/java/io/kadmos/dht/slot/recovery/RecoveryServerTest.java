@@ -48,6 +48,6 @@ class RecoveryServerTest {
         node.context.table().adopt(new Formation(List.of(node.member), 1, new SlotSpace(16)));
         Slot last = new Slot(SlotSpace.MAX_COUNT - 1);
         assertThat(node.ask(new SurveySlots(last))).singleElement().isInstanceOfSatisfying(Response.Surveyed.class,
-                answer -> assertThat(answer.slots()).extracting(SlotSurvey::slot).containsExactly(last));
+                reply -> assertThat(reply.slots()).extracting(SlotSurvey::slot).containsExactly(last));
     }
 }

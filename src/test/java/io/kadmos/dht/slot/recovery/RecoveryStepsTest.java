@@ -45,8 +45,8 @@ class RecoveryStepsTest {
     @BeforeEach
     void allNodesConsent() {
         SlotSurvey survey = new SlotSurvey(slot, cluster.state(slot).transition(), ReplicaState.INACTIVE, 1);
-        cluster.answer(SurveySlots.class, _ -> new Response.Surveyed(List.of(survey)));
-        cluster.answer(GiveUpDisks.class, _ -> new Response.DisksGivenUp());
+        cluster.reply(SurveySlots.class, _ -> new Response.Surveyed(List.of(survey)));
+        cluster.reply(GiveUpDisks.class, _ -> new Response.DisksGivenUp());
     }
 
     @Test

@@ -39,9 +39,9 @@ class RollbackDetectorTest {
     @Test
     void asksEachOtherMemberUntilItHasAnswered() {
         begin(SELF, ONE, TWO);
-        node.answer(ONE, new Response.Busy());
+        node.reply(ONE, new Response.Busy());
         assertThat(node.nextQuestions()).isEqualTo(Map.of(ONE.disk(), STARTED_WITH, TWO.disk(), STARTED_WITH));
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         assertThat(node.nextQuestions()).containsOnlyKeys(ONE.disk(), TWO.disk());
         node.silent.add(TWO);
         assertThat(node.nextQuestions()).doesNotContainKey(TWO.disk());
@@ -50,7 +50,7 @@ class RollbackDetectorTest {
     @Test
     void oneThatSawMoreIsReportedAndNobodyIsAskedAnyMore() {
         begin(SELF, ONE, TWO);
-        node.answer(ONE, new Response.DiskSeen(STARTED_WITH + 1));
+        node.reply(ONE, new Response.DiskSeen(STARTED_WITH + 1));
         node.nextQuestions();
         assertThat(node.contradictions).isEqualTo(Map.of(ONE, STARTED_WITH + 1));
         assertThat(node.nextQuestions()).isEmpty();
@@ -60,7 +60,7 @@ class RollbackDetectorTest {
     @Test
     void oneThatDoesNotSayWhatItHasSeenConfirmsNothing() {
         begin(SELF, ONE);
-        node.answer(ONE, new Response.Disagrees("has another disk by now"));
+        node.reply(ONE, new Response.Disagrees("has another disk by now"));
         node.nextQuestions();
         assertThat(isBelievedAmong(SELF, ONE)).isFalse();
     }
@@ -68,7 +68,7 @@ class RollbackDetectorTest {
     @Test
     void tellsTheMembersThatConfirmedItHowManyEditsItHasByNow() {
         begin(SELF, ONE, TWO);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         write();
         long edits = node.disk.durableEdits();
@@ -80,7 +80,7 @@ class RollbackDetectorTest {
     @Test
     void doesNotTellThatItWroteMarksOfOtherDisks() {
         begin(SELF, ONE);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         Map<DiskId, Long> reported = node.nextQuestions();
         node.answerTo(ONE, new CompareDisk(SELF.disk(), ONE.disk(), 1));
@@ -93,14 +93,14 @@ class RollbackDetectorTest {
     @Test
     void aMarkAboveTheOwnCountIsARollbackAtAnyTime() {
         begin(SELF, ONE);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         LongStream.rangeClosed(0, STARTED_WITH).forEach(_ -> write());
         long edits = node.disk.durableEdits();
-        node.answer(ONE, new Response.DiskSeen(edits));
+        node.reply(ONE, new Response.DiskSeen(edits));
         node.nextQuestions();
         assertThat(node.contradictions).isEmpty();
-        node.answer(ONE, new Response.DiskSeen(edits + 1));
+        node.reply(ONE, new Response.DiskSeen(edits + 1));
         node.nextQuestions();
         assertThat(node.contradictions).isEqualTo(Map.of(ONE, edits + 1));
         assertThat(isBelievedAmong(SELF, ONE)).isFalse();
@@ -109,7 +109,7 @@ class RollbackDetectorTest {
     @Test
     void asksANewMemberAtOnceAndDoesNotWaitForIt() {
         begin(SELF, ONE, TWO);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         change(0, SELF, TWO, NEWCOMER);
         assertThat(isBelievedAmong(SELF, NEWCOMER)).isTrue();
@@ -146,7 +146,7 @@ class RollbackDetectorTest {
     @Test
     void isConfirmedWhenNoSlotNeedsMoreAnswers() {
         begin(SELF, ONE, TWO, member("three", 5));
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         slots().forEach(slot -> change(slot.index(), SELF, ONE));
         node.nextQuestions();
@@ -184,7 +184,7 @@ class RollbackDetectorTest {
     @Test
     void aConfirmedDiskWaitsForStrangersWithWhomItIsSaidToHaveSharedASlot() {
         begin(SELF, ONE);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         node.table.learn(new Slot(0), new ConfigurationTransition(new Configuration(7, List.of(SELF, TWO)),
                 new Configuration(8, List.of(SELF, TWO, NEWCOMER))));
@@ -194,10 +194,10 @@ class RollbackDetectorTest {
     @Test
     void aLateContradictionTakesTheConfirmationBackForTheNextStart() {
         begin(SELF, ONE, TWO);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         LongStream.rangeClosed(0, STARTED_WITH).forEach(_ -> write());
-        node.answer(TWO, new Response.DiskSeen(STARTED_WITH + 1));
+        node.reply(TWO, new Response.DiskSeen(STARTED_WITH + 1));
         node.nextQuestions();
         node.disk.sync();
 
@@ -212,11 +212,11 @@ class RollbackDetectorTest {
     @Test
     void amongThreeMembersANewcomerCountsOnlyWhenItHasConfirmed() {
         begin(SELF, ONE, TWO);
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         node.nextQuestions();
         change(0, SELF, TWO, NEWCOMER);
         assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isFalse();
-        node.answer(NEWCOMER, SAW_NO_MORE);
+        node.reply(NEWCOMER, SAW_NO_MORE);
         node.nextQuestions();
         assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isTrue();
     }
@@ -224,7 +224,7 @@ class RollbackDetectorTest {
     @Test
     void aDiskThatIsDoubtedInAnotherSlotWaitsForANewcomer() {
         begin(SELF, ONE, TWO, member("three", 5));
-        node.answer(ONE, SAW_NO_MORE);
+        node.reply(ONE, SAW_NO_MORE);
         change(0, SELF, ONE);
         node.nextQuestions();
         assertThat(isBelievedAmong(SELF, ONE)).isTrue();

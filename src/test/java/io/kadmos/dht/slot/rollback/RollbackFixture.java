@@ -80,8 +80,8 @@ final class RollbackFixture {
     }
 
     /** From now on a member gives this answer. */
-    void answer(Member member, Response answer) {
-        answers.put(member.node(), answer);
+    void reply(Member member, Response reply) {
+        answers.put(member.node(), reply);
     }
 
     /** From now on a member does not answer, as it did not at first. */
@@ -91,10 +91,10 @@ final class RollbackFixture {
 
     private void call(Contact to, Request request, Call call, Consumer<CallResult> done) {
         questions.add((CompareDisk) request);
-        Response answer = answers.get(to.id());
-        loop.execute(() -> done.accept(answer == null
+        Response reply = answers.get(to.id());
+        loop.execute(() -> done.accept(reply == null
                 ? new CallResult.TimedOut()
-                : new CallResult.Answered(answer, loop.uptime())));
+                : new CallResult.Answered(reply, loop.uptime())));
     }
 
     /** What the node asked the others, or told them, since the last time, by the disk of each. */

@@ -41,7 +41,7 @@ final class Handover {
             each.context.table().trust().trustAsSoleReplica();
             new TransferServer(each.context, new TransferProgress()).register(each);
             // An answer without room has each question asked alone.
-            each.on(ListSlots.class, (_, _, answer) -> answer.accept(new Response.SlotsListed(List.of())));
+            each.on(ListSlots.class, (_, _, reply) -> reply.accept(new Response.SlotsListed(List.of())));
         }
     }
 

@@ -71,12 +71,12 @@ public final class LoneReplica {
     }
 
     /** Has a server of this node answer the other one. */
-    public void ask(Consumer<HandlerRegistry> server, Request question, Consumer<Response> answer) {
+    public void ask(Consumer<HandlerRegistry> server, Request question, Consumer<Response> reply) {
         server.accept(new HandlerRegistry() {
             @Override
             public <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
                 if (type.isInstance(question)) {
-                    handler.handle(type.cast(question), OTHER_CONTACT, answer);
+                    handler.handle(type.cast(question), OTHER_CONTACT, reply);
                 }
             }
         });

@@ -31,7 +31,7 @@ public final class StoredLate {
 
     private final Key key;
     private final AtomicBoolean isWanted = new AtomicBoolean(true);
-    private final LoneReplica replica = new LoneReplica(this::answer);
+    private final LoneReplica replica = new LoneReplica(this::reply);
 
     private StoredLate(long seed) {
         key = Key.of("key-" + seed);
@@ -54,7 +54,7 @@ public final class StoredLate {
         return isWanted.get() ? Optional.empty() : Optional.of(isOld.get());
     }
 
-    private Response answer(Request request) {
+    private Response reply(Request request) {
         if (request instanceof ListRows) {
             return new Response.Rows(List.of(new RowDigest(key, record(1).accepted())), false);
         }

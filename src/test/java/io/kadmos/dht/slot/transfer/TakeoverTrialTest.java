@@ -53,7 +53,7 @@ class TakeoverTrialTest {
     }
 
     private boolean isBlocked(List<Member> next, Response second) {
-        cluster.answer(ListTakeover.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
+        cluster.reply(ListTakeover.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
         ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present),
                 new Configuration(2, next));
         List<Boolean> told = new ArrayList<>();
