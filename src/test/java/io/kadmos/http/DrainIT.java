@@ -15,8 +15,8 @@ final class DrainIT {
     private static final String BEGUN = "{\"state\":\"draining\","
             + "\"slots\":{\"total\":4096,\"moved\":0,\"endangered\":4096},"
             + "\"underReplicated\":0,\"readBack\":{\"confirmed\":0,\"missing\":0},"
-            + "\"detail\":\"0 of 4096 slots are handed over; 4096 slots would lose their majority if all nodes that"
-            + " drain stopped now: 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, …\"}";
+            + "\"detail\":\"0 of 4096 slots are handed over; 4096 slots would lose their majority if all draining"
+            + " nodes stopped now: 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, …\"}";
 
     @Test
     void beginsWhenAskedAndTellsHowFarItHasCome() {

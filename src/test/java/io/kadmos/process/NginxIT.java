@@ -171,7 +171,7 @@ final class NginxIT {
                 int earlier = browser.requests().size();
                 page.navigate(proxy.url() + "/");
                 assertThat(page).hasURL(proxy.url() + "/console/");
-                assertThat(page.locator("#journal")).containsText("following the events");
+                assertThat(page.locator("#journal")).containsText("connected to the event stream");
                 page.navigate(proxy.url() + "/console/keys.html");
                 page.locator("#follow-list").click();
                 assertThat(page.locator("#follow-state")).hasText("live");

@@ -51,7 +51,7 @@ final class ScaleDownIT {
             assertThat(leaver.put("color", "red")).isEqualTo(201);
 
             leaver.askToStop();
-            leaver.awaitOutput("this pod stays until its grace period ends");
+            leaver.awaitOutput("waiting until the grace period ends");
             assertThat(leaver.output()).contains("4096 slots would lose their majority", ": 0, 1, 2, ");
 
             ProcessNode heir = cluster.addNewcomer("heir");

@@ -47,7 +47,7 @@ public final class KeyAccess {
             return network;
         }
 
-        /** The prefixes of all keys that the client may read now. @throws Problem if its token is not known any more */
+        /** The prefixes of all keys that the client may read now. @throws Problem if its token is no longer known */
         public List<String> readable() {
             return authorization == null ? ALL : authorization.readable(bearer);
         }
