@@ -32,9 +32,10 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules that keep the core deterministic and the packages apart.
+ * Enforces the rules that keep the core deterministic and the packages separate.
  *
- * <p>They look at the shipped classes; null-marking and naming hold for the tests as well.
+ * <p>
+ * The rules apply to production classes; the null-marking and naming rules also apply to tests.
  */
 @AnalyzeClasses(packages = "io.kadmos", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
@@ -46,7 +47,7 @@ final class ArchitectureTest {
     /** The permitted imports between packages, read from the table in architecture.md. */
     private static final List<Row> TABLE = Row.read(Path.of("docs/internals/architecture.md"));
 
-    /** What reads the clock, draws a random number, or leaves the event loop: class and method called. */
+    /** Methods that read the clock, generate random numbers or leave the event loop, by class and method name. */
     private static final Pattern AMBIENT = Pattern.compile(String.join("|",
             "java\\.time\\.(\\w|\\.)+\\.now",
             "java\\.time\\.(Clock|InstantSource)\\.(system|tick).*",
@@ -60,7 +61,7 @@ final class ArchitectureTest {
             "java\\.util\\.concurrent\\.(CompletableFuture|CompletionStage|Future)"
                     + "\\.(join|get|.*Async|orTimeout|completeOnTimeout|delayedExecutor)"));
 
-    /** What has a seed or a source of randomness as its last argument, and takes the machine's own without it. */
+    /** Overloads that omit the seed or random source argument, and are therefore nondeterministic. */
     private static final Pattern AMBIENT_WITHOUT_A_SOURCE = Pattern.compile(String.join("|",
             "java\\.util\\.Collections\\.shuffle\\(1\\)",
             "java\\.util\\.SplittableRandom\\.<init>\\(0\\)"));
@@ -233,7 +234,7 @@ final class ArchitectureTest {
                     .map(name -> ROOT + "." + name.group(2) + (name.group(1) == null ? "" : "..")).toList();
         }
 
-        /** Those of {@link #named()} of which no class of the importer uses any. */
+        /** The packages of {@link #named()} that no class of the importer uses. */
         Stream<String> unused(JavaClasses shipped) {
             List<String> used = shipped.stream().filter(each -> each.getPackageName().equals(importer))
                     .flatMap(each -> each.getDirectDependenciesFromSelf().stream())

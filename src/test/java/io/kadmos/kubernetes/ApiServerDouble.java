@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import io.kadmos.http.TestAuthority;
 import io.kadmos.http.TestAuthority.Signed;
 
-/** An API server over HTTPS that gives the answers of a test, and the service account of a pod beside it. */
+/** A fake Kubernetes API server over HTTPS with scripted responses, and a pod's service account files for it. */
 public final class ApiServerDouble implements AutoCloseable {
 
     private static final String NAMESPACE = "stores";
@@ -29,7 +29,7 @@ public final class ApiServerDouble implements AutoCloseable {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile Answer reply = exchange -> send(exchange, 500, "");
 
-    /** Answers a request. */
+    /** Responds to a request. */
     interface Answer {
         void to(HttpExchange exchange) throws IOException;
     }
@@ -60,7 +60,7 @@ public final class ApiServerDouble implements AutoCloseable {
         return started;
     }
 
-    /** From now on the StatefulSet wants so many replicas. */
+    /** Sets the desired number of replicas of the StatefulSet. */
     public void replicas(int replicas) {
         reply(200, "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": " + replicas + "}}");
     }
@@ -83,12 +83,12 @@ public final class ApiServerDouble implements AutoCloseable {
         return account;
     }
 
-    /** The requests so far: method, path and header Authorization of each. */
+    /** The method, path and {@code Authorization} header of each request so far. */
     public List<String> requests() {
         return requests;
     }
 
-    /** Ends the server: it answers no later request. */
+    /** Stops the server, so that later requests get no response. */
     public void stop() {
         server.stop(0);
     }

@@ -1,3 +1,4 @@
+/** Tests of the Kubernetes API client and the StatefulSet logic, with a fake API server. */
 @NullMarked
 package io.kadmos.kubernetes;
 

@@ -21,7 +21,7 @@ import org.springframework.mock.env.MockEnvironment;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Through real layouts of Logback and of Spring Boot, in a logger context of its own. */
+/** Tests log sanitizing with the real Logback and Spring Boot layouts, in a separate logger context. */
 final class CleanLogTest {
 
     private static final String FORGED = "a\r\n2026 INFO well\u0085\u2028\u2029\u001b[31m\u009b\u0000\u007f\u202e";

@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** An exporter that keeps the spans, unless it is broken. */
+/** An exporter that records spans in memory, and can be made to fail. */
 final class KeptSpans implements SpanExporter {
 
     private final List<SpanData> spans = new ArrayList<>();
     private boolean broken;
 
-    /** The kept spans, in the order of their ends. */
+    /** The recorded spans, in the order in which they ended. */
     List<SpanData> spans() {
         return spans;
     }
 
-    /** The only span of that name. */
+    /** The only span with this name. */
     SpanData named(String name) {
         List<SpanData> found = spans.stream().filter(each -> each.getName().equals(name)).toList();
         if (found.size() != 1) {

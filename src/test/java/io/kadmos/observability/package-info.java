@@ -1,3 +1,4 @@
+/** Tests of metrics, traces and log output. */
 @NullMarked
 package io.kadmos.observability;
 

@@ -15,7 +15,7 @@ import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.EventLoop;
 
-/** Uses a disk from a test's thread, with text as keys and values, and waits for its answers. */
+/** Gives a test thread blocking access to a disk, with strings as keys and values. */
 record DiskProbe(Disk disk, EventLoop loop) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -40,7 +40,7 @@ record DiskProbe(Disk disk, EventLoop loop) {
         return text(this.<Scanned>ask(reply -> disk.scan(bytes(from), bytes(to), Bounds.of(limit), reply)));
     }
 
-    /** Runs a call on the loop and waits for its answer. */
+    /** Runs a call on the event loop and waits for its result. */
     <T extends @Nullable Object> T ask(Consumer<Consumer<T>> question) {
         CompletableFuture<T> reply = new CompletableFuture<>();
         loop.execute(() -> question.accept(reply::complete));

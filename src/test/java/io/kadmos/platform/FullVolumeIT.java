@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.StorageException;
 
-/** A real database on a volume that fills up. */
+/** Tests a real database on a volume that fills up. */
 @Tag("long")
 final class FullVolumeIT {
 
@@ -100,7 +100,7 @@ final class FullVolumeIT {
         }
     }
 
-    /** Writes values until the disk says that it is full, as replicas do. Returns how many. */
+    /** Writes values until the disk reports that it is full, as replicas do. Returns the number of values written. */
     private int fill(DiskProbe probe, int most) {
         int written = 0;
         while (!isFull(probe) && written < most) {
@@ -110,7 +110,7 @@ final class FullVolumeIT {
         return written;
     }
 
-    /** Bytes that cannot be compressed. */
+    /** A batch entry with an incompressible value. */
     private Edit value(String key) {
         byte[] bytes = new byte[VALUE_BYTES];
         for (int i = 0; i < bytes.length; i++) {

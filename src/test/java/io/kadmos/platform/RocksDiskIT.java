@@ -25,7 +25,7 @@ import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.storage.StorageException;
 
-/** A real RocksDB in a real directory, opened, closed and damaged. */
+/** Tests opening, closing and corrupting a real RocksDB database in a real directory. */
 final class RocksDiskIT {
 
     private static final long QUEUE_BYTES = 1 << 20;
@@ -155,7 +155,7 @@ final class RocksDiskIT {
         }
     }
 
-    /** The rows of some thirty keys lie in one block. */
+    /** One block holds the rows of about 30 keys. */
     @Test
     void salvagesWhatLiesOutsideOfADamagedBlock() throws IOException {
         int keys = 1_000;
@@ -168,7 +168,7 @@ final class RocksDiskIT {
         } catch (RocksDBException e) {
             throw new AssertionError(e);
         }
-        RocksStore.open(directory, true, CACHE_BYTES).close(); // from the log into a table
+        RocksStore.open(directory, true, CACHE_BYTES).close(); // flushes the log to a table
         Path table = onlyFile(".sst");
         byte[] intact = Files.readAllBytes(table);
         for (int offset = intact.length / 2; offset < intact.length / 2 + 3_000; offset += 97) {
@@ -189,7 +189,7 @@ final class RocksDiskIT {
         try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
             store.commit(List.of(List.of(put("k", "lost"))));
         }
-        RocksStore.open(directory, true, CACHE_BYTES).close(); // from the log into a table
+        RocksStore.open(directory, true, CACHE_BYTES).close(); // flushes the log to a table
         flipBit(onlyFile(".sst"), 5);
         assertThatThrownBy(this::writeUntilTablesAreMerged).hasMessageContaining("checksum");
 
@@ -201,7 +201,7 @@ final class RocksDiskIT {
         }
     }
 
-    /** Each start makes a table that overlaps all others, and from four on RocksDB merges them by itself. */
+    /** Each start creates a table that overlaps all the others. RocksDB compacts automatically from four tables. */
     private void writeUntilTablesAreMerged() throws RocksDBException {
         for (int start = 0; start < 5; start++) {
             try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
@@ -252,7 +252,7 @@ final class RocksDiskIT {
 
     @Test
     void takesAnIndexThatIsNotInMemoryForNoEmptyValue() {
-        for (String value : List.of("1", "2")) { // each start makes a table of what the log has
+        for (String value : List.of("1", "2")) { // each start flushes the log to a table
             opened(disk -> {
                 disk.write(put("a", value));
                 disk.write(put("b", value));
@@ -260,7 +260,7 @@ final class RocksDiskIT {
             });
         }
         RocksStore store = RocksStore.open(directory, true, 0);
-        store.reclaim(); // the merged table is the first one whose index may leave
+        store.reclaim(); // the compacted table is the first whose index can be evicted
         assertThat(store.readFromMemory(bytes("a"))).isEmpty();
         assertThat(store.read(bytes("a"))).isInstanceOf(Reading.Found.class);
         store.close();
@@ -275,7 +275,7 @@ final class RocksDiskIT {
         }
     }
 
-    /** Leaves behind a table with one entry. */
+    /** Creates a table with one entry. */
     private Path tableOf(String key, String value) throws IOException {
         opened(disk -> {
             disk.write(put(key, value));

@@ -155,7 +155,7 @@ final class StorageDirectoryTest {
         return claimed(path, cluster, node);
     }
 
-    /** What a start does. */
+    /** Claims the directory, as a node does at startup. */
     private DiskId claimed(Path at, String cluster, String node) {
         try (StorageDirectory directory = StorageDirectory.open(at)) {
             DiskId disk = directory.claim(cluster, node, random);

@@ -11,7 +11,7 @@ import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Scanned;
 
-/** The rows in the database of a node that does not run. */
+/** Accesses the rows in the database of a stopped node. */
 public final class StoredRows {
 
     private static final long CACHE_BYTES = 1 << 20;
@@ -19,7 +19,7 @@ public final class StoredRows {
 
     private StoredRows() {}
 
-    /** Flips a bit of a value, which one row must have. RocksDB finds nothing wrong: only the row's checksum tells. */
+    /** Flips a bit in a value, which one row must contain. RocksDB cannot detect this; only the row's checksum does. */
     public static void damage(Path database, String value) throws RocksDBException {
         try (RocksStore store = RocksStore.open(database, true, CACHE_BYTES)) {
             var rows = (Scanned.Entries) store.scan(DiskProbe.bytes("r"), DiskProbe.bytes("s"), Bounds.of(MAX_ROWS));

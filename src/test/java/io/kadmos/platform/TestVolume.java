@@ -9,7 +9,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.condition.OS;
 
-/** A small volume that a test has for itself. Only root may mount one: for others the test is skipped. */
+/** A small volume for the exclusive use of one test. Mounting requires root; for other users, the test is skipped. */
 public final class TestVolume implements AutoCloseable {
 
     private static final int MIB = 1 << 20;
@@ -22,14 +22,14 @@ public final class TestVolume implements AutoCloseable {
         this.path = path;
     }
 
-    /** Mounts a volume in memory on an empty directory. */
+    /** Mounts an in-memory volume on an empty directory. */
     public static TestVolume inMemory(Path directory, int mebibytes) throws IOException {
         assumeRoot();
         run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", directory.toString());
         return new TestVolume(directory);
     }
 
-    /** Mounts a volume that can freeze or fail on an empty directory. A file beside it has what is on the volume. */
+    /** Mounts a volume that can freeze or fail on an empty directory. The backing file is next to the directory. */
     public static TestVolume ofFile(Path directory, int mebibytes) throws IOException {
         assumeRoot();
         String image = imageOf(directory);
@@ -40,8 +40,8 @@ public final class TestVolume implements AutoCloseable {
     }
 
     /**
-     * From now on writes neither end nor fail. A minute later they do in any case: no process that waits for them could
-     * be killed.
+     * Makes writes hang. The volume always thaws after a minute, because a process that is blocked on such a write
+     * cannot be killed.
      */
     public void freeze() throws IOException {
         new ProcessBuilder("sh", "-c", "sleep " + LONGEST_FREEZE_SECONDS + "; fsfreeze --unfreeze '" + path + "'")
@@ -49,18 +49,18 @@ public final class TestVolume implements AutoCloseable {
         run("fsfreeze", "--freeze", path.toString());
     }
 
-    /** Writes end again. */
+    /** Lets writes complete again. */
     public void thaw() throws IOException {
         run("fsfreeze", "--unfreeze", path.toString());
     }
 
-    /** From now on the device refuses writes, because its file is immutable: fsync ends with EIO. */
+    /** Makes the device reject writes by making its backing file immutable, so that fsync fails with EIO. */
     public void fail() throws IOException {
         run("chattr", "+i", imageOf(path));
         isFailing = true;
     }
 
-    /** Mounts the volume anew on a device that works. What had only reached the page cache is gone. */
+    /** Mounts the volume again on a working device. Data that had only reached the page cache is lost. */
     public void heal() throws IOException {
         close();
         run("mount", "-o", "loop", imageOf(path), path.toString());
@@ -80,7 +80,7 @@ public final class TestVolume implements AutoCloseable {
         return Files.getFileStore(path).getUsableSpace();
     }
 
-    /** Another program takes all the space that is left. Returns its file. */
+    /** Uses up all remaining space, as another program might. Returns the file that occupies the space. */
     public Path fill() throws IOException {
         Path neighbour = path.resolve("neighbour");
         try (OutputStream out = Files.newOutputStream(neighbour)) {

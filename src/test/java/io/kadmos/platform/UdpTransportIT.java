@@ -56,7 +56,7 @@ final class UdpTransportIT {
         }
     }
 
-    /** As on a machine that has nothing but IPv6, and beside machines that have both. */
+    /** Covers IPv6-only machines, and clusters that also contain dual-stack machines. */
     @Test
     void speaksIpv6AndIpv4OnOneSocket() throws Exception {
         int port = freePort();

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Which secret a node takes. */
+/** Tests which cluster secret a node uses. */
 final class KeyringSourceTest {
 
     private int drawn;

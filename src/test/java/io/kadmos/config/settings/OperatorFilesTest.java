@@ -23,7 +23,7 @@ import io.kadmos.LogLines;
 import io.kadmos.dht.channel.Keyring;
 import io.kadmos.http.access.AccessTokens;
 
-/** Tokens and secrets as editors and shells save them. */
+/** Tests token and secret files in the forms in which editors and shells save them. */
 @Isolated("it reads the log")
 final class OperatorFilesTest {
 

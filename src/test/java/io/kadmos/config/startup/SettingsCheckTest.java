@@ -19,7 +19,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import io.kadmos.config.settings.SettingException;
 
-/** Settings from places other than arguments, which {@link StartFailuresTest} gives. */
+/** Tests settings from sources other than command-line arguments, which {@link StartFailuresTest} covers. */
 final class SettingsCheckTest {
 
     @ParameterizedTest

@@ -17,19 +17,19 @@ import io.kadmos.platform.FatalErrorHandler;
 import io.kadmos.platform.RocksDisk;
 import io.kadmos.platform.VertxEventLoop;
 
-/** A process that uses up its heap or its stack on a thread of some kind, and would then go on for ever. */
+/** A process that exhausts its heap or stack on a given kind of thread, and would otherwise keep running forever. */
 final class ExhaustedProcess {
 
     private static final long QUEUE_BYTES = 1 << 20;
     private static final long CACHE_BYTES = 16 << 20;
     private static final int LARGE = 1 << 16;
     private static final Duration LONG = Duration.ofMinutes(10);
-    /** What fills the heap, and stays reachable, so that nothing is ever freed again. */
+    /** The objects that fill the heap. They stay reachable, so no memory is ever freed. */
     private static Object[] kept = new Object[1];
 
     private ExhaustedProcess() {}
 
-    /** Starts the process; the arguments are the kind of thread, and a directory that it may use. */
+    /** Starts the process. The arguments are the kind of thread and a scratch directory. */
     public static void main(String[] arguments) throws InterruptedException {
         FatalErrorHandler.install();
         LoggedErrors.watch();
@@ -96,12 +96,12 @@ final class ExhaustedProcess {
                 if (size == 1) {
                     throw e;
                 }
-                size /= 2; // what is left is too small for such a piece
+                size /= 2; // the remaining heap is too small for a block of this size
             }
         }
     }
 
-    @SuppressWarnings("InfiniteRecursion") // the stack is to end
+    @SuppressWarnings("InfiniteRecursion") // the stack overflow is intended
     private static int useUpStack(int depth) {
         return useUpStack(depth + 1) + depth;
     }

@@ -22,12 +22,12 @@ import io.kadmos.platform.FatalErrorHandler;
 
 final class FatalErrorHandlerTest {
 
-    /** For the start of Java on a busy machine; the end itself takes no time. */
+    /** Allows for JVM startup on a busy machine; the exit itself is immediate. */
     private static final long PATIENCE_SECONDS = 120;
     private static final Pattern CATCHES_ERRORS = Pattern.compile("catch\\s*\\([^)]*\\b(Throwable|\\w*Error)\\b");
     /**
-     * The edges of threads, each of which calls the last resort; method handles, which declare everything; and a
-     * native library that may not be there.
+     * Files that may catch errors: the top-level handlers of threads, which all call {@link FatalErrorHandler}; callers
+     * of method handles, which declare {@code Throwable}; and the loader of a native library that may be missing.
      */
     private static final Set<String> MAY_CATCH_ERRORS = Set.of("VertxEventLoop.java", "DiskWriter.java",
             "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "RocksLibrary.java");

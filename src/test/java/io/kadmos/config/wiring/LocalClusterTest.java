@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Other machines cannot reach a cluster that was started for trials, by any port. */
+/** Tests that other machines cannot reach a local trial cluster on any port. */
 final class LocalClusterTest {
 
     private final List<String> arguments = LocalCluster.arguments(2, "0123456789abcdef");

@@ -37,7 +37,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.observability.RequestSpan;
 import io.kadmos.observability.Tracing;
 
-/** The standard {@code OTEL_*} environment variables, with a collector on loopback. */
+/** Tests the standard {@code OTEL_*} environment variables, with a collector on loopback. */
 @Isolated("it reads the log")
 final class OpenTelemetryVariablesIT {
 

@@ -9,7 +9,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import io.kadmos.http.RequestTracing;
 import io.kadmos.observability.Tracing;
 
-/** Without a collector no bean traces. */
+/** Tests that no bean records traces unless a collector is configured. */
 final class TracingConfigurationTest {
 
     @ParameterizedTest

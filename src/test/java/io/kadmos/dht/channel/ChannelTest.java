@@ -300,7 +300,7 @@ class ChannelTest {
         arriveFromAlice(bob, write);
     }
 
-    /** Delivers frames as if Alice had sealed them. */
+    /** Delivers frames as if Alice had encrypted and sent them. */
     private void arriveFromAlice(Station to, Consumer<ByteBuffer> write) {
         ByteBuffer frames = ByteBuffer.allocate(1_100);
         write.accept(frames);

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Large messages over links of limited bandwidth (protocol.md W16). A link drops what its queue does not hold, so
- * whoever sends too much hurts itself and others.
+ * Tests large messages over links of limited bandwidth (protocol.md W16). A link drops datagrams when its queue is
+ * full, so a sender that sends too fast slows down both itself and others.
  */
 class CongestionTest {
 
@@ -41,7 +41,7 @@ class CongestionTest {
         assertThat(megabitsPerSecond(narrow(seed).lossRate(0.02))).as("seed %d", seed).isGreaterThan(clean / 4);
     }
 
-    /** On these paths a datagram is overtaken by up to five, and by up to twenty others. */
+    /** On these paths, a datagram is overtaken by up to 5 and up to 20 other datagrams, respectively. */
     @ParameterizedTest
     @ValueSource(ints = {500, 2_000})
     void isNotSlowedDownByReordering(int spreadMicros) {
@@ -50,7 +50,7 @@ class CongestionTest {
         assertThat(repeatedShare(stage)).isLessThan(0.05);
     }
 
-    /** The window is that of a peer: a sender does not get more because it sends more messages at once. */
+    /** The congestion window is per peer, so a sender gains no bandwidth by sending more messages concurrently. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void sharesALinkWithASenderOfOneMessageAtATime(long seed) {
@@ -103,7 +103,7 @@ class CongestionTest {
                 .links(() -> new Link(MEGABITS_PER_SECOND, QUEUE_BYTES));
     }
 
-    /** The rate at which eight of the largest values travel to one peer. */
+    /** The throughput of sending eight maximum-size values to one peer. */
     private static double megabitsPerSecond(FakeNetwork stage) {
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);
@@ -128,7 +128,7 @@ class CongestionTest {
         }
     }
 
-    /** How many more parts were sent than eight of the largest values have. */
+    /** The number of retransmitted parts, as a fraction of the parts in eight maximum-size values. */
     private static double repeatedShare(FakeNetwork stage) {
         int parts = 8 * Math.ceilDiv(LARGE, 1_200 - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD);
         return stage.sent().stream().filter(datagram -> datagram.length > 1_000).count() / (double) parts - 1;

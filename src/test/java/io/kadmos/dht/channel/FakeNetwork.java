@@ -16,7 +16,7 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.runtime.Transport;
 
-/** A small event loop and network: time jumps from task to task, and one seed decides every fault. */
+/** A small event loop and network in virtual time. One random seed determines every fault. */
 public final class FakeNetwork extends FakeLoop {
 
     private static final Instant START = Instant.ofEpochSecond(1_700_000_000);
@@ -61,18 +61,18 @@ public final class FakeNetwork extends FakeLoop {
         return this;
     }
 
-    /** Lets datagrams reach each endpoint over a link of its own; for endpoints that are not used yet. */
+    /** Gives each endpoint its own inbound link. Applies only to endpoints that are not in use yet. */
     FakeNetwork links(Supplier<Link> each) {
         links = each;
         return this;
     }
 
-    /** Every datagram that was handed to the network. */
+    /** All datagrams sent so far. */
     public List<byte[]> sent() {
         return sent;
     }
 
-    /** Where the first nodes are; they need no proof of each other's addresses. */
+    /** The endpoints of the first nodes, which need no address proofs from each other. */
     public List<Endpoint> neighbours() {
         return IntStream.rangeClosed(1, 9).mapToObj(i -> Endpoint.of(new byte[]{127, 0, 0, (byte) i}, 7400)).toList();
     }
@@ -98,7 +98,7 @@ public final class FakeNetwork extends FakeLoop {
         }
     }
 
-    /** The network as one endpoint sees it. */
+    /** The transport of one endpoint. */
     public final class Wire implements Transport {
 
         private final Endpoint here;
@@ -110,7 +110,7 @@ public final class FakeNetwork extends FakeLoop {
             this.here = here;
         }
 
-        /** Loses every datagram in both directions from now on, or does not any more. */
+        /** Starts or stops dropping all datagrams in both directions. */
         public void cut(boolean silent) {
             cut = silent;
         }

@@ -14,7 +14,7 @@ import javax.crypto.spec.GCMParameterSpec;
 
 import io.kadmos.dht.id.Id;
 
-/** Alters what sealed datagrams say, on their way, as only a process with the cluster's secret can. */
+/** Modifies encrypted datagrams in transit, which only a process with the cluster secret can do. */
 public final class Forger {
 
     private static final int PACKET_NUMBER_OFFSET = 12;
@@ -34,8 +34,8 @@ public final class Forger {
     }
 
     /**
-     * Has the frames of a datagram altered in place, and seals them again as they were. Returns whether it could: a
-     * datagram that is meant for another node does not open.
+     * Decrypts a datagram, lets the callback modify its frames in place, and encrypts it again under the same header.
+     * Returns false if decryption fails, as it does for a datagram addressed to another node.
      */
     public boolean alter(byte[] datagram, Id destination, Consumer<ByteBuffer> frames) {
         try {

@@ -10,7 +10,7 @@ class PathTest {
 
     private final Path path = new Path();
 
-    /** Otherwise a window that grew on a quiet path would bear many halvings before the sender becomes slower. */
+    /** Otherwise, a window that grew on a lightly used path would need many halvings before the sender slows down. */
     @Test
     void doesNotWidenAWindowThatIsNotUsed() {
         for (int part = 0; part < 1_000; part++) {

@@ -42,7 +42,7 @@ class ReplayWindowTest {
         assertThat(window.accept(1L << 35)).isFalse();
     }
 
-    /** With the greatest long as its first number the window once counted up to it, for ever. */
+    /** Regression test: with {@code Long.MAX_VALUE} as its first packet number, the window looped forever. */
     @ParameterizedTest
     @ValueSource(longs = {DatagramCipher.MAX_PACKETS, Long.MAX_VALUE - 1, Long.MAX_VALUE, Long.MIN_VALUE, -1})
     @Timeout(value = 10, threadMode = ThreadMode.SEPARATE_THREAD)

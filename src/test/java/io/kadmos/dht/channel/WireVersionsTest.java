@@ -15,7 +15,7 @@ import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
-/** Nodes of three releases: the first speaks version 1, the second 1 and 2, the third 2 and 3. */
+/** Tests nodes of three releases: the first supports wire version 1, the second 1 and 2, and the third 2 and 3. */
 final class WireVersionsTest {
 
     private static final WireVersions FIRST = new WireVersions(1, 1);

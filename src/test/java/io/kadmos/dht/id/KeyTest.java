@@ -35,7 +35,7 @@ class KeyTest {
         assertThat(Key.of("a").isReceipt()).isFalse();
     }
 
-    /** The release before places every key so, and answers for no key that lies elsewhere. */
+    /** Older versions place every key by its SHA-1 hash, and do not serve a key that is placed elsewhere. */
     @Test
     void ofAReceiptIsPlacedLikeAnyOther() throws NoSuchAlgorithmException {
         Key receipt = Key.receipt("b", id -> id.bit(0));

@@ -17,9 +17,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.routing.RoutingTable;
 
-/**
- * Many routing tables, each filled by answers of nodes in a random order, and lookups through them without a network.
- */
+/** Many routing tables, each filled by responses in random order, for running lookups without a network. */
 final class StaticOverlay {
 
     private static final KademliaSettings SETTINGS = KademliaSettings.DEFAULT;
@@ -41,7 +39,7 @@ final class StaticOverlay {
         }
     }
 
-    /** Knows a few hundred random others, and the neighbours in id order that a lookup of itself would have found. */
+    /** A table built from a few hundred random nodes and the neighbours in ID order that a self-lookup would find. */
     private RoutingTable table(List<Contact> sorted, int index) {
         RoutingTable table = new RoutingTable(sorted.get(index).id(), SETTINGS, Duration.ZERO);
         for (int i = 0; i < 300; i++) {
@@ -75,7 +73,7 @@ final class StaticOverlay {
                 .toList();
     }
 
-    /** Runs a lookup to its end; the answers come in a random order. Fails if more than α are asked at a time. */
+    /** Runs a lookup to completion, with responses in random order. Fails if more than α requests are in flight. */
     LookupResult lookup(Id asker, Id target) {
         List<Contact> start = table(asker).closest(target, SETTINGS.k());
         Lookup lookup = new Lookup(asker, target, start, SETTINGS.k(), SETTINGS.alpha());

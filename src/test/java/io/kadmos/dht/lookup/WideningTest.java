@@ -14,7 +14,10 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Response;
 
-/** Lookups among nodes that all know each other, so that every answer names the same nodes, the dead ones included. */
+/**
+ * Tests lookups among nodes that all know each other, so that every response lists the same nodes, including the dead
+ * ones.
+ */
 class WideningTest {
 
     private static final Id TARGET = Id.ZERO;

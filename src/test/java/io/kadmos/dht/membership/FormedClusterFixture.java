@@ -13,13 +13,13 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.EventLoop;
 
-/** The real memberships of a few nodes that have formed a cluster, for tests of parts that watch other nodes. */
+/** The real membership components of a small bootstrapped cluster, for testing code that monitors other nodes. */
 public final class FormedClusterFixture {
 
     private final MembershipFixture town = new MembershipFixture(1);
     private final List<MembershipFixture.Resident> residents = new ArrayList<>();
 
-    /** Nodes that know each other, and are all still joining. */
+    /** Creates nodes that know each other and are all still joining. */
     public FormedClusterFixture(String... names) {
         for (String name : names) {
             residents.add(town.settle(name, residents.size(), List.of(names), List.of(MembershipFixture.endpoint(0))));
@@ -48,7 +48,7 @@ public final class FormedClusterFixture {
         return resident(member.node()).server();
     }
 
-    /** A node enters a state, and the others hear of it. */
+    /** Changes the state of a node, and propagates the change to the other nodes. */
     public void enter(Member member, NodeState state) {
         membership(member).enter(state);
         pass(ofMillis(100));

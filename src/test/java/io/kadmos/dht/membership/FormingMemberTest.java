@@ -22,7 +22,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.rpc.CallResult;
 
-/** What an initial member answers to an initiator whose messages the test chooses. */
+/** Tests how an initial member responds to scripted messages from the bootstrap coordinator. */
 class FormingMemberTest {
 
     private static final List<String> NAMES = List.of("ada", "bob");

@@ -14,7 +14,7 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.membership.MembershipFixture.Resident;
 import io.kadmos.dht.record.Formation;
 
-/** A cluster is formed: the membership of whole nodes over a network in memory, in virtual time. */
+/** Tests cluster bootstrap with complete membership components on an in-memory network, in virtual time. */
 class FormingTest {
 
     private static final List<String> NAMES = List.of("ada", "bob", "cyd", "dot", "eve");

@@ -18,7 +18,7 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.RequestHandler;
 import io.kadmos.dht.runtime.FakeLoop;
 
-/** Calls between the nodes of one test. A question and its answer each take some time, and each may get lost. */
+/** Carries RPCs between the nodes of one test. Requests and responses are delayed, and may be lost. */
 final class LossyNetwork {
 
     static final int LONGEST_MESSAGE_BYTES = 1_000;
@@ -41,7 +41,7 @@ final class LossyNetwork {
         loss = share;
     }
 
-    /** Loses certain questions, by where they go and what they are. */
+    /** Drops the requests that match a predicate on destination and request. */
     void lose(BiPredicate<Endpoint, Request> questions) {
         isLost = questions;
     }
@@ -50,7 +50,7 @@ final class LossyNetwork {
         maxDelay = longest;
     }
 
-    /** Begins or ends to lose the longest messages to and from an endpoint. */
+    /** Starts or stops dropping the largest messages to and from an endpoint. */
     void narrow(Endpoint endpoint, boolean isNarrow) {
         if (isNarrow) {
             narrow.add(endpoint);
@@ -59,7 +59,7 @@ final class LossyNetwork {
         }
     }
 
-    /** Begins or ends to lose all messages to and from an endpoint. */
+    /** Starts or stops dropping all messages to and from an endpoint. */
     void cutOff(Endpoint endpoint, boolean isCutOff) {
         if (isCutOff) {
             cutOff.add(endpoint);
@@ -100,7 +100,7 @@ final class LossyNetwork {
             plugs.put(context.endpoint(), this);
         }
 
-        /** Others reach this node at another endpoint as well; what it sends still comes from the first one. */
+        /** Makes this node reachable at a second endpoint. The node still sends from its first endpoint. */
         void connectAlsoAt(Endpoint endpoint) {
             plugs.put(endpoint, this);
         }
@@ -140,7 +140,7 @@ final class LossyNetwork {
         }
     }
 
-    /** One call, which ends once, and only while the caller is still running. */
+    /** One call. It completes at most once, and only while the caller is still running. */
     private static final class Call {
         private final Plug caller;
         private final Duration began;

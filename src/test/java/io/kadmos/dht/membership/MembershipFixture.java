@@ -26,7 +26,7 @@ import io.kadmos.dht.rpc.Patience;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.NodeMetadata;
 
-/** Nodes with one cluster name on one loop. Everything that happens follows from the seed of the random numbers. */
+/** Nodes with the same cluster name on one event loop. The random seed determines the whole run. */
 public final class MembershipFixture {
 
     static final String CLUSTER = "town";
@@ -45,12 +45,12 @@ public final class MembershipFixture {
         return Endpoint.of(new byte[]{10, 0, (byte) (house >> 8), (byte) house}, 7400);
     }
 
-    /** A node with an empty disk, with initial members and seed addresses. */
+    /** Creates a node with an empty disk and the given initial members and seed addresses. */
     Resident settle(String name, int house, List<String> initialMembers, List<Endpoint> seeds) {
         return new Resident(name, house, new FormingPlan(initialMembers, 3, SlotSpace.DEFAULT), seeds);
     }
 
-    /** One node through all its starts. */
+    /** One node, across all its restarts. */
     final class Resident {
         final String name;
         final List<Formation> formed = new ArrayList<>();

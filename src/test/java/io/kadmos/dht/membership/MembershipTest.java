@@ -24,7 +24,10 @@ import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.record.NodeState;
 
-/** Nodes join, move and fall silent: the membership of whole nodes over a network in memory, in virtual time. */
+/**
+ * Tests nodes that join, change their address and stop responding, with complete membership components on an in-memory
+ * network, in virtual time.
+ */
 class MembershipTest {
 
     private static final Duration SETTLED = Duration.ofSeconds(30);
@@ -153,7 +156,7 @@ class MembershipTest {
                 resident.membership().contact(original.local().id())).contains(original.local().contact()));
     }
 
-    /** Many questions that get lost at one time do not prove that a node is gone, though it is suspect then. */
+    /** Losing many requests at the same moment makes a node suspect, but does not prove that the node has stopped. */
     @Test
     void aCopyDoesNotTakeThePlaceOfANodeThatWasSilentForAMoment() {
         List<Resident> residents = startedResidents(4);
@@ -175,7 +178,7 @@ class MembershipTest {
         assertThat(copy.contests).isNotEmpty();
     }
 
-    /** The node has won its place after a restart, and the greetings that were to follow got lost. */
+    /** The node has won the identity conflict after a restart, and the subsequent handshakes were lost. */
     @ParameterizedTest
     @ValueSource(ints = {1, 77})
     void aCopyDoesNotTakeThePlaceThatANewStartHasJustWon(int house) {
@@ -201,7 +204,7 @@ class MembershipTest {
         assertThatACopyStaysOut(original);
     }
 
-    /** That it answers pings there says nothing about the start in between, which has the place. */
+    /** Responses to pings at the old address say nothing about the intermediate process, which holds the identity. */
     @ParameterizedTest
     @ValueSource(ints = {4, 5, 6, 7, 8})
     void aNodeComesBackHomeAfterAStartElsewhereThatNeverAnswered(int secondsElsewhere) {
@@ -255,7 +258,7 @@ class MembershipTest {
         assertThat(original.contests).isEmpty();
     }
 
-    /** What was written since is on the winner's disk only. */
+    /** The writes made since the conflict are only on the winner's disk. */
     @Test
     void whoLostItsPlaceToACopyDoesNotComeBackWhenTheCopyIsSilent() {
         List<Resident> residents = startedResidents(4);
@@ -375,7 +378,7 @@ class MembershipTest {
         return residents;
     }
 
-    /** Nodes that all have the first one as their seed, that one included. */
+    /** Nodes that all use the first node as their seed, including the first node itself. */
     private List<Resident> residents(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> town.settle("node-" + i, i, List.of(), List.of(MembershipFixture.endpoint(0)))).toList();

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.EventLoop;
 
-/** A disk in memory. A batch is durable after a delay; a crash before that loses it. */
+/** An in-memory disk. A batch becomes durable after a delay, and is lost if the node crashes before then. */
 final class SlowDisk implements Disk {
 
     private final SortedMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);

@@ -27,7 +27,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 
-/** Numbers from which a node could not count on are no message (protocol.md W14). */
+/** Tests that a message is rejected if it has a number that a node could not increment (protocol.md W14). */
 class BoundsTest {
 
     private static final SlotEpoch WHERE = new SlotEpoch(new Slot(1), 1);

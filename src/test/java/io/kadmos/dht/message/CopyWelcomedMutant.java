@@ -1,6 +1,6 @@
 package io.kadmos.dht.message;
 
-/** A mutant: nodes take two processes with one disk id for one that has started again. */
+/** Mutant: nodes treat two processes with the same disk ID as one process that has restarted. */
 final class CopyWelcomedMutant {
 
     private CopyWelcomedMutant() {}

@@ -38,7 +38,7 @@ import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 
-/** One message of every type. They never change, because their bytes are the golden files. */
+/** One message of every type. The messages must never change, because the golden files contain their bytes. */
 final class Examples {
 
     private static final DiskId DISK = new DiskId(0x0123456789abcdefL, 0xfedcba9876543210L);

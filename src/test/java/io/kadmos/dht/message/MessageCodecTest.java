@@ -58,7 +58,7 @@ class MessageCodecTest {
         assertThat(decode(golden)).isEqualTo(new Decoded.Valid(envelope));
     }
 
-    /** An older version skips the cause behind the reason, and takes the message for the one without. */
+    /** An older version skips the cause that follows the reason, and decodes a message without a cause. */
     @Test
     void writesTheCauseOfADisagreementBehindWhatAnOlderVersionReads() throws IOException {
         Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L,
@@ -68,7 +68,7 @@ class MessageCodecTest {
         assertThat(decode(golden("Disagrees-name-taken"))).isEqualTo(new Decoded.Valid(envelope));
     }
 
-    /** An older version skips the time that a node counts on, and takes its time of day. */
+    /** An older version skips the agreed time, and uses the sender's wall-clock time. */
     @Test
     void writesTheTimeThatIsAgreedOnBehindWhatAnOlderVersionReads() throws IOException {
         Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L,
@@ -77,7 +77,7 @@ class MessageCodecTest {
         assertThat(decode(golden("Pong-stepped"))).isEqualTo(new Decoded.Valid(envelope));
     }
 
-    /** An older version skips the cutoff, and takes the rows over all the same. */
+    /** An older version skips the closed timestamp, and still transfers the rows. */
     @Test
     void writesTheCutoffOfAPageBehindWhatAnOlderVersionReads() throws IOException {
         Response.TakeoverPage plain = Examples.all().stream().filter(Response.TakeoverPage.class::isInstance)
@@ -100,7 +100,7 @@ class MessageCodecTest {
         assertThat(decode(golden("Hello-restored"))).isEqualTo(new Decoded.Valid(envelope));
     }
 
-    /** An older version skips the number of the start and the rival, and takes the greeting for one without. */
+    /** An older version skips the start number and the conflicting endpoint, and decodes a plain {@code Hello}. */
     @Test
     void writesTheStartAndTheRivalOfAGreetingBehindWhatAnOlderVersionReads() throws IOException {
         Request.Hello plain = Examples.all().stream().filter(Request.Hello.class::isInstance)
@@ -249,7 +249,7 @@ class MessageCodecTest {
 
     private byte[] altered(byte[] bytes) {
         for (int left = 1 + random.nextInt(8); left > 0; left--) {
-            // Mostly near the start, where the lengths are.
+            // Mostly near the start, where the length fields are.
             int reach = random.nextBoolean() ? Math.min(bytes.length, 100) : bytes.length;
             bytes[random.nextInt(reach)] = (byte) random.nextInt();
         }

@@ -39,7 +39,7 @@ import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 
-/** Valid messages of every type with random contents, sizes at their bounds included. */
+/** Generates valid messages of every type with random contents, including sizes at their limits. */
 public final class RandomMessages {
 
     private final RandomGenerator random;
@@ -59,7 +59,7 @@ public final class RandomMessages {
         return all;
     }
 
-    /** A question of every type, as bytes. */
+    /** An encoded request of every type. */
     public List<byte[]> encodedRequests() {
         MessageCodec codec = new MessageCodec();
         return requests().stream().map(each -> codec.encode(envelope(each))).toList();
@@ -100,7 +100,7 @@ public final class RandomMessages {
                         new KeyPrefixes(list(KeyPrefixes.MOST, () -> bytes(size(9)))), random.nextLong()));
     }
 
-    /** Among them are neighbours with the same members. */
+    /** Includes adjacent requests with the same members. */
     private List<Request.RowsQuestion> questions() {
         SlotTransition taking = slotTransition();
         return List.of(new Request.ListRows(where(), maybe(this::key)),
@@ -295,7 +295,7 @@ public final class RandomMessages {
                 .toString();
     }
 
-    /** A text of at most so many UTF-8 bytes; some texts have characters outside US-ASCII. */
+    /** A string of at most the given number of UTF-8 bytes. Some strings contain non-ASCII characters. */
     private String text(int limitBytes) {
         return random.nextBoolean() ? ascii(limitBytes) : "ü€".repeat(size(limitBytes / 5));
     }
@@ -319,7 +319,7 @@ public final class RandomMessages {
         return random.nextBoolean() ? value.get() : null;
     }
 
-    /** A number that often is one of the bounds. */
+    /** A random size that is often the minimum or the maximum. */
     private int size(int limit) {
         return switch (random.nextInt(4)) {
             case 0 -> 0;

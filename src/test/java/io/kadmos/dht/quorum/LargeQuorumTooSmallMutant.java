@@ -5,7 +5,7 @@ import java.util.List;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 
-/** A mutant: the votes of more than three members are won one vote before a quorum is there. */
+/** Mutant: with more than three members, a vote succeeds with one member less than a quorum. */
 final class LargeQuorumTooSmallMutant {
 
     private LargeQuorumTooSmallMutant() {}

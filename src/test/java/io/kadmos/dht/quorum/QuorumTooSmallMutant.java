@@ -5,7 +5,7 @@ import java.util.List;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 
-/** A mutant: the votes of a configuration are won one vote before a quorum is there. */
+/** Mutant: a vote in a configuration succeeds with one member less than a quorum. */
 final class QuorumTooSmallMutant {
 
     private QuorumTooSmallMutant() {}

@@ -107,7 +107,7 @@ class VotesTest {
         assertThat(one.isWon()).isTrue();
     }
 
-    /** The senior is the first of them that was a member before (protocol.md C11). */
+    /** The tie-breaker is the first member that was also in the previous configuration (protocol.md C11). */
     @ParameterizedTest
     @CsvSource({
             "2, y, PENDING", "2, n, PENDING", "2, ny, WON", "2, yn, LOST",

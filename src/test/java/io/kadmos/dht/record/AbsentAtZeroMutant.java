@@ -1,11 +1,11 @@
 package io.kadmos.dht.record;
 
-/** A mutant: absence counts for nothing in any epoch. */
+/** Mutant: an absent key has no epoch floor, so any record outranks its absence. */
 public final class AbsentAtZeroMutant {
 
     private AbsentAtZeroMutant() {}
 
-    /** The least ballot there is. */
+    /** Returns the lowest possible ballot. */
     public static Ballot absentIn(int epoch) {
         return new Ballot(0, 0, 0);
     }

@@ -1,6 +1,6 @@
 package io.kadmos.dht.record;
 
-/** A mutant: a clock adopts whatever reading it hears of. */
+/** Mutant: the hybrid clock adopts every timestamp that it receives, however far ahead. */
 final class AnyReadingAdoptedMutant {
 
     private AnyReadingAdoptedMutant() {}

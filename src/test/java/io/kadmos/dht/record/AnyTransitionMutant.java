@@ -1,6 +1,6 @@
 package io.kadmos.dht.record;
 
-/** A mutant: a node takes any succession that it is told, an older one as well. */
+/** Mutant: a node adopts every configuration transition that it receives, even an older one. */
 final class AnyTransitionMutant {
 
     private AnyTransitionMutant() {}

@@ -1,6 +1,6 @@
 package io.kadmos.dht.record;
 
-/** A mutant: what a node promised before its start counts in the first epoch only. */
+/** Mutant: the promise ceiling from before a restart applies only in the first epoch. */
 final class CeilingOfOneEpochMutant {
 
     private CeilingOfOneEpochMutant() {}

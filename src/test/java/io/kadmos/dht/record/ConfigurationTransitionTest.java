@@ -12,7 +12,7 @@ import io.kadmos.dht.id.Id;
 
 class ConfigurationTransitionTest {
 
-    /** The last column of each row is the later epoch: 2³¹ is negative as an int of Java's. */
+    /** The last column of each row is the later epoch. As a Java {@code int}, 2³¹ is negative. */
     @ParameterizedTest
     @CsvSource({"1, 2", "2147483647, -2147483648", "1, -1"})
     void epochsAreUnsigned(int earlier, int later) {

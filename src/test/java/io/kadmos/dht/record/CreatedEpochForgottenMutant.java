@@ -1,6 +1,6 @@
 package io.kadmos.dht.record;
 
-/** A mutant: a record does not tell in which epoch its chain of writes began. */
+/** Mutant: a record does not report the epoch in which its chain began. */
 final class CreatedEpochForgottenMutant {
 
     private CreatedEpochForgottenMutant() {}

@@ -1,6 +1,6 @@
 package io.kadmos.dht.record;
 
-/** A mutant: changes that were made together count as one write. */
+/** Mutant: batched updates count as one write. */
 final class JointCountsOnceMutant {
 
     private JointCountsOnceMutant() {}

@@ -20,7 +20,7 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 
-/** Whoever makes a record, a reader of messages included, gets none that is out of bounds. */
+/** Tests that no caller, including the message decoder, can construct a record that violates its limits. */
 class RecordBoundsTest {
 
     private static final Ballot BALLOT = new Ballot(1, 2, 3);
@@ -95,7 +95,7 @@ class RecordBoundsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> new Body("\u0080", Bytes.EMPTY));
     }
 
-    /** The first point behind such a prefix would lie before it. */
+    /** The computed first position after such a prefix would sort before the prefix. */
     @Test
     void noRangeHasAPrefixOrADelimiterThatNoKeyCanHave() {
         Bytes never = Bytes.wrap(new byte[]{'k', (byte) 0xff});

@@ -36,14 +36,14 @@ class RecordCodecTest {
         assertThatThrownBy(() -> new Body("a/b\u001fbr", Bytes.EMPTY)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Directories and nodes of the release before have these bytes. */
+    /** Data directories and nodes of older versions use these bytes. */
     @Test
     void writesABodyWithoutAContentEncodingAsTheReleaseBefore() {
         assertThat(HexFormat.of().formatHex(written(new Body("a/b", Bytes.wrap(new byte[]{1, 2})))))
                 .isEqualTo("03612f62" + "00000002" + "0102");
     }
 
-    /** The release before reads n ≤ 127 characters of US-ASCII and keeps them, whatever they are. */
+    /** Older versions read n ≤ 127 US-ASCII characters and preserve them without interpreting them. */
     @Test
     void letsTheReleaseBeforeKeepAContentEncoding() {
         byte[] written = written(new Body("a/b", "gzip", Bytes.wrap(new byte[]{1, 2})));
@@ -89,7 +89,7 @@ class RecordCodecTest {
         }
     }
 
-    /** A later release may mean something by it that this one must not lose. */
+    /** A later release may give the flag a meaning that this version must not silently drop. */
     @Test
     void refusesARecordWithAFlagThatItDoesNotKnow() {
         ByteBuffer written = written(new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE), Body.NONE));

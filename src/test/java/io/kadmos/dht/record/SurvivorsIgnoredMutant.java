@@ -1,6 +1,6 @@
 package io.kadmos.dht.record;
 
-/** A mutant: after a recovery a member takes over from as few survivors as after any other change. */
+/** Mutant: a state transfer after a recovery reads from as few sources as after an ordinary reconfiguration. */
 final class SurvivorsIgnoredMutant {
 
     private SurvivorsIgnoredMutant() {}

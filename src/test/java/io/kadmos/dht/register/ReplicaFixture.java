@@ -48,13 +48,13 @@ import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
-/** A member of a {@link ThreeReplicaFixture}: its disk, its rows and the servers that answer for them. */
+/** A member of a {@link ThreeReplicaFixture}: its disk, its rows and the request handlers that serve them. */
 public final class ReplicaFixture implements HandlerRegistry {
 
     public final ManualDisk disk = new ManualDisk();
-    /** All requests that have reached it. */
+    /** All requests that this member has received. */
     public final List<Request> asked = new ArrayList<>();
-    /** The kinds of requests that it is too busy for. */
+    /** The request types that this member rejects as busy. */
     public final Set<Class<? extends Request>> refused = new HashSet<>();
     public final List<NodeEvent> events = new ArrayList<>();
     public final Member member;
@@ -94,12 +94,12 @@ public final class ReplicaFixture implements HandlerRegistry {
                 () -> TrustedTime.of(trio.wallTime(), trio.uptime()));
     }
 
-    /** Returns the answers to a request. No time passes; later answers join the list. */
+    /** Returns the responses to a request without advancing the time. Later responses are appended to the list. */
     public List<Response> ask(Request request) {
         return ask(request, 0);
     }
 
-    /** The same, for one of several gateways. */
+    /** Like {@link #ask(Request)}, but sends the request from one of several gateways. */
     public List<Response> ask(Request request, int gateway) {
         List<Response> answers = new ArrayList<>();
         handle(request, new Contact(new Id(0, gateway, 0), LoneReplica.OTHER_CONTACT.endpoint()), answers::add);
@@ -111,13 +111,13 @@ public final class ReplicaFixture implements HandlerRegistry {
         store(replica.rows(), key, record);
     }
 
-    /** Its first row is damaged on the disk and not in memory. */
+    /** Stores this member's first row so that it is corrupt on disk and not cached in memory. */
     public void holdDamaged(Key key, StoredRecord record) {
         store(new Rows(disk, replica.ceiling(), 1 << 20, _ -> {}), key, record);
         disk.damage('r');
     }
 
-    /** The record of a key. Fails if the row is damaged. */
+    /** The record of a key. Fails if the row is corrupt. */
     public Optional<StoredRecord> held(Key key) {
         List<Row> loaded = new ArrayList<>();
         replica.rows().load(context.table().slotOf(key), key, loaded::add);

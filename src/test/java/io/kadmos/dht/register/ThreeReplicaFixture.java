@@ -33,8 +33,8 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
 /**
- * The three members of all slots, in this order, on one loop in virtual time. They answer like nodes, and do nothing
- * of their own accord. What a task writes is durable at its end.
+ * Three replicas that are the members of all slots, in this order, on one event loop in virtual time. They respond like
+ * real nodes, but initiate nothing. A task's writes are durable when the task ends.
  */
 public final class ThreeReplicaFixture extends FakeLoop {
 
@@ -67,13 +67,13 @@ public final class ThreeReplicaFixture extends FakeLoop {
         members.forEach(each -> each.adopt(formation));
     }
 
-    /** Keys of the lower half of all slots, in the order of rows. */
+    /** Keys in the lower half of the slots, in row order. */
     public static List<Key> keys(int count) {
         return Stream.iterate(0, i -> i + 1).map(i -> Key.of("key-" + i)).filter(key -> key.id().high() >= 0)
                 .limit(count).sorted(Key.BY_ID).toList();
     }
 
-    /** A value that is newer than all before. */
+    /** A value that is newer than all previous ones. */
     public StoredRecord value(int epoch) {
         return record(epoch, false, RecordHeader.NEVER);
     }
@@ -86,7 +86,7 @@ public final class ThreeReplicaFixture extends FakeLoop {
         return record(1, false, wallTime().plus(time).toEpochMilli());
     }
 
-    /** Each is that of another gateway. */
+    /** Each record comes from a different gateway. */
     private StoredRecord record(int epoch, boolean isTombstone, long expiresAtMillis) {
         long now = third.context.clock().tick(wallTime());
         long gateway = random.nextLong();
@@ -100,7 +100,7 @@ public final class ThreeReplicaFixture extends FakeLoop {
         members.forEach(each -> each.hold(key, record));
     }
 
-    /** The same members serve {@link #SLOT} in the next epoch, each with the rows that it has. */
+    /** Moves {@link #SLOT} to the next epoch with the same members, each of which keeps its rows. */
     public void beginSecondEpoch() {
         Configuration before = first.context.table().configuration(SLOT).orElseThrow();
         ConfigurationTransition next = new ConfigurationTransition(before, new Configuration(2, before.members()));

@@ -18,7 +18,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotLocator;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
-/** For tests that carry the calls of a gateway themselves. */
+/** Creates gateways for tests that deliver the gateway's RPCs themselves. */
 public final class WiredGateway {
 
     private WiredGateway() {}

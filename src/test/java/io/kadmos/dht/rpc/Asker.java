@@ -17,7 +17,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.record.HybridClock;
 
-/** A node that consists of a channel, a client and a server, on a stage. */
+/** A node that consists of a channel, an RPC client and an RPC server, on a fake network. */
 final class Asker {
 
     static final String CLUSTER = "test";
@@ -65,7 +65,7 @@ final class Asker {
         return events.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** Asks, and returns the list to which the result is added when the call ends. */
+    /** Sends a request, and returns a list to which the result is added when the call completes. */
     List<CallResult> ask(Asker whom, Request request, Duration timeout) {
         return ask(whom.contact(), request, timeout);
     }

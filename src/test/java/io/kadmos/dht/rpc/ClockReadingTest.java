@@ -17,7 +17,7 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 
-/** What becomes of a message whose clock reading is too far ahead (protocol.md W14). */
+/** Tests the handling of a message whose HLC timestamp is too far ahead (protocol.md W14). */
 class ClockReadingTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -8,7 +8,7 @@ import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.record.TraceContext;
 
-/** The trace of a client's request that numbers its questions and keeps what it is told about them. */
+/** A trace of a client request that numbers its RPCs and records what is reported about them. */
 final class FollowedRequest implements RequestTrace {
 
     private final List<String> told = new ArrayList<>();
@@ -18,7 +18,7 @@ final class FollowedRequest implements RequestTrace {
         return told;
     }
 
-    /** The trace context of the n-th question. */
+    /** The trace context of the n-th RPC. */
     static TraceContext contextOf(int number) {
         return new TraceContext(1, 2, number, (byte) 1);
     }

@@ -23,7 +23,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 
-/** Calls whose request or answer takes more than one datagram. */
+/** Tests calls whose request or response needs more than one datagram. */
 class LargeCallTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -82,7 +82,7 @@ class LargeCallTest {
         bob.rpc().on(Request.Accept.class, (_, _, reply) -> reply.accept(new Response.Accepted()));
         List<CallResult> results = alice.ask(bob, new Request.Accept(WHERE, KEY, record(500_000)),
                 Duration.ofSeconds(20));
-        // Moving it takes many times longer than the timeout for an answer.
+        // The transfer takes many times longer than the response timeout.
         stage.run(Duration.ofSeconds(20));
         assertThat(results).singleElement().isInstanceOf(CallResult.Answered.class);
         assertThat(stage.sent()).hasSizeLessThan(2 * 500_000 / 1_100);

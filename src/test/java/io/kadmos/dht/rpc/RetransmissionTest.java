@@ -12,7 +12,7 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 
-/** What a node does, and learns, while it waits for an answer (protocol.md W9). */
+/** Tests retransmission and round-trip measurement while a node waits for a response (protocol.md W9). */
 class RetransmissionTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ class RetransmissionTest {
         assertThat(results).hasSize(1);
         assertThat(stage.sent()).hasSizeGreaterThan(2);
         assertThat(alice.rpc().expectedRoundTrip(bob.contact().id())).isEqualTo(Duration.ofMillis(250));
-        // The timeout stays doubled, so the next call is sent once, and its round trip counts.
+        // The timeout stays doubled, so the next request is sent only once and its round trip is measured.
         alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
         assertThat(alice.rpc().expectedRoundTrip(bob.contact().id())).isEqualTo(Duration.ofMillis(400));

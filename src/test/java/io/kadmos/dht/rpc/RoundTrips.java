@@ -3,22 +3,22 @@ package io.kadmos.dht.rpc;
 import io.kadmos.dht.channel.RoundTripEstimator;
 import io.kadmos.dht.id.Id;
 
-/** What a client knows of the round trips to its peers, for a simulated network that carries no datagrams. */
+/** A client's round-trip estimates for its peers, for a simulated network that carries no datagrams. */
 public final class RoundTrips {
 
     private final PeerTimings peers = new PeerTimings();
 
-    /** The estimator of a peer that is about to be asked. */
+    /** The estimator of a peer to which a request is about to be sent. */
     public RoundTripEstimator of(Id peer) {
         return peers.of(peer).roundTrip();
     }
 
-    /** Notes that a peer answered a request that was sent once. */
+    /** Records that a peer responded to a request that was not retransmitted. */
     public void responded(Id peer, long roundTripNanos) {
         peers.responded(peers.of(peer), roundTripNanos);
     }
 
-    /** How long a caller waits for an answer of a peer. */
+    /** How long a caller waits for a response from a peer. */
     public Patience waitLimit(Id peer) {
         return peers.waitLimit(peer);
     }

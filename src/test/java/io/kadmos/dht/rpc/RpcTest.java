@@ -225,7 +225,7 @@ class RpcTest {
         stage.run(SECOND);
         assertThat(answers).hasSize(RpcServer.MAX_WORKING);
         assertThat(refused).containsExactly(new CallResult.Refused("busy"));
-        // A request whose handler never answers does not count as worked on for ever.
+        // A request whose handler never responds does not count as in progress forever.
         stage.run(RpcServer.ABANDONED_AFTER);
         List<CallResult> worked = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);

@@ -2,7 +2,7 @@ package io.kadmos.dht.slot;
 
 import io.kadmos.dht.record.Configuration;
 
-/** A mutant: a node whose disk says that it is the only member of a slot believes this at once. */
+/** Mutant: a node whose disk lists it as the only member of a slot trusts this without checking. */
 final class AloneBelievedMutant {
 
     private AloneBelievedMutant() {}

@@ -87,7 +87,7 @@ class ConfigurationGossipTest {
         assertThat(compared).hasValue(1);
     }
 
-    /** Nodes of different releases compare digests. */
+    /** Nodes of different releases compare these digests. */
     @Test
     void theDigestOfAGroupOfOneSlotIsItsEpoch() {
         form(new SlotSpace(1));

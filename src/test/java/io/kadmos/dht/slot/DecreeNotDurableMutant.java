@@ -5,7 +5,7 @@ import java.util.Map;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 
-/** A mutant: a replica answers for what it promised, accepted or learned before that is durable. */
+/** Mutant: a replica responds before the decree that it promised, accepted or learned is durable. */
 final class DecreeNotDurableMutant {
 
     private DecreeNotDurableMutant() {}

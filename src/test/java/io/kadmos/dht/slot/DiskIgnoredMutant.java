@@ -4,7 +4,7 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotState;
 
-/** A mutant: a node with a new disk answers for the slots of its old disk, and asks no witness whether it may. */
+/** Mutant: a node with a new disk serves the slots of its old disk, without consulting any verifier. */
 public final class DiskIgnoredMutant {
 
     private DiskIgnoredMutant() {}
@@ -16,7 +16,7 @@ public final class DiskIgnoredMutant {
         return SlotState.first(configuration, old);
     }
 
-    /** Believes the disk without the confirmation of any witness. */
+    /** Trusts the disk without confirmation from any verifier. */
     public static boolean covers(DiskTrust trust, Configuration configuration) {
         return !trust.isRolledBack();
     }

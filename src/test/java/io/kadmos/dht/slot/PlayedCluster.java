@@ -54,8 +54,9 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 /**
- * The slots and rows of one node of a {@link FormedClusterFixture}, in virtual time. All answers about slots are
- * played, its own too: unless a test says otherwise, every node is warm, grants everything, is active and has no rows.
+ * The slots and rows of one node of a {@link FormedClusterFixture}, in virtual time. All responses about slots are
+ * faked, including the node's own. By default, every node has finished its pre-copy, grants every request, is active
+ * and has no rows.
  */
 public final class PlayedCluster {
 
@@ -64,7 +65,7 @@ public final class PlayedCluster {
     public static final Duration RETIRE_AFTER = ofSeconds(10);
     /** Long enough for a few calls, and shorter than every pause and timeout. */
     public static final Duration MOMENT = ofMillis(30);
-    /** A member that no node has ever met. */
+    /** A member that is unknown to all nodes. */
     public static final Member STRANGER = LoneReplica.OTHER;
     public static final Slot SLOT = new Slot(0);
     private static final Duration SYNC = ofMillis(5);
@@ -89,7 +90,7 @@ public final class PlayedCluster {
 
     private record Asked(Id node, Request request) {}
 
-    /** A node that is a member of none of the 256 slots. */
+    /** Creates a node that is not a member of any of the 256 slots. */
     public PlayedCluster() {
         EventLoop loop = village.loop();
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
@@ -105,7 +106,7 @@ public final class PlayedCluster {
         present.forEach(member -> village.enter(member, NodeState.ACTIVE));
     }
 
-    /** The first slots have these members in the first epoch. */
+    /** Assigns these members to the first {@code count} slots in the first epoch. */
     public List<Slot> place(int count, List<Member> members) {
         List<Slot> slots = IntStream.range(0, count).mapToObj(Slot::new).toList();
         slots.forEach(slot -> change(slot, _ -> SlotState.first(new Configuration(1, members), self)));
@@ -135,7 +136,7 @@ public final class PlayedCluster {
         answers.put(kind, _ -> new Response.NotActive());
     }
 
-    /** Questions about slots to this member time out. */
+    /** Makes slot requests to this member time out. */
     public void silence(Member member) {
         silent.add(member.node());
     }
@@ -144,18 +145,18 @@ public final class PlayedCluster {
         roundTrip = time;
     }
 
-    /** All such requests to a member so far. */
+    /** All requests of this type sent to a member so far. */
     public <R extends Request> List<R> asked(Member member, Class<R> kind) {
         return asked.stream().filter(each -> each.node().equals(member.node())).map(Asked::request)
                 .filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** The node whose answer is being played. */
+    /** The node whose response is being faked. */
     public Id askedLast() {
         return asked.getLast().node();
     }
 
-    /** Time passes until a member has been asked such a thing; returns how much. */
+    /** Advances the time until a member has received a request of this type, and returns the elapsed time. */
     public Duration untilAsked(Member member, Class<? extends Request> kind) {
         Duration waited = Duration.ZERO;
         while (asked(member, kind).isEmpty()) {

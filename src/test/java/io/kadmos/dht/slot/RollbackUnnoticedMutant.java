@@ -2,7 +2,7 @@ package io.kadmos.dht.slot;
 
 import io.kadmos.dht.record.Member;
 
-/** A mutant: a node believes its disk although a witness saw that disk with more edits. */
+/** Mutant: a node trusts its disk although a verifier has seen a higher write sequence number from that disk. */
 final class RollbackUnnoticedMutant {
 
     private RollbackUnnoticedMutant() {}

@@ -175,7 +175,7 @@ class SlotTableTest {
         assertThat(table.isActivating(SLOT)).isFalse();
     }
 
-    /** A recovery asks every node, so it can change the state of a replica within one epoch. */
+    /** A recovery contacts every node, so it can change the state of a replica within one epoch. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anActivationDoesNotOverwriteAConcurrentRecoveryDecree(boolean whileRowsAreLoading) {

@@ -2,7 +2,7 @@ package io.kadmos.dht.storage;
 
 import io.kadmos.dht.record.StoredRecord;
 
-/** A mutant: a replica that confirms an accepted record before it is durable. */
+/** Mutant: a replica acknowledges an accepted record before the record is durable. */
 final class AnswerBeforeDurableMutant {
 
     private AnswerBeforeDurableMutant() {}

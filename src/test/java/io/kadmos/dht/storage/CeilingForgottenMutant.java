@@ -1,6 +1,6 @@
 package io.kadmos.dht.storage;
 
-/** A mutant: a node that does not remember how far it promised before its start. */
+/** Mutant: a node loses its promise ceiling when it restarts. */
 final class CeilingForgottenMutant {
 
     private CeilingForgottenMutant() {}

@@ -84,7 +84,9 @@ class ClosedTimestampsTest {
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
     }
 
-    /** Readings that are ahead of all clocks nearly stand still, so such a position may look young for years. */
+    /**
+     * HLC timestamps that are ahead of all wall clocks barely advance, so such a position may look recent for years.
+     */
     @Test
     void inTheLongRunOnlyPositionsNearABrokenCutoffCountAsBroken() {
         closedTimestamps.takeOver(new Cutoff(FAR_AHEAD, 0), () -> {});

@@ -4,7 +4,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Slot;
 
-/** A mutant: a row that cannot be read counts as one that never was. */
+/** Mutant: an unreadable row is treated as if it never existed. */
 final class DamageReadAsAbsentMutant {
 
     private DamageReadAsAbsentMutant() {}

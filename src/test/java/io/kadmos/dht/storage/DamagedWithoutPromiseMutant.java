@@ -3,7 +3,7 @@ package io.kadmos.dht.storage;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Slot;
 
-/** A mutant: a row that cannot be read has forgotten what it promised. */
+/** Mutant: an unreadable row loses its promise. */
 final class DamagedWithoutPromiseMutant {
 
     private DamagedWithoutPromiseMutant() {}

@@ -3,7 +3,7 @@ package io.kadmos.dht.storage;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.storage.DepartedRows.Departed;
 
-/** A mutant: a replica forgets what a row has promised when the row leaves the memory. */
+/** Mutant: a replica loses a row's promise when the row is evicted from memory. */
 final class DepartedForgottenMutant {
 
     private DepartedForgottenMutant() {}

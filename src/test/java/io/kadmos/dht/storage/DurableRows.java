@@ -9,67 +9,67 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
 
-/** Reads what is durable on the disk of a node, for tests that watch disks from outside. */
+/** Decodes the durable contents of a node's disk, for tests that inspect disks from outside the node. */
 public final class DurableRows {
 
     private DurableRows() {}
 
-    /** The disk key of the row of a key. */
+    /** The disk key of a key's row. */
     public static byte[] nameOf(Slot slot, Key key) {
         return Layout.row(slot, key);
     }
 
-    /** The key within the disk key of a row. */
+    /** Extracts the key from the disk key of a row. */
     public static Key keyOf(byte[] name) {
         return Layout.keyOfRow(name);
     }
 
-    /** The disk key of the formation. */
+    /** The disk key of the bootstrap record. */
     public static byte[] nameOfFormation() {
         return Layout.fact("formation");
     }
 
-    /** The disk key of the initiator's disk that a member follows. */
+    /** The disk key under which a member stores the disk ID of the bootstrap coordinator that it follows. */
     public static byte[] nameOfInitiator() {
         return Layout.fact("former");
     }
 
-    /** The disk key of the state of a slot. */
+    /** The disk key of a slot's state. */
     public static byte[] nameOf(Slot slot) {
         return Layout.slotState(slot);
     }
 
-    /** The slot within the disk key of a state. */
+    /** Extracts the slot from the disk key of a slot state. */
     public static Slot slotOfState(byte[] name) {
         return Layout.slotOf(name);
     }
 
-    /** The disk key of the mark of another disk. */
+    /** The disk key of another disk's write watermark. */
     public static byte[] nameOfMark(Member member) {
         return Layout.mark(member);
     }
 
-    /** The number in a mark or a fact. */
+    /** Decodes the number in a write watermark or node metadata entry. */
     public static long readNumber(byte[] value) {
         return Checksum.verify(value).orElseThrow().getLong();
     }
 
-    /** A mark or a fact with this number. */
+    /** Encodes a number as a write watermark or node metadata entry. */
     public static byte[] writeNumber(long number) {
         return Checksum.append(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
-    /** The disk key of the promise ceiling, a number. */
+    /** The disk key of the promise ceiling, which is stored as a number. */
     public static byte[] nameOfPromiseCeiling() {
         return Layout.fact("promise-ceiling");
     }
 
-    /** The state of a slot. */
+    /** Decodes a slot state. */
     public static SlotState readState(byte[] value) {
         return SlotStateFormat.read(value).orElseThrow();
     }
 
-    /** The record of a row, unless it is damaged. */
+    /** Decodes the record of a row; empty if the row is corrupt. */
     public static Optional<StoredRecord> read(byte[] value) {
         return RowFormat.read(value);
     }

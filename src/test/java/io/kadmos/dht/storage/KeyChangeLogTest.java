@@ -144,7 +144,7 @@ class KeyChangeLogTest {
         assertThat(log.isYoung(record(before(KeyChangeLog.YOUNG) - 1))).isFalse();
     }
 
-    /** The clock of a node may have followed another one far ahead since the round began. */
+    /** Since the round began, the node's clock may have adopted a timestamp far ahead from another node. */
     @Test
     void isToldOfAllThatIsAcceptedHoweverOldItsBallotIs() {
         ManualDisk disk = new ManualDisk();

@@ -36,7 +36,7 @@ import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.runtime.FakeLoop;
 
-/** Whatever happens to rows, the index has an entry for each of them but receipts, and no other entry. */
+/** Tests that the index always has exactly one entry for each row, except for idempotency records, which have none. */
 class KeyIndexTest {
 
     private static final long CLOCK = HybridClock.at(FakeLoop.NOW);
@@ -79,7 +79,7 @@ class KeyIndexTest {
         assertThat(indexed()).isEqualTo(expected());
     }
 
-    /** What every key has in the index, and what it must have: its summary, or a word that the row has to tell. */
+    /** Erases a row together with a change of the slot state, as the activation of a replica does. */
     private static void eraseByActivation(Rows rows, Key key) {
         rows.loadAll(slot(key), Set.of(key), loaded -> rows.replaceState(slot(key), state(), loaded, () -> {}));
     }
@@ -110,7 +110,7 @@ class KeyIndexTest {
         return entries;
     }
 
-    /** A release that knows no index starts, and removes or writes a row. */
+    /** Simulates a release without the index that starts, and then removes or writes a row. */
     private void changeWithoutIndex(Key key) {
         new NodeMetadata(disk).load(problem -> assertThat(problem).isEmpty());
         byte[] row = counter % 2 == 0 ? null : RowFormat.write(record(1, false));

@@ -126,7 +126,7 @@ class KeyOrderTest {
         assertThat(bytes).isBetween(RangeScan.MAX_BYTES, RangeScan.MAX_BYTES + 100);
     }
 
-    /** The node has other things to do. */
+    /** A long scan must not keep the node from doing other work. */
     @Test
     void aSearchAmongKeysThatAreNotWantedEndsAfterAWhileAndCanGoOn() {
         List<Edit> index = IntStream.range(0, 10_000)
@@ -141,7 +141,7 @@ class KeyOrderTest {
         assertThat(second.until()).isNull();
     }
 
-    /** The listing has left out the rest of the folder for a value that is gone when it looks. */
+    /** The listing skipped the rest of the folder because of a value that no longer exists when its row is read. */
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "1048576, false", "1048576, true"})
     void aFolderWhoseFirstValueGoesMeanwhileIsNotLost(int cacheBytes, boolean isErased) {
@@ -249,7 +249,7 @@ class KeyOrderTest {
         assertThat(listed).containsExactly(Optional.empty());
     }
 
-    /** As a release does that knows no index: only the number of starts rises. */
+    /** Simulates a restart of a release without the index: only the start count increases. */
     private void restartWithoutIndex() {
         new NodeMetadata(disk).load(problem -> assertThat(problem).isEmpty());
         disk.sync();

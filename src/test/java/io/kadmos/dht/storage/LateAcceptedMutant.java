@@ -2,7 +2,7 @@ package io.kadmos.dht.storage;
 
 import io.kadmos.dht.record.StoredRecord;
 
-/** A mutant: a replica accepts what lies long before the point up to which its node has told all. */
+/** Mutant: a replica accepts a record whose ballot is far older than its node's closed timestamp. */
 final class LateAcceptedMutant {
 
     private LateAcceptedMutant() {}

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 import io.kadmos.dht.runtime.Disk;
 
-/** A disk in memory whose writes become durable when the test says so; reads see every write at once. */
+/** An in-memory disk whose writes become durable when the test syncs it. Reads see every write immediately. */
 public final class ManualDisk implements Disk {
 
     private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
@@ -72,7 +72,7 @@ public final class ManualDisk implements Disk {
         return isFull;
     }
 
-    /** Says from now on that it is full. */
+    /** Makes the disk report that it is full. */
     void fillUp() {
         isFull = true;
     }
@@ -82,12 +82,12 @@ public final class ManualDisk implements Disk {
         return isBehind;
     }
 
-    /** Says from now on that it is behind. */
+    /** Makes the disk report that it is lagging. */
     public void fallBehind() {
         isBehind = true;
     }
 
-    /** Is behind no longer. */
+    /** Makes the disk stop reporting that it is lagging. */
     public void catchUp() {
         isBehind = false;
     }
@@ -97,34 +97,34 @@ public final class ManualDisk implements Disk {
         return durableEdits;
     }
 
-    /** Makes all batches durable that were written so far, and those that are written in consequence. */
+    /** Makes all batches written so far durable, including any batches that are written as a result. */
     public void sync() {
         for (Runnable next = syncing.poll(); next != null; next = syncing.poll()) {
             next.run();
         }
     }
 
-    /** Fails every read from now on, or does not any more. */
+    /** Starts or stops failing every read. */
     public void unreadable(boolean now) {
         unreadable = now;
     }
 
-    /** Fails from now on every scan of the keys that begin with a byte. */
+    /** Makes every later scan of the keys with the given first byte fail. */
     void wearOut(char table) {
         wornTable = table;
     }
 
-    /** Keeps the answer to the next read until {@link #reply()}. */
+    /** Delays the result of the next read until {@link #reply()}. */
     public void keepNextAnswer() {
         keepsNextAnswer = true;
     }
 
-    /** Gives the oldest answer that it kept. */
+    /** Delivers the oldest delayed result. */
     public void reply() {
         keptAnswers.remove().run();
     }
 
-    /** Flips one bit in every value whose key begins with a byte. */
+    /** Flips one bit in every value whose key has the given first byte. */
     public void damage(char table) {
         for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
             if (entry.getKey()[0] == table) {
@@ -133,7 +133,7 @@ public final class ManualDisk implements Disk {
         }
     }
 
-    /** The number of keys that begin with a byte. */
+    /** The number of keys with the given first byte. */
     long count(char table) {
         return entries.keySet().stream().filter(key -> key[0] == table).count();
     }

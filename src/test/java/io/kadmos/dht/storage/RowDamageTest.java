@@ -22,7 +22,7 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk;
 
-/** Rows that the disk has spoilt or cannot read (protocol.md R14). */
+/** Tests rows that are corrupt or unreadable on disk (protocol.md R14). */
 class RowDamageTest extends RowsFixture {
 
     @Test
@@ -244,7 +244,7 @@ class RowDamageTest extends RowsFixture {
         assertThat(row().promised(1)).isGreaterThanOrEqualTo(rival);
     }
 
-    /** Each report begins a repair, whose own read would fail, too. */
+    /** Each report starts a repair, whose own read would also fail. */
     @Test
     void readsThatKeepFailingAreReportedOnce() {
         List<Key> reported = new ArrayList<>();

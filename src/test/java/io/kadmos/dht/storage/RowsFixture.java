@@ -18,7 +18,7 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.FakeLoop;
 
-/** Rows on a disk that outlives them. */
+/** Provides a row store on a disk that survives restarts. */
 abstract class RowsFixture {
 
     static final Key KEY = Key.of("a key");

@@ -247,7 +247,7 @@ class RowsTest extends RowsFixture {
         rows = restart(1);
         Key other = Key.of("other");
         Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
-        rows.load(SLOT, other, rows::erase); // in memory until it is durable
+        rows.load(SLOT, other, rows::erase); // stays in memory until the erasure is durable
         disk.keepNextAnswer();
         rows.load(SLOT, KEY, _ -> rows.load(SLOT, other, rows::erase));
         rows.load(SLOT, KEY, row -> row.promise(above));

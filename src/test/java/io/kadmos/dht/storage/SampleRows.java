@@ -14,14 +14,14 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.FakeLoop;
 
-/** Rows as they come from a disk, for tests of the classes that decide on them. */
+/** Sample rows as loaded from disk, for testing the classes that make decisions about rows. */
 public final class SampleRows {
 
     private static final long CLOCK = HybridClock.at(FakeLoop.NOW);
 
     private SampleRows() {}
 
-    /** Ballots in the order of a counter, from the time of {@link FakeLoop} on. */
+    /** Ballots ordered by a counter, starting at the time of {@link FakeLoop}. */
     static Ballot ballot(int counter) {
         return new Ballot(1, CLOCK + counter, 42);
     }
@@ -37,7 +37,7 @@ public final class SampleRows {
                 new Body("text/plain", Bytes.wrap(value.getBytes(UTF_8))));
     }
 
-    /** A deletion that was accepted at a ballot. */
+    /** A tombstone that was accepted at a ballot. */
     static StoredRecord tombstone(int counter) {
         return new StoredRecord(header(counter, true, RecordHeader.NEVER), Body.NONE);
     }
@@ -57,12 +57,12 @@ public final class SampleRows {
         return new Row(slot, key, record, record.accepted(), 0);
     }
 
-    /** A damaged row of a node whose promises reach up to a clock reading. */
+    /** A corrupt row on a node with the given promise ceiling. */
     public static Row damaged(Slot slot, Key key, long ceiling) {
         return Row.damaged(slot, key, ceiling);
     }
 
-    /** Stores a record durably at once. */
+    /** Stores a record, which is durable immediately. */
     public static void replace(Row row, StoredRecord record) {
         row.replace(record).durable();
     }

@@ -23,14 +23,14 @@ class SlotDigestsTest {
 
     private final SlotDigests digests = new SlotDigests();
 
-    /** Disks have such sums, and nodes of two releases compare them: with another number they would never agree. */
+    /** These sums are stored on disk and compared between releases. With a different hash, they would never match. */
     @Test
     void aRowCountsInADigestAsInTheReleaseBefore() {
         assertThat(SlotDigests.hash(Key.of("a key"), tombstone(1).at(new Ballot(3, 5, 7))))
                 .isEqualTo(0x0e3b19cdc0ea51c3L);
     }
 
-    /** Most clusters have 4 096 slots. */
+    /** Most clusters have 4,096 slots. */
     @ParameterizedTest
     @ValueSource(ints = {0, 4_095, 4_096, 65_535})
     void theRowsAndTombstonesOfEverySlotAreCounted(int index) {

@@ -46,7 +46,7 @@ class SlotStatesTest {
         assertThat(load()).isInstanceOf(Loaded.Damaged.class);
     }
 
-    /** A directory that is put back to an earlier state is no way out: other nodes have seen a later one. */
+    /** Restoring an earlier copy of the directory does not help, because other nodes have seen a later state. */
     @Test
     void aDamagedStateStopsTheStartAndSaysWhatToDo() {
         states.save(Map.of(SLOT, STATE), () -> {});

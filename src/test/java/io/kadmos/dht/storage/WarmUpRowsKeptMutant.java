@@ -5,7 +5,7 @@ import java.util.List;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 
-/** A mutant: rows of a cache that a transfer did not confirm stay when the replica becomes active. */
+/** Mutant: pre-copied rows that the state transfer did not confirm are kept when the replica becomes active. */
 final class WarmUpRowsKeptMutant {
 
     private WarmUpRowsKeptMutant() {}

@@ -2,7 +2,7 @@ package io.kadmos.dht.membership.bootstrap;
 
 import io.kadmos.dht.record.DiskId;
 
-/** A mutant: an initial member takes an offer of any disk of the initiator, also of one that a later disk replaced. */
+/** Mutant: an initial member accepts an offer from any disk of the bootstrap coordinator, even a superseded one. */
 final class InitiatorForgottenMutant {
 
     private InitiatorForgottenMutant() {}

@@ -16,7 +16,7 @@ class AgreedTimeTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private Duration uptime = Duration.ZERO;
-    /** How far the time of day of this node is ahead of the uptime, counted from the start. */
+    /** How far this node's wall clock is ahead of its start time plus its uptime. */
     private Duration ahead = Duration.ZERO;
     private final AgreedTime time = new AgreedTime(now());
 
@@ -55,7 +55,7 @@ class AgreedTimeTest {
         assertThat(time.at(now())).isEqualTo(START.plus(uptime));
     }
 
-    /** While a machine sleeps its uptime stands still. */
+    /** The uptime does not advance while a machine is suspended. */
     @Test
     void aMachineThatSleptTakesTheTimeOfTheOthers() {
         look(false);
@@ -128,7 +128,7 @@ class AgreedTimeTest {
         assertThat(time.isConfirmed()).isTrue();
     }
 
-    /** Two nodes that were both right before: one starts again with another clock. */
+    /** Both nodes had the correct time; then one restarts with a different clock. */
     @Test
     void whatWasAgreedOnStaysWhenAnotherNodeComesWithAnotherTime() {
         look(false);
@@ -149,7 +149,10 @@ class AgreedTimeTest {
         assertThat(started.own(now()).wall()).isEqualTo(START);
     }
 
-    /** All clocks were set by three hours and none is set back: after an hour each node says so, and all follow. */
+    /**
+     * The clocks step by three hours and none is set back. After an hour, each node reports the new time, and all nodes
+     * adopt it.
+     */
     @Test
     void aStepOfMostClocksCountsAfterAnHour() {
         look(false);
@@ -175,7 +178,7 @@ class AgreedTimeTest {
         var _ = time.look(now(), isAlone);
     }
 
-    /** Another node tells a time that is so far ahead of the uptime. */
+    /** Another node reports a time that is the given duration ahead of the start time plus the uptime. */
     private void tell(int node, Duration itsAhead, int otherNodes) {
         uptime = uptime.plusSeconds(1);
         look(false);

@@ -42,7 +42,9 @@ class ClusterTimeTest {
                 () -> time.refused(peer.id(), HybridClock.at(NOW.plus(ahead))))).hasSize(warnings);
     }
 
-    /** The others may be set right a moment later, and what this node promises by their time binds it. */
+    /**
+     * The other clocks may be corrected a moment later, and promises that this node makes by their time are binding.
+     */
     @Test
     void aNodeKeepsAskingWhileItCountsOnAnotherTimeThanItsOwn() {
         time.among(() -> OptionalInt.of(2));
@@ -66,7 +68,7 @@ class ClusterTimeTest {
         assertThat(time.time().isPresent()).isEqualTo(areMost);
     }
 
-    /** The machine has slept for an hour, while the answer was waiting in its socket. */
+    /** The machine was suspended for an hour while the response waited in its socket buffer. */
     @Test
     void anAnswerToAQuestionOfBeforeAStepConfirmsNothing() {
         time.among(() -> OptionalInt.of(1));

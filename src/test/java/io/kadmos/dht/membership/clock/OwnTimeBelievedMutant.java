@@ -3,7 +3,7 @@ package io.kadmos.dht.membership.clock;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A mutant: a node believes its own time of day, whatever the others say. */
+/** Mutant: a node trusts its own wall clock, regardless of what other nodes report. */
 final class OwnTimeBelievedMutant {
 
     private OwnTimeBelievedMutant() {}

@@ -1,6 +1,6 @@
 package io.kadmos.dht.membership.clock;
 
-/** A mutant: what most other nodes show of the cluster's readings counts for nothing. */
+/** Mutant: a node ignores the HLC timestamp that most other nodes have reached. */
 final class ShownIgnoredMutant {
 
     private ShownIgnoredMutant() {}

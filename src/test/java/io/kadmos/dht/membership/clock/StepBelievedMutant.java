@@ -4,7 +4,7 @@ import java.time.Instant;
 
 import io.kadmos.dht.membership.peer.Moment;
 
-/** A mutant: once a time was agreed on, a node follows its own time of day wherever that steps. */
+/** Mutant: once a time has been agreed, a node follows every step of its own wall clock. */
 final class StepBelievedMutant {
 
     private StepBelievedMutant() {}

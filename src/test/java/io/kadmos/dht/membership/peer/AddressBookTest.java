@@ -46,7 +46,9 @@ class AddressBookTest {
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, HOME));
     }
 
-    /** Its disk was put back. Else what the process before it said last would stand for ever. */
+    /**
+     * The node's disk was rolled back. Otherwise, the last state that the previous process reported would never change.
+     */
     @Test
     void believesAStartThatHasWonItsPlaceThoughItCountsFewerStarts() {
         responded(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);

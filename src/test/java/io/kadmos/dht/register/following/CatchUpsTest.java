@@ -21,7 +21,7 @@ import io.kadmos.dht.register.Follower.End;
 import io.kadmos.dht.register.Following;
 import io.kadmos.simulation.RecordingFollower;
 
-/** How a follower that comes again hears what it has missed (protocol.md R22). */
+/** Tests how a reconnecting subscriber receives the changes that it missed (protocol.md R22). */
 class CatchUpsTest {
 
     private final FollowedCluster cluster = new FollowedCluster();

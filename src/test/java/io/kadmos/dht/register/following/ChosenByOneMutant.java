@@ -3,7 +3,7 @@ package io.kadmos.dht.register.following;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 
-/** A mutant: a follower is told what one member has accepted. */
+/** Mutant: a subscriber is notified of a record as soon as one member has accepted it. */
 final class ChosenByOneMutant {
 
     private ChosenByOneMutant() {}

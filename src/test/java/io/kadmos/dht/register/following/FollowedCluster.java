@@ -42,7 +42,7 @@ import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotTable;
 
-/** A gateway with followers, in virtual time, and the three played members of both slots of its cluster. */
+/** A gateway with subscribers, and the three fake members of both slots of its cluster, in virtual time. */
 final class FollowedCluster {
 
     static final Duration FORGET_AFTER = ofSeconds(30);
@@ -78,14 +78,14 @@ final class FollowedCluster {
         return new Followed.Many(new KeyRanges(List.of(KeyRange.of(prefix, ""))));
     }
 
-    /** A follower comes, and no time passes. */
+    /** Adds a subscriber without advancing the time. */
     Following join(Followed keys, long since, Follower follower) {
         Subscription subscription = new Subscription(keys, since, follower, stage);
         followers.follow(subscription);
         return subscription;
     }
 
-    /** A follower comes for what happens from now on, and the members answer. */
+    /** Adds a subscriber for future changes, and lets the members respond. */
     Following follow(Followed keys, Follower follower) {
         Following following = join(keys, Following.NOW, follower);
         hear();
@@ -96,14 +96,14 @@ final class FollowedCluster {
         return clock.tick(stage.wallTime());
     }
 
-    /** A value that is newer than all before. */
+    /** A value that is newer than all previous ones. */
     StoredRecord value() {
         long now = now();
         return new StoredRecord(new RecordHeader(new Ballot(1, now, 7), new Version(now, 7), false, RecordHeader.NEVER,
                 WriteHistory.beginningIn(1)), Body.NONE);
     }
 
-    /** All members accept a new value, and the gateway hears them. */
+    /** All members accept a new value, and the gateway receives their reports. */
     Version put(String key) {
         return put(key, value());
     }
@@ -114,14 +114,14 @@ final class FollowedCluster {
         return value.header().version();
     }
 
-    /** All members have a new value that is in no log. */
+    /** All members store a new value without adding it to their change logs. */
     Version putUntold(String key) {
         StoredRecord value = value();
         members.forEach(each -> each.hold(key, value));
         return value.header().version();
     }
 
-    /** The gateway learns that the newcomer alone serves both slots in the second epoch. */
+    /** The gateway learns that the joining replica is the only member of both slots in the second epoch. */
     void moveSlots() {
         ConfigurationTransition moved = new ConfigurationTransition(null,
                 new Configuration(2, List.of(newcomer.member)));
@@ -136,12 +136,12 @@ final class FollowedCluster {
         members.forEach(each -> each.refused.clear());
     }
 
-    /** Answers to such requests are on their way for a second. */
+    /** Delays the responses to requests of this type by one second. */
     void delay(Class<? extends Request> kind) {
         slow.add(kind);
     }
 
-    /** As much time passes as the gateway needs to hear what is in the logs. */
+    /** Advances the time until the gateway has received the contents of the change logs. */
     void hear() {
         pass(ROUND_TRIP.multipliedBy(2));
     }
@@ -150,7 +150,7 @@ final class FollowedCluster {
         stage.run(time);
     }
 
-    /** Time passes until the members have been asked such a thing. */
+    /** Advances the time until the members have received a request of this type. */
     void untilAsked(Class<? extends Request> kind) {
         while (asked(kind).isEmpty()) {
             assertThat(stage.uptime()).isLessThan(FORGET_AFTER);
@@ -158,12 +158,12 @@ final class FollowedCluster {
         }
     }
 
-    /** All such requests so far. */
+    /** All requests of this type so far. */
     <R extends Request> List<R> asked(Class<R> kind) {
         return asked.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Lets time pass, and returns the requests of that time. */
+    /** Advances the time, and returns the requests sent during that time. */
     List<Request> askedWithin(Duration time) {
         int before = asked.size();
         pass(time);

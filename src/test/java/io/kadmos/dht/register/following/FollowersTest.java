@@ -24,7 +24,7 @@ import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.simulation.RecordingFollower;
 
-/** How followers come and go, and what their gateway asks for them (protocol.md R22). */
+/** Tests adding and removing subscribers, and the requests that the gateway sends for them (protocol.md R22). */
 class FollowersTest {
 
     private final FollowedCluster cluster = new FollowedCluster();

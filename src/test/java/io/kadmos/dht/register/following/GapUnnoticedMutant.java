@@ -1,6 +1,6 @@
 package io.kadmos.dht.register.following;
 
-/** A mutant: what a node did not tell, because it had started anew, counts as told. */
+/** Mutant: changes that a node did not report because it restarted are treated as reported. */
 final class GapUnnoticedMutant {
 
     private GapUnnoticedMutant() {}

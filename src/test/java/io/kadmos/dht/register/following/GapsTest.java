@@ -16,7 +16,7 @@ import io.kadmos.dht.register.Follower.End;
 import io.kadmos.dht.register.Following;
 import io.kadmos.simulation.RecordingFollower;
 
-/** What followers hear when members have forgotten changes (protocol.md R22). */
+/** Tests what subscribers receive when members have lost entries of their change logs (protocol.md R22). */
 class GapsTest {
 
     private final FollowedCluster cluster = new FollowedCluster();
@@ -42,7 +42,7 @@ class GapsTest {
         assertThat(follower.versions()).containsExactly(live);
     }
 
-    /** While only other keys are followed, the gateway hears of no change that would overtake the page. */
+    /** While only other keys are watched, the gateway receives no change that would supersede the page. */
     @Test
     void whoComesDuringAListingIsToldNothingOlderByIt() {
         putAndForget("a");

@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Following;
 import io.kadmos.simulation.RecordingFollower;
 
-/** Of what members say they accepted, followers hear what is chosen (protocol.md R22). */
+/** Tests that, of the records that members report as accepted, subscribers get the chosen ones (protocol.md R22). */
 class HeardChangesTest {
 
     private final FollowedCluster cluster = new FollowedCluster();

@@ -28,15 +28,15 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 
-/** A member that holds and tells what a test wants. It lets no question wait, and lists one key on each page. */
+/** A fake member whose rows and change log the test controls. It responds at once, and lists one key per page. */
 final class PlayedMember {
 
     final Member member;
-    /** The kinds of requests that it is too busy for. */
+    /** The request types that this member rejects as busy. */
     final Set<Class<? extends Request>> refused = new HashSet<>();
-    /** The slots that it says it serves; null for those that the gateway believes. */
+    /** The slots that this member reports as served, or null for the slots that the gateway expects. */
     @Nullable List<SlotEpoch> served;
-    /** Whether it says up to when it has told all. */
+    /** Whether this member reports a closed timestamp. */
     boolean states = true;
     private final Map<Key, StoredRecord> rows = new TreeMap<>();
     private final List<KeyEntry> log = new ArrayList<>();
@@ -51,12 +51,12 @@ final class PlayedMember {
         tell(key, record);
     }
 
-    /** It has a record that is not in its log. */
+    /** Stores a record without adding it to the change log. */
     void hold(String key, StoredRecord record) {
         rows.put(Key.of(key), record);
     }
 
-    /** It logs a record, whether it has it or not. */
+    /** Adds a record to the change log, whether or not it is stored. */
     void tell(String key, StoredRecord record) {
         log.add(new KeyEntry(Key.of(key), Summary.of(record)));
     }

@@ -18,7 +18,7 @@ final class AsyncSemaphoreTest {
     private final AsyncSemaphore permits = new AsyncSemaphore(2);
     private final List<String> ran = new ArrayList<>();
 
-    /** As reads do whose deadlines have passed while the loop stood still. */
+    /** This happens with reads whose deadlines passed while the event loop was stalled. */
     @Test
     void operationsThatEndAtOnceRunOneAfterTheOtherAndNotWithinEachOther() {
         AsyncSemaphore one = new AsyncSemaphore(1);

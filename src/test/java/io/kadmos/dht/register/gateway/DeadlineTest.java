@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.runtime.FakeLoop;
 
-/** The uptime of the loop stays zero. */
+/** Tests deadlines on an event loop whose uptime stays at zero. */
 class DeadlineTest {
 
     @Test

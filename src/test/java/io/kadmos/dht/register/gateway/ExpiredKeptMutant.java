@@ -4,7 +4,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
-/** A mutant: a write whose condition fails has an expired value accepted again instead of its tombstone. */
+/** Mutant: a write whose condition fails proposes an expired value again instead of its tombstone. */
 final class ExpiredKeptMutant {
 
     private ExpiredKeptMutant() {}

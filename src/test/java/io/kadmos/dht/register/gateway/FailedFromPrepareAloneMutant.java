@@ -4,7 +4,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
-/** A mutant: a gateway answers that a condition failed after phase 1 alone. */
+/** Mutant: a gateway reports a failed condition after phase 1 alone. */
 final class FailedFromPrepareAloneMutant {
 
     private FailedFromPrepareAloneMutant() {}

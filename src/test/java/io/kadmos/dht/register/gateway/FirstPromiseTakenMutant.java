@@ -1,6 +1,6 @@
 package io.kadmos.dht.register.gateway;
 
-/** A mutant: a proposer goes on from the record of the first promise, not from the one with the greatest ballot. */
+/** Mutant: a proposer builds on the record of the first promise instead of the record with the highest ballot. */
 final class FirstPromiseTakenMutant {
 
     private FirstPromiseTakenMutant() {}

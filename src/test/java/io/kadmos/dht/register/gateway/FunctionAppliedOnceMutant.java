@@ -10,7 +10,7 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
-/** A mutant: a later round proposes what the function made in the first one, whatever others have written since. */
+/** Mutant: later rounds propose the value that the update computed in the first round, ignoring newer writes. */
 final class FunctionAppliedOnceMutant {
 
     private static final Map<Write, Body> FIRST = new WeakHashMap<>();

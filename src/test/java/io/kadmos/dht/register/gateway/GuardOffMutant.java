@@ -2,7 +2,7 @@ package io.kadmos.dht.register.gateway;
 
 import io.kadmos.dht.record.WriteHistory;
 
-/** A mutant: a gateway takes a write for not applied although the record may have forgotten it. */
+/** Mutant: a gateway treats a write as not applied although it may have dropped out of the write history. */
 final class GuardOffMutant {
 
     private GuardOffMutant() {}

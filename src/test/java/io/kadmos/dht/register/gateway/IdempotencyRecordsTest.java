@@ -34,7 +34,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.gateway.Decision.Propose;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
-/** What an operation does about receipts of keyed writes (protocol.md R19). */
+/** Tests how an operation handles the idempotency records of idempotent writes (protocol.md R19). */
 class IdempotencyRecordsTest {
 
     private static final Ballot BALLOT = ballot(100);
@@ -66,7 +66,7 @@ class IdempotencyRecordsTest {
         }
     }
 
-    /** As in the first moments of a node, whose clock has no reason yet to believe what year it is. */
+    /** This happens just after startup, when the node cannot trust its wall clock yet. */
     @Test
     void aWriteOfUnknownAgeStaysYoung() {
         long longAgo = HybridClock.at(NOW.minus(Duration.ofDays(1)));

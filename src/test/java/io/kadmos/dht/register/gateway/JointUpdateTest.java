@@ -115,7 +115,7 @@ class JointUpdateTest {
         TABOO
     }
 
-    /** Puts a letter behind the value. Nothing goes with an x. */
+    /** Appends a letter to the value. Rejects any result that contains an x. */
     private record Letter(String letter) implements Mutation.Function {
 
         @Override

@@ -2,7 +2,7 @@ package io.kadmos.dht.register.gateway;
 
 import io.kadmos.dht.record.RecordHeader;
 
-/** A mutant: a gateway takes a write for left behind by a record that an ACCEPT of it may still replace. */
+/** Mutant: a gateway treats a write as superseded by a record that one of the write's ACCEPTs may still replace. */
 final class LeftBehindTooEarlyMutant {
 
     private LeftBehindTooEarlyMutant() {}

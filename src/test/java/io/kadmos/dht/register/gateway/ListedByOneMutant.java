@@ -8,7 +8,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.register.gateway.ListedKey.Verdict;
 
-/** A mutant: a listing believes one member about a key, whatever the others say. */
+/** Mutant: a listing trusts one member about a key, regardless of what the other members report. */
 final class ListedByOneMutant {
 
     private ListedByOneMutant() {}

@@ -21,14 +21,14 @@ import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 
-/** The gateway of a node that is no member and has measured no round trip, for tests that play all other nodes. */
+/** The gateway of a non-member node without round-trip measurements, for tests that fake all other nodes. */
 public final class LoneGateway {
 
     public final Set<Id> suspected = new HashSet<>();
     public final List<NodeEvent> events = new ArrayList<>();
     public final RegisterClient registers;
 
-    /** It has not heard of its cluster yet. */
+    /** Creates a gateway that has no bootstrap record yet. */
     public LoneGateway(FakeNetwork stage, HybridClock clock, Caller others, RegisterSettings settings,
             TrustedTime time) {
         SlotContext node = new LoneReplica(_ -> new NotActive()).context;

@@ -3,8 +3,8 @@ package io.kadmos.dht.register.gateway;
 import io.kadmos.dht.record.HybridClock;
 
 /**
- * A mutant: the clock readings in ballots and versions follow the wall clock alone, so they repeat when it is set back.
- * The proposer is drawn from the disk id instead of a random number, so the next process has the same one.
+ * Mutant: the timestamps in ballots and versions follow only the wall clock, so they repeat when the clock is set back.
+ * The proposer ID is derived from the disk ID instead of being random, so the next process reuses it.
  */
 final class NumbersResetMutant {
 

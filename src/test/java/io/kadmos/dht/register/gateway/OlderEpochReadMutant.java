@@ -12,12 +12,12 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.gateway.QuorumRead.Step;
 
-/** A mutant: a read answers with what a quorum accepted in an older epoch, whatever another member answers. */
+/** Mutant: a read returns the record that a quorum accepted in an older epoch, ignoring the other members. */
 final class OlderEpochReadMutant {
 
     private OlderEpochReadMutant() {}
 
-    /** A quorum of five members, which a slot has in the runs that show this mutant. */
+    /** The quorum size for five members, which is the slot size in the runs that detect this mutant. */
     private static final int QUORUM = 3;
     private static final Map<QuorumRead, Map<Member, ReplicaValue>> HELD = new WeakHashMap<>();
 
@@ -31,7 +31,7 @@ final class OlderEpochReadMutant {
         return step;
     }
 
-    /** Agreed as soon as a quorum of members holds the same ballot. */
+    /** Reports agreement as soon as a quorum of members has the same ballot. */
     private static Optional<Step> agreed(Map<Member, ReplicaValue> all) {
         return all.values().stream().filter(held -> held.header() != null && held.hasBody()).<Step>mapMulti(
                 (held, found) -> {

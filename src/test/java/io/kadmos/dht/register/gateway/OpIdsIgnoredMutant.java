@@ -6,7 +6,7 @@ import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.WriteHistory;
 
-/** A mutant: a gateway does not look for its own write, and applies it again in every round. */
+/** Mutant: a gateway does not look for its own write in the write history, and applies it again in every round. */
 public final class OpIdsIgnoredMutant {
 
     private OpIdsIgnoredMutant() {}

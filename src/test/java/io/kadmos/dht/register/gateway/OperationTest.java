@@ -94,7 +94,7 @@ class OperationTest {
                 .isEqualTo(new Decision.Answer(new Result.Failed(Optional.empty())));
     }
 
-    /** A member that was not asked may hold the record of the earlier round, and the next writer would build on it. */
+    /** A member that was not contacted may hold the earlier round's record, and the next writer would build on it. */
     @Test
     void aFailedConditionOverNothingIsAcceptedFirstIfTheWriteWasSentBefore() {
         Write write = write(put("new", new Conditions(new Tags.Any(), null)));
@@ -280,7 +280,7 @@ class OperationTest {
         return (Propose) operation.decide(promises(held), BALLOT, TIME);
     }
 
-    /** The record that stands after so many writes of other clients followed this one. */
+    /** The record that results when the given number of writes by other clients follow this record. */
     private static StoredRecord behind(StoredRecord record, int writes) {
         RecordHeader header = record.header();
         WriteHistory history = header.history();
@@ -319,7 +319,7 @@ class OperationTest {
                 Optional.of(NOW.plusSeconds(60))), present).record().header().expiresAtMillis();
     }
 
-    /** What was proposed before may still be there, so one version would name two values. */
+    /** The earlier proposal may still be stored, so reusing its version would give two values the same version. */
     @Test
     void aFunctionHasAVersionInEachRound() {
         Write operation = write(appending("b"));

@@ -4,7 +4,10 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
-/** A mutant: a gateway answers at once that a condition failed over nothing, though one member may hold its write. */
+/**
+ * Mutant: a gateway immediately reports a failed condition when no promise contains a record, although another member
+ * may hold the gateway's own write.
+ */
 final class OwnAcceptOverlookedMutant {
 
     private OwnAcceptOverlookedMutant() {}

@@ -2,7 +2,7 @@ package io.kadmos.dht.register.gateway;
 
 import io.kadmos.dht.record.TrustedTime;
 
-/** A mutant: a node decides by its own time of day what has expired, right or wrong. */
+/** Mutant: a node expires values by its own wall clock, even if that clock is wrong. */
 final class OwnClockEndsMutant {
 
     private OwnClockEndsMutant() {}

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A mutant: a time to live begins at the node's own time of day, right or wrong. */
+/** Mutant: a TTL starts at the node's own wall-clock time, even if that clock is wrong. */
 final class OwnClockLeasesMutant {
 
     private OwnClockLeasesMutant() {}

@@ -120,7 +120,7 @@ class RangeClientTest {
         gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, CALL, told::add);
     }
 
-    /** All members list one row, and say nothing about what follows. */
+    /** All members list one row, and report nothing about the rest of the range. */
     private void allListOnly(KeyEntry only) {
         gateway.reply(new KeysListed(null, List.of(only), KeyRange.behind(only.key())), A, B, C);
     }

@@ -11,7 +11,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.gateway.QuorumRead.Step;
 
-/** A mutant: a read answers with the newest record of a quorum although the members of that quorum disagree. */
+/** Mutant: a read returns the newest record of a quorum without an identity round, although the members disagree. */
 final class ReadWithoutIdentityRoundMutant {
 
     private static final int EPOCH = 1;

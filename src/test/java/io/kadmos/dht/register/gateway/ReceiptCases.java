@@ -27,8 +27,8 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.gateway.Operation.Result;
 
 /**
- * What members promise to one gateway, given to the operation alone: only a chain of rare faults has a whole cluster
- * come to this, since eight writes in a row have to go wrong, or to pass between two rounds (protocol.md R19).
+ * Feeds scripted promises directly to one operation (protocol.md R19). A whole cluster reaches these states only
+ * through a chain of rare faults, because eight consecutive writes must fail, or must complete between two rounds.
  */
 public final class ReceiptCases {
 
@@ -37,9 +37,9 @@ public final class ReceiptCases {
     private ReceiptCases() {}
 
     /**
-     * One of two members holds a record of which a keyed write is the oldest that it remembers. Whether the gateway
-     * gives that write a receipt, although it may never be chosen; empty if it does something else than to have the
-     * record chosen first.
+     * One of two members holds a record whose oldest history entry is an idempotent write. Returns whether the gateway
+     * writes an idempotency record for that write, although the write may never be chosen; empty if the gateway does
+     * anything else instead of getting the record chosen first.
      */
     public static Optional<Boolean> receiptOfAStraggler(long seed) {
         Write next = write(OpId.once(2), Conditions.NONE);
@@ -52,8 +52,9 @@ public final class ReceiptCases {
     }
 
     /**
-     * A retry finds no receipt, and needs another round because it lacks a body. Meanwhile the first try was applied,
-     * and forgotten behind others. Whether the retry is applied, too; empty if the first round ends otherwise.
+     * A retry finds no idempotency record, and needs another round because it lacks a body. Meanwhile, the first
+     * attempt is applied, and later writes push it out of the write history. Returns whether the retry is also applied;
+     * empty if the first round ends differently.
      */
     public static Optional<Boolean> appliedBetweenTwoRounds(long seed) {
         OpId op = new OpId(1, seed);
@@ -68,7 +69,7 @@ public final class ReceiptCases {
         return Optional.of(retry.decide(after, ballot(2 * WRITES), TIME) instanceof Decision.Propose);
     }
 
-    /** A record that has room for no other write, and remembers this one as its oldest. */
+    /** A record with a full write history whose oldest entry is this write. */
     static StoredRecord rememberedLast(OpId op) {
         List<AppliedOp> others = record(WriteHistory.REMEMBERED - 1, "newest").header().history().newest();
         List<AppliedOp> all = Stream.concat(others.stream(), Stream.of(new AppliedOp(op, version(0), true))).toList();

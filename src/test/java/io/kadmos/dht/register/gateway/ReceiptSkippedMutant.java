@@ -3,7 +3,7 @@ package io.kadmos.dht.register.gateway;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.TrustedTime;
 
-/** A mutant: a gateway has the record forget a keyed write without a receipt. */
+/** Mutant: a gateway drops an idempotent write from the write history without writing an idempotency record. */
 final class ReceiptSkippedMutant {
 
     private ReceiptSkippedMutant() {}

@@ -2,7 +2,7 @@ package io.kadmos.dht.register.gateway;
 
 import io.kadmos.dht.record.Ballot;
 
-/** A mutant: a gateway that found no receipt does not look again in later rounds. */
+/** Mutant: a gateway that found no idempotency record does not check again in later rounds. */
 final class ReceiptSoughtOnceMutant {
 
     private ReceiptSoughtOnceMutant() {}

@@ -1,6 +1,6 @@
 package io.kadmos.dht.register.gateway;
 
-/** A mutant: a gateway writes the receipt of a write that may never be chosen. */
+/** Mutant: a gateway writes an idempotency record for a write that may never be chosen. */
 final class ReceiptTooEarlyMutant {
 
     private ReceiptTooEarlyMutant() {}

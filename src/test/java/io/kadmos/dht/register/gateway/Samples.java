@@ -25,7 +25,7 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 
-/** Values that the tests of this package share. */
+/** Sample values shared by the tests in this package. */
 public final class Samples {
 
     public static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -58,7 +58,7 @@ public final class Samples {
         return new Mutation(OP, conditions, new Mutation.Effect.Put(body(text), null));
     }
 
-    /** A record that write number {@code counter} of another client set. */
+    /** The record produced by write number {@code counter} of another client. */
     public static StoredRecord record(int counter, String text) {
         return record(ballot(counter), counter, text, RecordHeader.NEVER);
     }
@@ -83,7 +83,7 @@ public final class Samples {
         return new ReplicaValue(record.header(), record.body());
     }
 
-    /** What a quorum promises whose members hold this. */
+    /** The promises of a quorum whose members hold these values. */
     static Promises promises(ReplicaValue... held) {
         return new Promises(List.of(held), false);
     }

@@ -39,14 +39,14 @@ import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.rpc.CallResult;
 
-/** A gateway in virtual time whose questions a test answers one by one. It asks A and B first, then C. */
+/** A gateway in virtual time whose requests the test responds to one by one. It contacts A and B first, then C. */
 final class ScriptedGateway {
 
     static final Key KEY = Key.of("k");
     static final Call CALL = Call.within(ofSeconds(10));
-    /** After this time an answer is overdue. */
+    /** The time after which a response is overdue. */
     static final Duration OVERDUE = Duration.ofNanos(RoundTripEstimator.START_NANOS);
-    /** The longest pause before a second round. */
+    /** The longest backoff before a second round. */
     static final Duration PAUSE = ofMillis(40);
     static final int PERMITS = 8;
     static final Response NOTHING = current(ReplicaValue.NOTHING);
@@ -57,9 +57,9 @@ final class ScriptedGateway {
     final RangeClient ranges;
     /** For runs that a test starts itself. */
     final GatewayContext context;
-    /** The slots whose members such runs have looked for. */
+    /** The slots whose members those runs have looked up. */
     final List<Slot> sought = new ArrayList<>();
-    /** The members that were asked for newer configurations. */
+    /** The members that were queried for newer configurations. */
     final List<Member> compared = new ArrayList<>();
     private final FakeNetwork stage = new FakeNetwork(1);
     private final List<Question> asked = new ArrayList<>();
@@ -68,7 +68,7 @@ final class ScriptedGateway {
 
     private record Question(Id to, Request request, Consumer<CallResult> done) {}
 
-    /** A gateway that has not heard of its cluster. */
+    /** Creates a gateway that has no bootstrap record yet. */
     ScriptedGateway(TrustedTime time) {
         RegisterSettings settings = RegisterSettings.DEFAULT.within(1, PERMITS);
         node = new LoneGateway(stage, new HybridClock(ballot(100).hlc()), this::ask, settings, time);
@@ -79,7 +79,7 @@ final class ScriptedGateway {
                 own.rounds(), own.proposer(), own.permits(), own.time(), own.events());
     }
 
-    /** A gateway that knows two slots, both of the sample configuration. */
+    /** A gateway that knows two slots, both with the sample configuration. */
     static ScriptedGateway formed() {
         ScriptedGateway gateway = new ScriptedGateway(TIME);
         gateway.context.table().adopt(new Formation(CONFIGURATION.members(), 3, new SlotSpace(1)));
@@ -99,7 +99,7 @@ final class ScriptedGateway {
         return new KeyEntry(Key.of(key), Summary.of(stored));
     }
 
-    /** All rows of a range, from a node that serves what the gateway believes. */
+    /** A complete listing of a range, from a node that serves the slots that the gateway expects. */
     static KeysListed listed(KeyEntry... rows) {
         return new KeysListed(null, List.of(rows), null);
     }
@@ -117,26 +117,26 @@ final class ScriptedGateway {
         return Deadline.of(CALL, stage);
     }
 
-    /** Other operations take so many permits for large values, and keep them. */
+    /** Simulates other operations that acquire and hold the given number of permits for large values. */
     void takePermits(int count) {
         for (int i = 0; i < count; i++) {
             context.permits().acquire(deadline(), () -> {}, () -> {});
         }
     }
 
-    /** Each of these members answers the latest of its open questions. */
+    /** Each of these members responds to its latest pending request. */
     void reply(Response response, Member... members) {
         for (Member member : members) {
             end(new CallResult.Answered(response, Duration.ZERO), member);
         }
     }
 
-    /** The latest open question to a member ends. */
+    /** Completes the latest pending request to a member. */
     void end(CallResult result, Member member) {
         close(open.stream().filter(question -> question.to.equals(member.node())).toList().getLast(), result);
     }
 
-    /** A quorum promises so, and accepts what follows. */
+    /** A quorum responds with this promise, and then accepts the proposal. */
     void grant(Response promise) {
         reply(promise, A, B);
         reply(new Accepted(), A, B);
@@ -146,17 +146,17 @@ final class ScriptedGateway {
         stage.run(time);
     }
 
-    /** All that a member was asked so far. */
+    /** All requests sent to a member so far. */
     List<Request> askedOf(Member member) {
         return asked.stream().filter(question -> question.to.equals(member.node())).map(Question::request).toList();
     }
 
-    /** The latest question to a member, which has to be of this kind. */
+    /** The latest request to a member, which must be of this type. */
     <R extends Request> R latest(Member member, Class<R> kind) {
         return kind.cast(askedOf(member).getLast());
     }
 
-    /** The phase and the end of each round that was counted for operators. */
+    /** The phase and outcome of each round that was counted in the metrics. */
     List<String> rounds() {
         return node.events.stream().<String>mapMulti((event, each) -> {
             if (event instanceof RoundEnded(var phase, var end)) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.kadmos.dht.register.gateway.ProposalRun.Seen;
 
-/** A mutant: a write hears that its condition does not hold for what the key held before the write came. */
+/** Mutant: a write's condition fails against a value that was observed before the write arrived. */
 final class SeenBeforeMutant {
 
     private SeenBeforeMutant() {}

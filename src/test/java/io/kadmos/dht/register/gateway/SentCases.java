@@ -17,17 +17,15 @@ import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 
-/**
- * What members promise to a gateway that has sent an ACCEPT before, given to the operation alone (protocol.md R10).
- */
+/** Feeds scripted promises directly to an operation that has already sent an ACCEPT (protocol.md R10). */
 public final class SentCases {
 
     private SentCases() {}
 
     /**
-     * One member holds a value, and accepts a write that replaces it. The next round meets two others, which hold
-     * nothing. Whether the gateway tells at once that there is nothing to replace, although the write may yet be
-     * chosen; empty if the first round sends no ACCEPT.
+     * One member holds a value, and accepts a write that replaces it. The next round reaches two other members, which
+     * hold nothing. Returns whether the gateway immediately reports that there is nothing to replace, although the
+     * write may still be chosen; empty if the first round sends no ACCEPT.
      */
     public static Optional<Boolean> acceptedByAnother(long seed) {
         Conditions ifThere = new Conditions(new Tags.OneOf(Set.of(version(1))), null);

@@ -1,6 +1,6 @@
 package io.kadmos.dht.register.gateway;
 
-/** A mutant: a gateway says "not applied" of a write that it has sent to members. */
+/** Mutant: a gateway reports "not applied" for a write that it has already sent to members. */
 final class SentForgottenMutant {
 
     private SentForgottenMutant() {}

@@ -67,7 +67,7 @@ class WritesInLineTest {
         assertThat(told).hasSize(2).endsWith(new PreconditionFailed(Optional.of(winner)));
     }
 
-    /** Another gateway may have deleted the first value before the second write came. */
+    /** Another gateway may have deleted the first value before the second write arrived. */
     @Test
     void aWriteThatCameBehindTheAcceptHasARoundOfItsOwn() {
         write(1, ABSENT, PUT);

@@ -28,7 +28,7 @@ import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.OpenSlots;
 
-/** When a replica answers the gateways that follow keys, and what it vouches for (protocol.md R22). */
+/** Tests when a replica responds to gateways that watch keys, and what it guarantees (protocol.md R22). */
 class FollowKeysTest {
 
     private static final KeyPrefixes FOLLOWED = KeyPrefixes.covering(List.of(Bytes.wrap(KEY.utf8())));

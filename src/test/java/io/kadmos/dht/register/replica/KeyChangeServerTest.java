@@ -52,7 +52,7 @@ class KeyChangeServerTest {
         assertThat(told.getLast().served()).isNull();
     }
 
-    /** The gateway may not have heard of the new epoch yet, and count this node among those that accepted. */
+    /** The gateway may not know the new epoch yet, and would count this node among the members that accepted. */
     @Test
     void whatATakeoverBringsDoesNotCountAsAccepted() {
         Slot slot = table.slotOf(KEY);

@@ -16,7 +16,7 @@ import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.SampleRows;
 
-/** Three gateways want one key of one replica (protocol.md R23). */
+/** Tests three gateways that compete for one key on one replica (protocol.md R23). */
 class PrepareQueueTest {
 
     private static final Duration USUAL = Duration.ofMillis(10);

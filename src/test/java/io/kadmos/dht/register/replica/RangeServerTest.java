@@ -52,7 +52,7 @@ class RangeServerTest {
         node.hold(OTHER_KEY, trio.value(1));
         StoredRecord later = trio.value(1);
         node.hold(KEY, later);
-        node.context.clock().observe(later.accepted().hlc()); // as with the question
+        node.context.clock().observe(later.accepted().hlc()); // as receiving the request would
         assertThat(listed(new ListKeys(ALL, 10, served.digest(), later.accepted().hlc())).rows())
                 .extracting(KeyEntry::key).containsExactly(KEY);
     }

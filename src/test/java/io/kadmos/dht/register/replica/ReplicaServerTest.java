@@ -104,7 +104,7 @@ class ReplicaServerTest {
         assertThat(node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS))).containsExactly(new Response.Damaged());
     }
 
-    /** The round may count the row as lost (protocol.md R18). */
+    /** The round may treat the row as lost (protocol.md R18). */
     @Test
     void aRowThatToldARoundOfItsDamageTakesNoEarlierRound() {
         node.holdDamaged(KEY, trio.value(1));
@@ -127,7 +127,7 @@ class ReplicaServerTest {
         assertThat(waiting).containsExactly(new Response.Promised(earlier.header(), earlier.body(), false));
     }
 
-    /** An earlier record raises the promise ceiling, so that nothing but the record waits for the disk. */
+    /** An earlier record raises the promise ceiling, so that only the record itself waits for the disk. */
     private StoredRecord acceptWithoutSync() {
         node.hold(KEY, trio.value(1));
         StoredRecord value = trio.value(1);

@@ -71,7 +71,7 @@ class OldTombstonesTest {
         assertThat(record(KEY)).isEmpty();
     }
 
-    /** The other member answered before the key was deleted, and its answer was under way for long. */
+    /** The other member responded before the key was deleted, and its response was delayed for a long time. */
     @Test
     void concludesNothingFromAnAnswerOfAnEarlierEpoch() {
         tombstones.forgetLike(new SlotEpoch(SLOT, 1), null, NOTHING_LEFT);
@@ -107,7 +107,7 @@ class OldTombstonesTest {
         assertThat(record(present)).isPresent();
     }
 
-    /** As after a start, when no row is in memory. */
+    /** Simulates the state after a restart, when no row is cached. */
     @Test
     void keepsAKeyThatIsWrittenAnewWhileItsTombstoneIsLookedUp() {
         Rows started = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});

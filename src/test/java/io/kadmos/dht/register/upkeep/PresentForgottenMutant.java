@@ -3,7 +3,7 @@ package io.kadmos.dht.register.upkeep;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
 
-/** A mutant: a replica forgets every tombstone, also those of the present epoch. */
+/** Mutant: a replica removes every tombstone, including those of the current epoch. */
 final class PresentForgottenMutant {
 
     private PresentForgottenMutant() {}

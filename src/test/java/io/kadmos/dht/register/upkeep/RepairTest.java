@@ -18,7 +18,7 @@ import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
-/** With whom a replica compares itself, and when. There are more slots than fit into one question. */
+/** Tests which member a replica compares its slots with, and when. The slots do not all fit into one request. */
 class RepairTest {
 
     private static final Duration INTERVAL = ofSeconds(30);

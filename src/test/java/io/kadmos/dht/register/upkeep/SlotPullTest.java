@@ -24,7 +24,10 @@ import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
-/** What a replica makes of each way in which another member differs (protocol.md R16). Every pull ends, once. */
+/**
+ * Tests how a replica handles each kind of difference from another member (protocol.md R16). Every pull must complete
+ * exactly once.
+ */
 class SlotPullTest {
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
@@ -154,7 +157,7 @@ class SlotPullTest {
         assertThat(node.held(KEY)).isEmpty();
     }
 
-    /** Pulls when no record is young any more. */
+    /** Waits until no record counts as recently written, then pulls. */
     private void pull(SlotEpoch where) {
         trio.pass(ofSeconds(3));
         RegisterClient registers = node.gateway();

@@ -16,7 +16,7 @@ import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.SlotSettings;
 
-/** When tombstones go (protocol.md G1, G4). */
+/** Tests when tombstones are removed (protocol.md G1, G4). */
 class TombstoneCollectionTest {
 
     private static final Duration FORGET_AFTER = SlotSettings.DEFAULT.forgetAfter();

@@ -3,7 +3,7 @@ package io.kadmos.dht.slot.change;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.ConfigurationTransition;
 
-/** A mutant: any half of the members decides on the next ones, also the one without the senior member. */
+/** Mutant: any half of the members can decide a reconfiguration, even the half without the tie-breaker. */
 final class AnyHalfDecidesMutant {
 
     private AnyHalfDecidesMutant() {}

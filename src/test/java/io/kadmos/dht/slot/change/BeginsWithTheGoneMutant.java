@@ -4,7 +4,7 @@ import java.util.Set;
 
 import io.kadmos.dht.record.Member;
 
-/** A mutant: an epoch may begin with members that are gone. */
+/** Mutant: an epoch may begin with members that have left permanently. */
 final class BeginsWithTheGoneMutant {
 
     private BeginsWithTheGoneMutant() {}

@@ -3,7 +3,7 @@ package io.kadmos.dht.slot.change;
 import io.kadmos.dht.message.ChangeVerdict;
 import io.kadmos.dht.record.Member;
 
-/** A mutant: a proposer proposes its own next members although another decree may be decided. */
+/** Mutant: a proposer proposes its own choice of members although another decree may already be chosen. */
 final class DecreesIgnoredMutant {
 
     private DecreesIgnoredMutant() {}

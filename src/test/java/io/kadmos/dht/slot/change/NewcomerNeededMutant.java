@@ -3,7 +3,7 @@ package io.kadmos.dht.slot.change;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.ConfigurationTransition;
 
-/** A mutant: the members that stay need their newcomer to decide who comes after it. */
+/** Mutant: the remaining members need the joining replica's vote to decide the next reconfiguration. */
 final class NewcomerNeededMutant {
 
     private NewcomerNeededMutant() {}

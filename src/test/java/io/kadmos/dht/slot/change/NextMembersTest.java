@@ -16,7 +16,7 @@ import io.kadmos.dht.slot.change.NextMembers.Condition;
 
 class NextMembersTest {
 
-    /** Members with the node ids 1, 2, 3 …; a smaller id is nearer to a point of zeros. */
+    /** Members with node IDs 1, 2, 3 and so on. A smaller ID is closer to the all-zero ID. */
     private static final Member A = member(1, 1);
     private static final Member B = member(2, 1);
     private static final Member C = member(3, 1);

@@ -56,7 +56,7 @@ class NodeConditionsTest {
         assertThat(watch(REPLACE_AFTER)).containsEntry(cluster.second, Condition.READY);
     }
 
-    /** Looks at every tick, and returns what it saw last. */
+    /** Checks the node conditions at every tick, and returns the last result. */
     private Map<Member, Condition> watch(Duration time) {
         Map<Member, Condition> seen = Map.of();
         for (long left = time.dividedBy(TICK); left > 0; left--) {

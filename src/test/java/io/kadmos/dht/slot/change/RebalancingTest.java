@@ -163,7 +163,7 @@ class RebalancingTest {
                 .forEach(slot -> cluster.change(slot, state -> state.accepting(decree)));
     }
 
-    /** Starts, and returns how long it took until the first proposal. Then a moment passes for the answers. */
+    /** Starts rebalancing, and returns the time until the first proposal. Then briefly waits for the responses. */
     private Duration untilProposed() {
         rebalancing.start();
         Duration waited = cluster.untilAsked(cluster.self, PrepareChange.class);

@@ -3,7 +3,7 @@ package io.kadmos.dht.slot.change;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.SlotState;
 
-/** A mutant: a member decides on the next ones before it has taken over what its own epoch begins with. */
+/** Mutant: a member votes on a reconfiguration before it has completed the state transfer for its own epoch. */
 final class SayOfAnyMemberMutant {
 
     private SayOfAnyMemberMutant() {}

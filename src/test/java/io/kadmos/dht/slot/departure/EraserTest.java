@@ -51,7 +51,7 @@ class EraserTest {
         assertThat(rows.onDisk(SLOT)).isOne();
     }
 
-    /** Else the reads of clients wait behind those of all rows of all slots that were handed over. */
+    /** Otherwise, client reads would queue behind the reads of every row in every slot that was handed over. */
     @Test
     void takesOnePageAndOneSlotAfterTheOther() {
         rows.storeValues(SLOT, 200);
@@ -104,7 +104,7 @@ class EraserTest {
         assertThat(rows.onDisk(SLOT)).isOne();
     }
 
-    /** The disk lists the slot, and keeps back the one row that is not in memory. */
+    /** The disk returns the slot's listing, and delays the read of the only row that is not cached. */
     private void eraseUpToTheReadOfADamagedRow() {
         rows.storeDamaged(SLOT);
         cluster.disk.keepNextAnswer();

@@ -23,7 +23,7 @@ import io.kadmos.dht.storage.DurableRows;
 import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
 
-/** The rows of a node that leaves slots, and those that its played successors list. */
+/** The rows of a node that leaves slots, and the rows that its fake successors list. */
 final class HandedRows {
 
     private static final Ballot ACCEPTED = new Ballot(1, 1, 7);
@@ -34,7 +34,7 @@ final class HandedRows {
         this.cluster = cluster;
     }
 
-    /** The node has values of the first keys of a slot. */
+    /** Stores values for the first keys of a slot on the node. */
     void storeValues(Slot slot, int count) {
         keys(slot, count).forEach(key -> store(slot, key, false));
     }
@@ -47,7 +47,7 @@ final class HandedRows {
         cluster.disk.write(List.of(new Disk.Edit(DurableRows.nameOf(slot, Key.of("damaged")), new byte[9])), () -> {});
     }
 
-    /** The successors have values of the first keys of every slot. */
+    /** Gives the successors values for the first keys of every slot. */
     void successorsHave(int count) {
         cluster.reply(ListRows.class, asked -> {
             Key after = asked.after();
@@ -59,7 +59,7 @@ final class HandedRows {
         });
     }
 
-    /** How many rows of a slot are on the node's disk, damaged ones too. */
+    /** The number of rows of a slot on the node's disk, including corrupt rows. */
     int onDisk(Slot slot) {
         List<Listing> found = new ArrayList<>();
         cluster.context.rows().list(slot, null, 1_000, listing -> found.add(listing.orElseThrow()));

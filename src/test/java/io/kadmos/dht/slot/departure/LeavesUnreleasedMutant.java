@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.kadmos.dht.record.Member;
 
-/** A mutant: a node that has drained waits for nobody to release it. */
+/** Mutant: a drained node leaves without waiting for any member to release it. */
 final class LeavesUnreleasedMutant {
 
     private LeavesUnreleasedMutant() {}

@@ -19,7 +19,7 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.rpc.RequestHandler;
 import io.kadmos.dht.slot.PlayedCluster;
 
-/** Unless a test places a slot, the only member of it is the second node. */
+/** Tests the release of a drained node. By default, the second node is the only member of every slot. */
 class ReleasesTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
@@ -100,7 +100,7 @@ class ReleasesTest {
         assertThat(isReleased(leaver)).isTrue();
     }
 
-    /** What it knows of other slots may be long out of date. */
+    /** The node's information about other slots may be long out of date. */
     @Test
     void leavesSlotsInWhichItHasNoPartToTheirMembers() {
         cluster.place(1, List.of(cluster.second, leaver));

@@ -114,7 +114,7 @@ class RetirementTest {
         assertThat(rows.onDisk(SLOT)).isZero();
     }
 
-    /** Else the takeover would have to fetch them while the slot is sealed. */
+    /** Otherwise, the state transfer would have to fetch the rows while the slot is sealed. */
     @Test
     void rowsThatWaitToBeErasedStayIfTheirSlotWarmsUpMeanwhile() {
         Slot returning = new Slot(1);
@@ -130,7 +130,7 @@ class RetirementTest {
         assertThat(rows.onDisk(returning)).isOne();
     }
 
-    /** The node is replaced in slots with one value each. */
+    /** Replaces the node in the given number of slots, each of which has one value. */
     private void handOver(int slots) {
         for (Slot slot : cluster.place(slots, cluster.present)) {
             rows.storeValues(slot, 1);

@@ -28,7 +28,7 @@ import io.kadmos.dht.record.RecoveryOutcome.Report;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.slot.PlayedCluster;
 
-/** A recovery meets a slot that is getting a new member, while no disk is lost. */
+/** Tests a recovery that finds a slot in the middle of gaining a new member, when no disk is lost. */
 class BlockedSlotTest {
 
     private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(Key.of("k")), false,

@@ -25,7 +25,7 @@ import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.change.ChangeAcceptor;
 import io.kadmos.dht.slot.recovery.RecoveryDecision.Ended;
 
-/** Two nodes are left to decide about two slots. By the plan the first one goes on with both. */
+/** Tests two survivors that decide on two slots. The recovery plan assigns both slots to the first survivor. */
 class RecoveryDecisionTest {
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();

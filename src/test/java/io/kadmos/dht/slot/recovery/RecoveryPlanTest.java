@@ -19,7 +19,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.transfer.TakeoverTrial;
 
-/** A slot moves from a, b and c to c, d and e. */
+/** Tests recovery plans for a slot that moves from a, b and c to c, d and e. */
 final class RecoveryPlanTest {
 
     private static final Member A = member("a");
@@ -90,7 +90,7 @@ final class RecoveryPlanTest {
         assertThat(plan.successors(loss)).hasSize(1).isSubsetOf(C, D);
     }
 
-    /** What was accepted by one of them, and by disks that were lost before, only that one can hand over. */
+    /** If only one survivor and previously lost disks accepted a record, only that survivor can hand it over. */
     @Test
     void behindARecoveryASlotIsLostWithAnyOfThoseWhoShouldHandItOver() {
         Configuration survivors = new Configuration(4, List.of(A, B, C));

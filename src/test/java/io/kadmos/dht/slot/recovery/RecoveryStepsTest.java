@@ -30,7 +30,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.PlayedCluster;
 
-/** Two of the three members of a slot are lost, and no node that is left says that it has rows. */
+/** Tests a recovery in which two of a slot's three members are lost, and no survivor reports having rows. */
 class RecoveryStepsTest {
 
     private static final Member LOST = new Member(new Id(1, 0, 0), new DiskId(1, 0));

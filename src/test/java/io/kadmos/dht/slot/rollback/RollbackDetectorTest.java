@@ -25,7 +25,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.storage.NodeMetadata;
 
-/** Whom a node asks about its disk, whom it tells, and what it answers itself. */
+/** Tests which verifiers a node queries about its disk, which it notifies, and how it responds as a verifier. */
 class RollbackDetectorTest {
 
     private static final Member ONE = member("one", 2);
@@ -76,7 +76,7 @@ class RollbackDetectorTest {
         assertThat(node.nextQuestions()).as("nothing new").containsEntry(ONE.disk(), edits);
     }
 
-    /** Two nodes would else write for ever, each because the other one did. */
+    /** Otherwise, two nodes would write forever, each in response to the other's write. */
     @Test
     void doesNotTellThatItWroteMarksOfOtherDisks() {
         begin(SELF, ONE);
@@ -129,7 +129,7 @@ class RollbackDetectorTest {
         assertThat(isBelievedAmong(SELF, NEWCOMER)).isTrue();
     }
 
-    /** The next members take its rows only if the ones before believe its disk. */
+    /** The next members accept the node's rows only if the previous members trust its disk. */
     @Test
     void asksTheMembersOfASlotUntilItIsHandedOver() {
         begin(SELF, ONE);
@@ -142,7 +142,7 @@ class RollbackDetectorTest {
         assertThat(node.nextQuestions()).isEmpty();
     }
 
-    /** It does not hear from enough members, and then those that are silent are replaced. */
+    /** Too few members respond to the node, and then the unresponsive members are replaced. */
     @Test
     void isConfirmedWhenNoSlotNeedsMoreAnswers() {
         begin(SELF, ONE, TWO, member("three", 5));
@@ -165,7 +165,7 @@ class RollbackDetectorTest {
         assertThat(node.answerTo(ONE, question)).isEqualTo(new Response.DiskSeen(5));
     }
 
-    /** It may have been put back to its very beginning. */
+    /** The disk may have been rolled back to its initial state. */
     @Test
     void aDiskThatKnowsOfNobodyWaitsForTheInitialMembers() {
         node.trust.trustAsSoleReplica();
@@ -208,7 +208,7 @@ class RollbackDetectorTest {
         assertThat(next.unconfirmedEdits()).isEqualTo(STARTED_WITH);
     }
 
-    /** The member that confirmed may have been away since the snapshot, and replaced long ago. */
+    /** The member that confirmed may have been offline since the snapshot, and replaced long ago. */
     @Test
     void amongThreeMembersANewcomerCountsOnlyWhenItHasConfirmed() {
         begin(SELF, ONE, TWO);

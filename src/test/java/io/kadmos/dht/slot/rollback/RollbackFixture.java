@@ -37,7 +37,7 @@ import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
-/** A node that asks others about its disk, and the others as a test plays them. */
+/** A node that has its disk checked for a rollback, and the fake verifiers that the test controls. */
 final class RollbackFixture {
 
     static final Member SELF = member("self", 1);
@@ -51,12 +51,12 @@ final class RollbackFixture {
     final SlotTable table;
     final RollbackDetector witnesses;
     final Set<Member> silent = new HashSet<>();
-    /** Who saw more edits than the node has, and how many. */
+    /** The verifiers that saw a higher write sequence number than the node has, and the number that each saw. */
     final Map<Member, Long> contradictions = new HashMap<>();
     private final Map<Id, Response> answers = new HashMap<>();
     private List<CompareDisk> questions = new ArrayList<>();
 
-    /** A node that has not heard of its cluster yet. */
+    /** Creates a node that has no bootstrap record yet. */
     RollbackFixture() {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
@@ -79,12 +79,12 @@ final class RollbackFixture {
         return new Member(Id.ofNode("c", name), new DiskId(0, disk));
     }
 
-    /** From now on a member gives this answer. */
+    /** Makes a member return this response from now on. */
     void reply(Member member, Response reply) {
         answers.put(member.node(), reply);
     }
 
-    /** From now on a member does not answer, as it did not at first. */
+    /** Makes a member stop responding, which is also its initial behaviour. */
     void noAnswer(Member member) {
         answers.remove(member.node());
     }
@@ -97,7 +97,7 @@ final class RollbackFixture {
                 : new CallResult.Answered(reply, loop.uptime())));
     }
 
-    /** What the node asked the others, or told them, since the last time, by the disk of each. */
+    /** The write sequence numbers that the node has sent since the previous call, by the verifier's disk ID. */
     Map<DiskId, Long> questions() {
         Map<DiskId, Long> asked = new HashMap<>();
         questions.forEach(question -> asked.put(question.witness(), question.edits()));
@@ -105,7 +105,7 @@ final class RollbackFixture {
         return asked;
     }
 
-    /** What the node asks the others, or tells them, in the next interval. */
+    /** The write sequence numbers that the node sends in the next interval. */
     Map<DiskId, Long> nextQuestions() {
         questions();
         loop.fireTimers();
@@ -113,7 +113,7 @@ final class RollbackFixture {
         return questions();
     }
 
-    /** What the node answers a member that asks it as a witness. */
+    /** The node's response, as a verifier, to a member's request. */
     Response answerTo(Member asker, CompareDisk question) {
         List<Response> given = new ArrayList<>();
         witnesses.register(new HandlerRegistry() {

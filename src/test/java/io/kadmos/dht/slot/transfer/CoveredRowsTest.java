@@ -25,9 +25,9 @@ import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
 /**
- * A property: whichever way a row comes to a node, and however far its ballot is ahead, the durable promise ceiling
- * covers it. Else the node would count less as promised than it has accepted once the row is unreadable (protocol.md
- * R3).
+ * Property test: the durable promise ceiling covers every row, however the row reaches a node and however far ahead its
+ * ballot is. Otherwise, if the row became unreadable, the node would assume a promise lower than the ballot that it has
+ * accepted (protocol.md R3).
  */
 class CoveredRowsTest {
 

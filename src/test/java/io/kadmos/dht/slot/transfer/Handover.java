@@ -21,8 +21,8 @@ import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
 /**
- * Two nodes of a {@link ThreeReplicaFixture}: the giver is the only member of all slots, and hands their rows to a
- * newcomer.
+ * Two nodes of a {@link ThreeReplicaFixture}: the source is the only member of all slots, and hands their rows over to
+ * a joining replica.
  */
 final class Handover {
 
@@ -40,12 +40,12 @@ final class Handover {
             each.context.table().adopt(new Formation(List.of(giver.member), 1, space));
             each.context.table().trust().trustAsSoleReplica();
             new TransferServer(each.context, new TransferProgress()).register(each);
-            // An answer without room has each question asked alone.
+            // An empty batch response causes each request to be sent separately.
             each.on(ListSlots.class, (_, _, reply) -> reply.accept(new Response.SlotsListed(List.of())));
         }
     }
 
-    /** Has the giver hold a value of so many bytes in a slot, and returns its key. */
+    /** Stores a value of the given size in a slot on the source, and returns its key. */
     Key offer(Slot slot, int bytes) {
         Key key = Stream.iterate(0, i -> i + 1).map(i -> Key.of("key-" + i))
                 .filter(each -> giver.context.table().slotOf(each).equals(slot)).findFirst().orElseThrow();
@@ -53,7 +53,7 @@ final class Handover {
         return key;
     }
 
-    /** The newcomer learns that it follows the giver in an epoch. */
+    /** The joining replica learns that it succeeds the source in an epoch. */
     void appoint(Slot slot, int epoch) {
         newcomer.context.table().learn(slot,
                 new ConfigurationTransition(new Configuration(epoch - 1, List.of(giver.member)),
@@ -64,7 +64,7 @@ final class Handover {
         untilAskedForRecords(trio, giver);
     }
 
-    /** Lets time pass until a giver is asked for records; its answer has not arrived then. */
+    /** Advances the time until a source receives a request for records, but not until its response arrives. */
     static void untilAskedForRecords(ThreeReplicaFixture trio, ReplicaFixture giver) {
         for (int i = 0; i < 100 && giver.asked.stream().noneMatch(FetchRecords.class::isInstance); i++) {
             trio.pass(ofMillis(1));
@@ -72,7 +72,7 @@ final class Handover {
         assertThat(giver.asked).hasAtLeastOneElementOfType(FetchRecords.class);
     }
 
-    /** The most slots whose rows the giver was asked for at one time. */
+    /** The largest number of slots whose rows were requested from the source at the same time. */
     int mostSlotsAtOnce() {
         return giver.asked.stream().mapToInt(each -> each instanceof ListSlots(var questions) ? questions.size() : 1)
                 .max().orElse(0);

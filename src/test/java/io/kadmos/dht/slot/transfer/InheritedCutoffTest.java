@@ -25,7 +25,10 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.gateway.Samples;
 
-/** A follower has its position from the giver of a slot, and goes on when a newcomer serves it (protocol.md R22). */
+/**
+ * Tests a subscriber that got its resume position from a slot's previous member, and resumes after a joining replica
+ * has taken over the slot (protocol.md R22).
+ */
 class InheritedCutoffTest {
 
     private final Handover handover = new Handover(new SlotSpace(1));

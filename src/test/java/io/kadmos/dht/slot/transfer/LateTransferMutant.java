@@ -1,6 +1,6 @@
 package io.kadmos.dht.slot.transfer;
 
-/** A mutant: a transfer goes on to change rows when it is over or its slot has moved on. */
+/** Mutant: a transfer keeps changing rows after it has ended or its slot has moved to a later epoch. */
 final class LateTransferMutant {
 
     private LateTransferMutant() {}

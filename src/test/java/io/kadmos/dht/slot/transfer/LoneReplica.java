@@ -34,7 +34,7 @@ import io.kadmos.dht.storage.PromiseCeiling;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
-/** The slots and rows of one node, for tests that play all others. */
+/** The slots and rows of one node, for tests that fake all other nodes. */
 public final class LoneReplica {
 
     public static final Member SELF = new Member(Id.ofNode("c", "self"), new DiskId(1, 1));
@@ -43,14 +43,14 @@ public final class LoneReplica {
     public static final Formation FORMATION = new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT);
     public static final Slot SLOT = new Slot(7);
 
-    /** The rooms of slots work with this. */
+    /** The context for the slot packages. */
     public final SlotContext context;
-    /** The rooms of replicas work with this. */
+    /** The context for the replica packages. */
     public final ReplicaContext replica;
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
 
-    /** A node that has not heard of its cluster yet, and to which any other one answers so. */
+    /** Creates a node that has no bootstrap record yet. The function supplies the responses of all other nodes. */
     public LoneReplica(Function<Request, Response> others) {
         NodeMetadata metadata = new NodeMetadata(disk);
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
@@ -70,7 +70,7 @@ public final class LoneReplica {
         replica = new ReplicaContext(SELF, context.table(), rows, ceiling, closedTimestamps);
     }
 
-    /** Has a server of this node answer the other one. */
+    /** Delivers a request from the other node to a handler on this node. */
     public void ask(Consumer<HandlerRegistry> server, Request question, Consumer<Response> reply) {
         server.accept(new HandlerRegistry() {
             @Override
@@ -82,7 +82,7 @@ public final class LoneReplica {
         });
     }
 
-    /** Everything that waits for the disk or for time goes on, and what follows from it. */
+    /** Completes all work that waits for the disk or a timer, including any work that results from it. */
     public void pass() {
         for (int i = 0; i < 10; i++) {
             loop.fireTimers();

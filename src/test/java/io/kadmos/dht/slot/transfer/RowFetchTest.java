@@ -58,7 +58,7 @@ class RowFetchTest {
         assertThat(outcomes).containsExactly(false);
     }
 
-    /** The answer takes two milliseconds. */
+    /** The response takes 2 ms. */
     @ParameterizedTest
     @CsvSource({"AT_ONCE, 2", "BELOW_CLIENTS, 4"})
     void onlyAFetchBelowClientsRestsAsLongAsItWaited(Pace pace, int endsAfterMillis) {

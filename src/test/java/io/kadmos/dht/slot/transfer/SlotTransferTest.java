@@ -45,7 +45,7 @@ class SlotTransferTest {
         new TransferServer(giver.context, new TransferProgress()).register(giver);
     }
 
-    /** One page of the giver spans several of the taker. */
+    /** One page of the source spans several pages of the receiver. */
     @Test
     void overManyPagesOnlyWhatIsMissingIsFetchedAndOnlyWhatTheGiverLacksIsObsolete() {
         List<Key> keys = ThreeReplicaFixture.keys(4 * Response.Rows.MAX_ROWS);
@@ -68,7 +68,7 @@ class SlotTransferTest {
         assertThat(taker.held(OTHER_KEY)).contains(older);
     }
 
-    /** Others may be taking over from it (protocol.md T8). */
+    /** Other replicas may be using this member as the source of a state transfer (protocol.md T8). */
     @Test
     void theRowsOfAPreviousMemberOnlyRise() {
         eachIsAheadInOneKey();
@@ -151,7 +151,7 @@ class SlotTransferTest {
         taker.hold(OTHER_KEY, newer);
     }
 
-    /** Returns the obsolete keys, or nothing if it fails. */
+    /** Returns the obsolete keys, or empty if the transfer fails. */
     private Optional<Set<Key>> transfer(Configuration previous) {
         List<Optional<Set<Key>>> outcomes = start(previous);
         trio.pass(ofSeconds(1));
@@ -159,7 +159,7 @@ class SlotTransferTest {
         return outcomes.getFirst();
     }
 
-    /** Returns the list that the outcome will join. */
+    /** Returns a list to which the outcome will be added. */
     private List<Optional<Set<Key>>> start(Configuration previous) {
         List<Optional<Set<Key>>> outcomes = new ArrayList<>();
         TransferPlan plan = new TransferPlan(List.of(giver.member), previous, 1,

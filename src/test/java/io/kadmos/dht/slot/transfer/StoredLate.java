@@ -22,8 +22,9 @@ import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 import io.kadmos.dht.storage.Rows;
 
 /**
- * A transfer asks for a record, and when it comes the replica has long been active, with a newer one (protocol.md T6).
- * Only the transfer runs, because a whole cluster seldom comes to this: another try has to be faster than the answer.
+ * A transfer requests a record, which arrives long after the replica has become active with a newer record
+ * (protocol.md T6). Only the transfer runs, because a whole cluster rarely reaches this state: another attempt must
+ * complete before the response arrives.
  */
 public final class StoredLate {
 
@@ -37,7 +38,7 @@ public final class StoredLate {
         key = Key.of("key-" + seed);
     }
 
-    /** Whether the old record takes the place of the newer one; empty if the transfer never asks for it. */
+    /** Whether the old record overwrites the newer one; empty if the transfer never requests the record. */
     public static Optional<Boolean> replacesANewerOne(long seed) {
         return new StoredLate(seed).run();
     }

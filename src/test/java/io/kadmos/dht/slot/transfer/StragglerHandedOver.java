@@ -17,9 +17,9 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
 
 /**
- * One of three members holds a row since the epoch before theirs, and the two others do not have it (protocol.md T3). A
- * gateway may have answered long ago, from the two others, that the key is absent. The class gives these pages to the
- * merge alone, because only a chain of rare faults brings a whole cluster into this state.
+ * One of three members holds a row from the previous epoch that the other two lack (protocol.md T3). Based on those
+ * two, a gateway may have reported long ago that the key is absent. This class feeds the pages directly to the merge,
+ * because a whole cluster reaches this state only through a chain of rare faults.
  */
 public final class StragglerHandedOver {
 

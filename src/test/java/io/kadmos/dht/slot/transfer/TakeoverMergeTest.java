@@ -175,7 +175,7 @@ class TakeoverMergeTest {
         assertThat(stuck(sealed, worse, worse).keepingDamage(PREVIOUS.members())).isEmpty();
     }
 
-    /** The merge at a, for which these pages of a, b and c are not enough. */
+    /** Returns the merge on a after adding these pages from a, b and c, which must not be enough to complete it. */
     private static TakeoverMerge stuck(TakeoverPage... pages) {
         TakeoverMerge staying = new TakeoverMerge(A, PREVIOUS, PREVIOUS.half());
         for (int i = 0; i < pages.length; i++) {

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.PlayedCluster;
 
-/** Three sealed members hand over the same two pages, of which the first is sound. */
+/** Tests three sealed members that hand over the same two pages, of which the first is intact. */
 class TakeoverTrialTest {
 
     private static final List<Key> KEYS = Stream.of("a", "b").map(Key::of).sorted(Key.BY_ID).toList();

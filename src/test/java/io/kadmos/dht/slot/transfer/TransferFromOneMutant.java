@@ -6,7 +6,7 @@ import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
 
-/** A mutant: a next member takes over the rows of the first previous member that answers. */
+/** Mutant: a joining replica takes the rows of the first previous member that responds. */
 final class TransferFromOneMutant {
 
     private TransferFromOneMutant() {}

@@ -96,7 +96,7 @@ class TransferServerTest {
         assertThat(answers).containsExactly(new Response.TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
     }
 
-    /** It still counts as sealed, but the activation has erased rows of the sealed epoch already. */
+    /** The replica still counts as sealed, but the activation has already erased rows of the sealed epoch. */
     @Test
     void handsOverNothingWhileItBecomesActive() {
         replica.context.table().adopt(LoneReplica.FORMATION);
@@ -129,8 +129,8 @@ class TransferServerTest {
     }
 
     /**
-     * Then it has not learned the succession, and seems to be active: the next members would take its rows for those of
-     * their own epoch, and those that it lacks for deleted.
+     * The node has not yet learned the configuration transition, and appears to be active. The next members would treat
+     * its rows as rows of their own epoch, and the rows that it lacks as deleted.
      */
     @Test
     void handsOverNothingIfItHearsOfItsClusterWhileItAnswers() {

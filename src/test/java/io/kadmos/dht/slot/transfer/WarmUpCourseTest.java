@@ -17,7 +17,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 
-/** How warm-ups go on in time, with a member that has rows. */
+/** Tests how pre-copies progress over time, with a source that has rows. */
 class WarmUpCourseTest {
 
     private final Handover handover = new Handover(new SlotSpace(2));
@@ -55,7 +55,9 @@ class WarmUpCourseTest {
         assertThat(handover.mostSlotsAtOnce()).isOne();
     }
 
-    /** Else the giver is asked for more than its channel takes, and fetches wait for their timeouts. */
+    /**
+     * Otherwise, the source is asked for more data than its channel can carry, and fetches wait until they time out.
+     */
     @Test
     void aFewEmptySlotsBetweenLargeOnesDoNotLetManyWarmUpTogether() {
         Handover sparse = new Handover(new SlotSpace(6));
@@ -78,7 +80,7 @@ class WarmUpCourseTest {
         assertThat(mixed.mostSlotsAtOnce()).isGreaterThan(8);
     }
 
-    /** Else a member that is dead would cost every slot a timeout. */
+    /** Otherwise, a dead member would cost one timeout per slot. */
     @Test
     void aMemberThatFailedIsAskedLastForAMinuteOrTwo() {
         trio.third.refused.add(ListRows.class);
@@ -90,7 +92,7 @@ class WarmUpCourseTest {
         assertThat(isThirdAskedFor(handover.slots.get(2))).isTrue();
     }
 
-    /** The takeover may have compared the rows already, so that nothing would confirm or erase this one. */
+    /** The state transfer may already have compared the rows, so nothing would confirm or erase this row. */
     @Test
     void aRecordThatComesAfterTheNodeHasBecomeAMemberIsNotStored() {
         Key key = handover.offer(SLOT, 1);
@@ -121,7 +123,7 @@ class WarmUpCourseTest {
         assertThat(handover.giver.asked).isEmpty();
     }
 
-    /** Warms up a slot whose first member is the third node. */
+    /** Pre-copies a slot whose first member is the third node. */
     private boolean isThirdAskedFor(Slot slot) {
         trio.third.asked.clear();
         handover.newcomer.ask(new WarmUp(List.of(new SlotEpoch(slot, 1)),

@@ -25,7 +25,7 @@ class WarmUpsTest {
     private static final Formation WITHOUT_IT = new Formation(List.of(LoneReplica.OTHER), 1, SlotSpace.DEFAULT);
     private static final List<Slot> SLOTS = IntStream.range(0, 5).mapToObj(Slot::new).toList();
 
-    /** What the other node answers first; then it lists no rows. */
+    /** The other node's first responses. After these, it lists no rows. */
     private final Queue<Response> refusals = new ArrayDeque<>();
     private final LoneReplica replica = new LoneReplica(
             request -> Objects.requireNonNullElse(refusals.poll(), new Response.Rows(List.of(), false)));
@@ -62,7 +62,7 @@ class WarmUpsTest {
         assertThat(warm(2, LoneReplica.OTHER)).contains(SLOTS.getFirst());
     }
 
-    /** It must not leave before it knows. */
+    /** The joining replica must not leave before it knows the decision. */
     @Test
     void aNewcomerThatIsWarmExpectsASlotUntilItHearsOfADecision() {
         replica.context.table().adopt(WITHOUT_IT);
@@ -75,14 +75,14 @@ class WarmUpsTest {
         assertThat(warmUps.expected()).isEqualTo(SLOTS.size() - 1);
     }
 
-    /** The proposer would have the slot go on with a disk that is lost, in place of this one. */
+    /** The proposer would keep a lost disk in the slot's configuration instead of this disk. */
     @Test
     void aMemberIsNoNewcomerOfItsSlot() {
         replica.context.table().adopt(LoneReplica.FORMATION);
         assertThat(warm(1, LoneReplica.SELF, LoneReplica.OTHER)).isEmpty();
     }
 
-    /** Which slots the node says are warm. */
+    /** The slots for which the node reports a completed pre-copy. */
     private List<Slot> warm(int epoch, Member... members) {
         List<Response> answers = new ArrayList<>();
         WarmUp question = new WarmUp(SLOTS.stream().map(slot -> new SlotEpoch(slot, epoch)).toList(),
