@@ -13,19 +13,19 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * One connection that sends one request after the other. A plain socket: on a machine that the client shares with the
- * nodes, a library would take more of it than they. Once closed, it connects again for the next request.
- * For one thread.
+ * An HTTP connection that sends requests sequentially. Uses a plain socket because the client shares a machine with the
+ * nodes, and an HTTP library would use more CPU than they do. After a close, the next request reconnects. Not
+ * thread-safe.
  */
 final class Client implements AutoCloseable {
 
     private static final int STATUS_AT = "HTTP/1.1 ".length();
     private static final String LENGTH = "content-length: ";
-    /** Ends an answer that is sent in parts. */
+    /** Terminates a chunked response. */
     private static final String LAST_CHUNK = "\r\n0\r\n\r\n";
     private static final int LINE_END_BYTES = 2;
     private static final int FIRST_BUFFER_BYTES = 16 << 10;
-    /** No answer of these requests has a longer head. */
+    /** Maximum size of the status line and headers of any response that the benchmark receives. */
     private static final int HEAD_BYTES = 1 << 10;
     private static final int UNAVAILABLE = 503;
 
@@ -37,14 +37,14 @@ final class Client implements AutoCloseable {
     private boolean wasRefused;
 
     /**
-     * What a node answered.
+     * A response from a node.
      *
-     * @param head in lower case
+     * @param head the status line and headers, in lower case
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Answer(int status, String head, byte[] body) {
 
-        /** The version that it names; empty for none. */
+        /** The ETag, or the empty string if there is none. */
         String entityTag() {
             return header(head, "etag: ");
         }
@@ -62,17 +62,17 @@ final class Client implements AutoCloseable {
         in = socket.getInputStream();
     }
 
-    /** Sends a request and reads its answer. */
+    /** Sends a request and reads the response. */
     Answer ask(Store.Request request) throws IOException {
         return ask(request.method(), request.path(), request.body());
     }
 
-    /** Sends a request and reads its answer. */
+    /** Sends a request and reads the response. */
     Answer ask(String method, String path, byte[] body) throws IOException {
         return ask(method, path, "", body);
     }
 
-    /** The same with further headers, each of which ends its line. */
+    /** Sends a request with additional headers, each terminated by CRLF, and reads the response. */
     Answer ask(String method, String path, String headers, byte[] body) throws IOException {
         String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers
                 + (method.equals("GET") ? "" : "Content-Length: " + body.length + "\r\n")
@@ -91,7 +91,7 @@ final class Client implements AutoCloseable {
         return reply;
     }
 
-    /** Whether the last answer was a 503. */
+    /** Whether the last response was a 503. */
     boolean wasRefused() {
         return wasRefused;
     }
@@ -114,7 +114,7 @@ final class Client implements AutoCloseable {
                 isInParts ? chunks(head, end) : Arrays.copyOfRange(buffer, head, head + length));
     }
 
-    /** What the chunks of an answer hold, without the lines that tell their sizes. */
+    /** Decodes a chunked body by removing the chunk size lines. */
     private byte[] chunks(int from, int end) {
         ByteArrayOutputStream body = new ByteArrayOutputStream(end - from);
         int at = from;
@@ -134,13 +134,13 @@ final class Client implements AutoCloseable {
         return from > 0 && LAST_CHUNK.equals(new String(buffer, from, LAST_CHUNK.length(), StandardCharsets.US_ASCII));
     }
 
-    /** Asks for a stream of changes, and returns when it has begun. */
+    /** Opens a change stream and returns once the stream has started. */
     void follow(String path) throws IOException {
         out.write(("GET " + path + "?follow HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
         awaitEvent("id: ");
     }
 
-    /** Reads a stream of changes until one part of it has a text. */
+    /** Reads the change stream until a single read contains the text. */
     void awaitEvent(String text) throws IOException {
         String read = "";
         while (!read.contains(text)) {
@@ -159,7 +159,7 @@ final class Client implements AutoCloseable {
         return read;
     }
 
-    /** Where the body begins; -1 if the head is not there yet. */
+    /** The offset of the body, or -1 if the headers are still incomplete. */
     private int endOfHead(int end) {
         for (int i = 3; i < Math.min(end, HEAD_BYTES); i++) {
             if (buffer[i] == '\n' && buffer[i - 2] == '\n') {

@@ -12,30 +12,30 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The processor time of processes since they began, by what their threads are for. Linux tells it, in hundredths of a
- * second.
+ * The CPU time that processes have used since they started, by thread purpose. Linux reports CPU time in hundredths of
+ * a second.
  *
- * @param total of the processes, with the threads that have ended
- * @param threads those that live, by the place where Linux tells of them
+ * @param total the time of the processes, including terminated threads
+ * @param threads the live threads, by their path under {@code /proc}
  */
 record CpuTime(long total, Map<Path, Share> threads) {
 
     private static final long TICK_NANOS = 10_000_000;
-    /** In {@code /proc/<pid>/stat}, behind the name in parentheses. */
+    /** Field index in {@code /proc/<pid>/stat}, counted after the parenthesized name. */
     private static final int USER_TICKS = 11;
     private static final int KERNEL_TICKS = 12;
 
-    /** What a thread is for, by the beginning of its name, of which Linux keeps 15 characters. */
+    /** The purpose of a thread, identified by its name prefix. Linux truncates thread names to 15 characters. */
     enum Purpose {
-        /** Connections of clients, and the virtual threads of their requests. */
+        /** Client connections and the virtual threads that handle their requests. */
         HTTP("http-nio-", "ForkJoinPool-1", "VirtualThread"),
-        /** The protocol, and datagrams. */
+        /** The event loop: protocol and datagrams. */
         LOOP("vert.x-eventloo"),
-        /** The log and the tables of the disk. */
+        /** The write-ahead log and the storage tables. */
         DISK("disk-", "rocksdb:"),
         /** Garbage collection. */
         COLLECTOR("GC ", "G1 "),
-        /** The compilers of Java. */
+        /** The JIT compilers. */
         COMPILER("C1 ", "C2 "),
         /** Everything else. */
         OTHER("");
@@ -52,10 +52,10 @@ record CpuTime(long total, Map<Path, Share> threads) {
         }
     }
 
-    /** The time of one thread or process. */
+    /** The CPU time of one thread or process. */
     record Share(Purpose purpose, long nanos) {}
 
-    /** The time of these processes until now. */
+    /** The CPU time that these processes have used so far. */
     static CpuTime of(List<Long> pids) {
         Map<Path, Share> threads = new HashMap<>();
         long total = 0;
@@ -71,7 +71,7 @@ record CpuTime(long total, Map<Path, Share> threads) {
         return new CpuTime(total, threads);
     }
 
-    /** What was used since an earlier moment. */
+    /** The CPU time used since an earlier sample. */
     CpuTime since(CpuTime earlier) {
         Map<Path, Share> used = new HashMap<>(threads);
         earlier.threads.forEach((task, before) -> used.computeIfPresent(task,
@@ -90,7 +90,7 @@ record CpuTime(long total, Map<Path, Share> threads) {
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
             long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[KERNEL_TICKS]);
             return Optional.of(new Share(Purpose.of(name), ticks * TICK_NANOS));
-        } catch (IOException _) { // it has ended
+        } catch (IOException _) { // already terminated
             return Optional.empty();
         }
     }

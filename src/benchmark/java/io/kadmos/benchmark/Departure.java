@@ -7,9 +7,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The drain of a node, from the request to {@code drained}.
+ * Measures a drain, from the request until the node reports {@code drained}.
  *
- * @param values how many the node has handed over and read back
+ * @param values the number of values that the node handed over and read back
  */
 record Departure(Duration elapsed, long values) {
 
@@ -18,7 +18,7 @@ record Departure(Duration elapsed, long values) {
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final double BYTES_PER_MEGABYTE = 1e6;
 
-    /** Drains the node that has this port for clients. */
+    /** Drains the node with this client port. */
     static Departure of(int port) throws IOException, InterruptedException {
         JsonMapper json = new JsonMapper();
         long beganNanos = System.nanoTime();
@@ -37,7 +37,7 @@ record Departure(Duration elapsed, long values) {
         }
     }
 
-    /** What the node with this port for management has counted of the pauses of its slots. */
+    /** The slot pause metrics of the node with this management port. */
     static String pauses(int port) throws IOException {
         try (Client client = new Client(port)) {
             String metrics = new String(client.ask("GET", "/actuator/prometheus", new byte[0]).body(),
@@ -46,7 +46,7 @@ record Departure(Duration elapsed, long values) {
         }
     }
 
-    /** How fast it was, with values of this size. */
+    /** Formats the drain throughput for values of this size. */
     String speed(int valueBytes) {
         double seconds = elapsed.toMillis() / MILLIS_PER_SECOND;
         return "%d values in %.1f s: %.0f a second, %.1f MB/s".formatted(values, seconds, values / seconds,

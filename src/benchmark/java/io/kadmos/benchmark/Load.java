@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Clients that ask all nodes for a while, each over a connection of its own, and check what they read. */
+/** Clients that send requests to all nodes for a given time and verify what they read, one connection each. */
 final class Load {
 
     private static final int FILLING_CLIENTS = 6;
@@ -39,7 +39,7 @@ final class Load {
         this(ports, options, Duration.ZERO);
     }
 
-    /** Clients that wait for so long when a node has refused them. */
+    /** Creates clients that wait for {@code retryAfter} after a node rejects a request. */
     Load(List<Integer> ports, LoadOptions options, Duration retryAfter) {
         this.retryAfter = retryAfter;
         this.ports = ports;
@@ -47,23 +47,24 @@ final class Load {
     }
 
     /**
-     * What happened.
+     * The result of a run.
      *
-     * @param latencies of the right answers, in microseconds. With a rate they count from when the request was due: a
-     *     client that waits for a slow answer does not leave out the requests that it would have sent meanwhile
-     * @param refusals the same of the answers 503
-     * @param wrong other errors, and answers with other values than were written
-     * @param cutOff requests whose connections ended without an answer
-     * @param longestGap the longest time in which one of the nodes gave no client a right answer
-     * @param fewest the requests of the client that had the fewest
+     * @param latencies latencies of correct responses, in microseconds. At a fixed rate they are measured from the
+     *     scheduled send time, so that a slow response does not hide the requests that it delayed (coordinated
+     *     omission)
+     * @param refusals latencies of 503 responses, measured in the same way
+     * @param wrong the number of other errors and of responses with a value that differs from the one written
+     * @param cutOff the number of requests whose connection closed without a response
+     * @param longestGap the longest interval in which one of the nodes returned no correct response to any client
+     * @param fewest the lowest request count of any client
      */
     record Outcome(Histogram latencies, Histogram refusals, long wrong, long cutOff, Duration longestGap,
             Duration elapsed, long fewest) {}
 
-    /** What happens to all clients. Callable from any thread. */
+    /** Statistics shared by all clients. Thread-safe. */
     private record Tally(Histogram latencies, Histogram refusals, LongAdder wrong, LongAdder cutOff, List<Gaps> gaps) {}
 
-    /** The times between the answers of one node. Callable from any thread. */
+    /** Tracks the longest interval between the responses of one node. Thread-safe. */
     private static final class Gaps {
 
         private final AtomicLong latestNanos = new AtomicLong(System.nanoTime());
@@ -101,11 +102,11 @@ final class Load {
         }
     }
 
-    /** Does one kind of work for so long. */
+    /** Runs one workload for the given duration. */
     Outcome run(Work work, Duration span) throws InterruptedException {
         List<Session> sessions = sideBySide(options.connections(),
                 client -> () -> new Session(work, client, ports, options));
-        long startNanos = System.nanoTime(); // no request is due while clients connect
+        long startNanos = System.nanoTime(); // start the schedule after the clients have connected
         Tally tally = new Tally(new ConcurrentHistogram(DIGITS), new ConcurrentHistogram(DIGITS), new LongAdder(),
                 new LongAdder(),
                 Stream.generate(Gaps::new).limit(Math.min(ports.size(), options.connections())).toList());
@@ -128,9 +129,9 @@ final class Load {
         }
     }
 
-    /** Returns how many right answers the client had. */
+    /** Runs one client and returns its number of correct responses. */
     private long run(Session session, int client, long startNanos, Duration span, Tally tally) throws IOException {
-        SplittableRandom random = new SplittableRandom(startNanos + client); // other keys in each round
+        SplittableRandom random = new SplittableRandom(startNanos + client); // different keys in each round
         long responded = 0;
         long endNanos = startNanos + span.toNanos();
         try (session) {
@@ -168,7 +169,7 @@ final class Load {
         }
     }
 
-    /** Waits until the next request of a client is due. Without a rate that is now. */
+    /** Waits until a client's next request is due. Without a fixed rate, the request is due immediately. */
     private long due(long startNanos, int client, long request) {
         if (options.rate() == 0) {
             return System.nanoTime();

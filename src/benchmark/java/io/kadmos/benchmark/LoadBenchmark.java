@@ -21,26 +21,26 @@ import io.kadmos.benchmark.CpuTime.Purpose;
 import io.kadmos.benchmark.Load.Outcome;
 
 /**
- * Starts one cluster or more, has clients work on them in several ways in turn, and prints what each costs, as a
- * table. The processor time of all nodes for one request is the figure that counts: nodes and clients share the
- * machine, so rates and latencies tell more about it than about them. See developing.md.
+ * Starts one or more clusters, runs several workloads against them in turn, and prints a table of their costs. The main
+ * figure is the CPU time of all nodes per request: nodes and clients share the machine, so throughput and latency
+ * reflect the machine more than the nodes. See developing.md.
  */
 public final class LoadBenchmark {
 
     private static final double[] PERCENTILES = {50, 99, 99.9};
     private static final double MICROS = 1_000;
     private static final int PERCENT = 100;
-    /** Works take short turns, because Java compiles anew for a work that it meets late. */
+    /** Workloads alternate in short turns, because the JIT recompiles for a workload that it first sees late. */
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
-    /** With so many connections a node answers the most requests a second. */
+    /** The number of connections at which a node reaches its highest throughput. */
     private static final int BUSY_CONNECTIONS = 100;
-    /** A node with a heap of 256 MiB lets in some 480 connections of one address. */
+    /** A node with a heap of 256 MiB admits about 480 connections from one address. */
     private static final int TOO_MANY_CONNECTIONS = 1_500;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private LoadBenchmark() {}
 
-    /** One work in one round. */
+    /** The measurements of one workload in one round. */
     private record Measured(Outcome outcome, CpuTime cpu) {
 
         static Measured of(Load load, Work work, Duration span, List<Long> pids) throws InterruptedException {
@@ -103,7 +103,7 @@ public final class LoadBenchmark {
                 + " |\n|---|---|---:|---:|---:|---:|---:|---:|---|");
     }
 
-    /** A cluster of one store, and what was measured of it. */
+    /** A cluster of one store, with its measurements. */
     private record Bench(LoadOptions options, Nodes nodes, Load load, Map<Work, List<Measured>> rounds) {
 
         static Bench start(LoadOptions options) throws IOException, InterruptedException {
@@ -113,7 +113,7 @@ public final class LoadBenchmark {
             return new Bench(options, nodes, new Load(nodes.ports(), options), new EnumMap<>(Work.class));
         }
 
-        /** As fast as the nodes answer: behind a rate that cold nodes cannot keep, it would take much longer. */
+        /** Runs without a fixed rate: at a rate that cold nodes cannot sustain, the warm-up would take much longer. */
         void warmUp() throws InterruptedException {
             Load unbounded = new Load(nodes.ports(), options.withoutRate(options.connections()));
             for (int turn = 0; turn < options.warmUpSeconds() / WARM_UP_TURN.toSeconds(); turn++) {
@@ -121,7 +121,7 @@ public final class LoadBenchmark {
             }
         }
 
-        /** Measures a round, and prints it: so a long run shows what drifts. */
+        /** Measures a round and prints it, so that a long run shows any drift. */
         void measure(Work work, Duration span) throws IOException, InterruptedException {
             Measured measured = Measured.of(load, work, span, nodes.pids());
             rounds.computeIfAbsent(work, _ -> new ArrayList<>()).add(measured);

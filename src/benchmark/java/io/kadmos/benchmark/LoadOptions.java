@@ -10,29 +10,30 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A cluster and what is measured of it, from arguments like {@code work=get,put connections=32}.
+ * Describes a cluster and its measurements. Parsed from arguments like {@code work=get,put connections=32}.
  *
- * @param nodes how many nodes are started
- * @param java options for each node of Kadmos, behind those of {@code jvm.options}; {@code -Dkadmos...} is a setting
- * @param works measured one after the other, in each round
- * @param connections over all nodes
- * @param rate requests a second over all connections; 0 for as many as the nodes answer
- * @param warmUpSeconds of all works together, before the first round
- * @param seconds of one work in one round
- * @param endings what happens behind the last round
+ * @param nodes the number of nodes to start
+ * @param java JVM options for each Kadmos node, added after those in {@code jvm.options}; {@code -Dkadmos...} is a
+ *     setting
+ * @param works the workloads, measured sequentially in each round
+ * @param connections the total across all nodes
+ * @param rate requests per second across all connections; 0 for unlimited
+ * @param warmUpSeconds the total warm-up time of all workloads, before the first round
+ * @param seconds the duration of one workload in one round
+ * @param endings the scenarios to run after the last round
  */
 record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, int connections, int rate, int keys,
         int valueBytes, int warmUpSeconds, int seconds, int rounds, List<Ending> endings) {
 
-    /** What is measured once, for as long as a round takes. */
+    /** A scenario that is measured once, for the duration of one round. */
     enum Ending {
-        /** No client asks anything. */
+        /** No client sends requests. */
         IDLE,
-        /** The first work by as many clients as the nodes serve best, then by three times as many as they let in. */
+        /** The first workload at the optimal number of clients, then at three times the number that nodes admit. */
         OVERLOAD,
-        /** The first work through all nodes but one, which is killed after a quarter of the time. */
+        /** The first workload through all nodes but one, which is killed after a quarter of the time. */
         KILL,
-        /** The first work through all nodes but one, which drains meanwhile. */
+        /** The first workload through all nodes but one, which drains meanwhile. */
         DRAIN
     }
 
@@ -42,9 +43,10 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
             entry("warm-up", "60"), entry("seconds", "10"), entry("rounds", "3"), entry("then", ""));
 
     /**
-     * Parses arguments. Lists behind {@code store}, {@code nodes} and {@code keys} give a cluster for each combination.
+     * Parses arguments. Lists of values for {@code store}, {@code nodes} and {@code keys} produce one cluster for each
+     * combination.
      *
-     * @throws IllegalArgumentException if an argument is not known, or its value is no number
+     * @throws IllegalArgumentException if an argument is unknown, or its value is not a number
      */
     static List<LoadOptions> parse(String... arguments) {
         Map<String, String> given = new HashMap<>(DEFAULTS);
@@ -77,12 +79,12 @@ record LoadOptions(Store store, int nodes, List<String> java, List<Work> works, 
                 named(Ending.class, given.get("then")));
     }
 
-    /** What tells the cluster from the others of a run. */
+    /** A label that distinguishes this cluster from the others in a run. */
     String name() {
         return store + ", " + nodes + " nodes, " + keys + " keys";
     }
 
-    /** The same with so many connections, and as many requests as the nodes answer. */
+    /** A copy with this number of connections and an unlimited request rate. */
     LoadOptions withoutRate(int clients) {
         return new LoadOptions(store, nodes, java, works, clients, 0, keys, valueBytes, warmUpSeconds, seconds, rounds,
                 endings);

@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A cluster of nodes on this machine, each a process of its own. Their data go with them, their logs stay. */
+/** A local cluster with one process per node. Closing it deletes the nodes' data and keeps their logs. */
 final class Nodes implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -30,7 +30,7 @@ final class Nodes implements AutoCloseable {
         this.places = places;
     }
 
-    /** Starts so many nodes together, and returns when all are ready. */
+    /** Starts {@code count} nodes concurrently, and returns when all are ready. */
     static Nodes start(Store store, int count, List<String> java) throws IOException, InterruptedException {
         List<Integer> ports = freePorts(count * 3);
         Path directory = Files.createTempDirectory("kadmos-benchmark");
@@ -52,12 +52,12 @@ final class Nodes implements AutoCloseable {
         return started;
     }
 
-    /** Where clients reach them. */
+    /** The client ports. */
     List<Integer> ports() {
         return places.clients();
     }
 
-    /** Where they tell their metrics. */
+    /** The management ports, which serve the metrics. */
     List<Integer> managementPorts() {
         return places.management();
     }
@@ -66,12 +66,12 @@ final class Nodes implements AutoCloseable {
         return processes.stream().filter(Process::isAlive).map(Process::pid).toList();
     }
 
-    /** Kills the last node, without a warning. */
+    /** Kills the last node without a graceful shutdown. */
     void killLast() {
         processes.getLast().destroyForcibly();
     }
 
-    /** What the first node holds now, as Linux tells it: its memory, and its open files and sockets. */
+    /** The first node's current memory use and its open files and sockets, as reported by Linux. */
     String footprint() throws IOException {
         Path process = Path.of("/proc", pids().getFirst().toString());
         long kibibytes = Files.readAllLines(process.resolve("status")).stream()
@@ -112,7 +112,7 @@ final class Nodes implements AutoCloseable {
         try {
             HttpURLConnection probe = (HttpURLConnection) URI.create(health).toURL().openConnection();
             return probe.getResponseCode() == OK;
-        } catch (IOException _) { // it does not listen yet
+        } catch (IOException _) { // not listening yet
             return false;
         }
     }

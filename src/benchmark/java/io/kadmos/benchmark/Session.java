@@ -8,12 +8,12 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** What one client does, request after request, over its connection. For one thread. */
+/** Issues one client's requests sequentially over its connection. Not thread-safe. */
 final class Session implements AutoCloseable {
 
     static final int OPERATIONS_OF_A_BATCH = 100;
 
-    /** Several batches of larger values at once would be more than a node admits. */
+    /** With larger values, several concurrent batches would exceed a node's admission limit. */
     static final int MOST_BYTES_IN_A_LINE = 4 << 10;
 
     private static final int FIRST_FAILURE = 400;
@@ -31,14 +31,16 @@ final class Session implements AutoCloseable {
     private final String ownKey;
     /** The path of the key that this client created last. */
     private String created = "/kv/none";
-    /** Of the hot key, as this client saw it last. */
+    /** The last ETag of the hot key that this client saw. */
     private String entityTag = "";
-    /** Of the counter, as this client saw it last. */
+    /** The last counter value that this client saw. */
     private long sum;
     /** Whether this client has printed why a batch failed. */
     private boolean hasTold;
 
-    /** @param sinceNanos from when the time of the request counts */
+    /**
+     * @param sinceNanos the time from which the request's latency is measured
+     */
     record Done(boolean isRight, long sinceNanos) {}
 
     Session(Work work, int client, List<Integer> ports, LoadOptions options) throws IOException {
@@ -53,7 +55,7 @@ final class Session implements AutoCloseable {
         }
     }
 
-    /** Sends the next request, which was due at a time, and checks its answer. */
+    /** Sends the next request, which was due at {@code dueNanos}, and verifies the response. */
     Done next(SplittableRandom random, long dueNanos) throws IOException {
         return switch (work) {
             case GET, LOCAL, PUT, MIX -> new Done(isRight(random), dueNanos);
@@ -66,7 +68,7 @@ final class Session implements AutoCloseable {
         };
     }
 
-    /** Whether the node has refused the last request. */
+    /** Whether the node rejected the last request. */
     boolean wasRefused() {
         return connection.wasRefused();
     }
@@ -79,7 +81,7 @@ final class Session implements AutoCloseable {
         return store.holds(connection.ask(store.get(name(key) + work.query())), value(key, options));
     }
 
-    /** Writes some keys, in one request where the store can. Returns whether all are written. */
+    /** Writes the keys, in one request if the store supports that. Returns whether all were written. */
     boolean write(int... keys) throws IOException {
         if (store == Store.KADMOS && options.valueBytes() <= MOST_BYTES_IN_A_LINE) {
             return isBatchRight(keys,
@@ -118,7 +120,7 @@ final class Session implements AutoCloseable {
         return sum > before;
     }
 
-    /** Tries until it is this client's turn: each refusal names the version for the next try. */
+    /** Retries the compare-and-set until it succeeds. Each 412 response carries the ETag for the next attempt. */
     private boolean isSwapped() throws IOException {
         Client.Answer reply;
         do {
@@ -144,7 +146,7 @@ final class Session implements AutoCloseable {
         return connection.ask(method, path, body).status() < FIRST_FAILURE;
     }
 
-    /** The same page again and again would come from the caches. Only the last one may be short. */
+    /** Lists a random page, because a repeated page would be served from caches. Only the last page may be short. */
     private boolean isPageRight(SplittableRandom random) throws IOException {
         Client.Answer page = connection.ask("GET",
                 "/kv/?prefix=key-&limit=" + KEYS_OF_A_PAGE + "&after=" + name(random.nextInt(options.keys())), NO_BODY);
@@ -172,7 +174,10 @@ final class Session implements AutoCloseable {
         return "key-" + key;
     }
 
-    /** Tells keys apart, so that an answer to another request is found out. Random, lest a store compress it away. */
+    /**
+     * A distinct value for each key, so that a mismatched response is detected. The bytes are random so that a store
+     * cannot compress them.
+     */
     static byte[] value(int key, LoadOptions options) {
         byte[] value = new byte[options.valueBytes()];
         new SplittableRandom(key).nextBytes(value);

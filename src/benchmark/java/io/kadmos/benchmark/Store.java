@@ -12,10 +12,10 @@ import java.util.stream.IntStream;
 
 import io.kadmos.benchmark.Client.Answer;
 
-/** A store that can be measured: how its nodes start, and how clients put and get a value. */
+/** A store to benchmark: how to start its nodes, and how clients put and get a value. */
 enum Store {
 
-    /** From this build. */
+    /** Kadmos from this build. */
     KADMOS {
         @Override
         List<String> command(Places places, int node, List<String> java) {
@@ -57,7 +57,7 @@ enum Store {
         }
     },
 
-    /** The program {@code etcd} on the path, through its JSON gateway. */
+    /** The {@code etcd} executable on the PATH, accessed through its JSON gateway. */
     ETCD {
         @Override
         List<String> command(Places places, int node, List<String> java) {
@@ -102,41 +102,41 @@ enum Store {
 
     private static final int OK = 200;
 
-    /** What a client sends. */
+    /** An HTTP request. */
     @SuppressWarnings("ArrayRecordComponent")
     record Request(String method, String path, byte[] body) {}
 
-    /** Where the nodes of a cluster are: ports by node. */
+    /** The directory of a cluster and its ports, indexed by node. */
     record Places(Path directory, List<Integer> clients, List<Integer> peers, List<Integer> management) {
 
         Path data(int node) {
             return directory.resolve("node-" + node);
         }
 
-        /** A word for each node and its port for peers, with commas between. */
+        /** A comma-separated list with one entry for each node and its peer port. */
         String all(Word word) {
             return IntStream.range(0, peers.size()).mapToObj(i -> word.of(i, peers.get(i)))
                     .collect(Collectors.joining(","));
         }
     }
 
-    /** Names a node. */
+    /** Formats the entry of one node. */
     @FunctionalInterface
     interface Word {
 
         String of(int node, int port);
     }
 
-    /** How a node starts. */
+    /** The command line that starts a node. */
     abstract List<String> command(Places places, int node, List<String> java);
 
-    /** What answers 200 when a node is ready. */
+    /** The health endpoint, which returns 200 when the node is ready. */
     abstract String health(Places places, int node);
 
     abstract Request put(String key, byte[] value);
 
     abstract Request get(String key);
 
-    /** Whether an answer has a value. */
+    /** Whether a response contains the value. */
     abstract boolean holds(Answer reply, byte[] value);
 }

@@ -2,7 +2,7 @@ package io.kadmos.benchmark;
 
 import java.util.random.RandomGenerator;
 
-/** What clients do while the nodes are measured. */
+/** The workloads that clients run during a measurement. */
 enum Work {
     /** Linearizable reads. */
     GET(0, ""),
@@ -10,7 +10,7 @@ enum Work {
     LOCAL(0, "?consistency=local"),
     /** Writes that a majority has made durable. */
     PUT(100, ""),
-    /** Nine reads and one write of ten. */
+    /** 90% reads and 10% writes. */
     MIX(10, ""),
     /** A hundred writes in one request. */
     BATCH(100, ""),
@@ -18,15 +18,13 @@ enum Work {
     BATCH_GET(0, ""),
     /** All clients add to one counter. */
     ADD(100, ""),
-    /** All clients write one key if it has the version that they saw last. A request is all tries for one write. */
+    /** All clients compare-and-set one key. All attempts for one write count as one request. */
     HOT(100, ""),
-    /** Keys come and go: of ten requests eight read, one creates a key that expires or is deleted, and one deletes. */
+    /** Key churn: of ten requests, eight read, one creates a key that later expires or is deleted, and one deletes. */
     CHURN(0, ""),
-    /** A page of up to 1 000 keys, which begins anywhere. */
+    /** A page of up to 1,000 keys, starting at a random key. */
     LIST(0, ""),
-    /**
-     * A write through one node, and the time from its answer until a client hears of it that follows at another one.
-     */
+    /** A write through one node, timed from its response until a subscriber on another node receives the event. */
     FOLLOW(100, "");
 
     private static final int PERCENT = 100;
@@ -39,17 +37,17 @@ enum Work {
         this.query = query;
     }
 
-    /** Whether other stores than Kadmos can do it. */
+    /** Whether stores other than Kadmos support this workload. */
     boolean isCommon() {
         return this == GET || this == PUT || this == MIX;
     }
 
-    /** Whether the next request is a write. */
+    /** Decides randomly whether the next request is a write. */
     boolean drawsWrite(RandomGenerator random) {
         return random.nextInt(PERCENT) < writes;
     }
 
-    /** What follows the path of a read. */
+    /** The query string of a read. */
     String query() {
         return query;
     }

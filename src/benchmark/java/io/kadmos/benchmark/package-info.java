@@ -1,4 +1,7 @@
-/** Measures nodes as their clients use them. What it prints is meant for README.md and testing.md. */
+/**
+ * End-to-end benchmarks that measure nodes through their HTTP API. {@code LoadBenchmark} is the entry point, and its
+ * output is the source of the figures in the documentation.
+ */
 @NullMarked
 package io.kadmos.benchmark;
 

@@ -12,7 +12,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Threads;
 import org.springframework.util.FileSystemUtils;
 
-/** The real disk under 32 threads that each wait for their own write: so many share one synchronisation. */
+/** Measures the real disk with 32 threads that each wait for their own write, so that the writes share one sync. */
 @State(Scope.Benchmark)
 public class RocksDiskBenchmark {
 

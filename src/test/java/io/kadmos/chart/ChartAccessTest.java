@@ -19,8 +19,8 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** Which pods may reach the nodes of the chart, and the secrets that the nodes know. */
-@NullUnmarked // Every field of an API object may be missing; a test that meets such a one fails.
+/** Tests which pods may connect to the chart's nodes, and which secrets the nodes receive. */
+@NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
 final class ChartAccessTest {
 
     private static final Map<String, ?> DEFAULTS = Map.of();

@@ -33,12 +33,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.convert.DurationStyle;
 
-/** The objects that the chart makes of its defaults, and what holds for all values. */
-@NullUnmarked // Every field of an API object may be missing; a test that meets such a one fails.
+/** Tests the objects that the chart renders by default, and the invariants that hold for all values. */
+@NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
 final class ChartTest {
 
     private static final Map<String, ?> DEFAULTS = Map.of();
-    /** The time, beyond the drain, in which a node asks the API server, finishes requests and closes its disk. */
+    /**
+     * The time that a node needs in addition to the drain: to query the API server, finish requests and close its disk.
+     */
     private static final Duration CLOSING = Duration.ofSeconds(60);
 
     @Test
@@ -67,7 +69,7 @@ final class ChartTest {
                 .hasMessageContaining("requires kubeVersion: >=1.30.0-0").hasMessageContaining("v1.20.0");
     }
 
-    /** Helm makes a number of a value of digits. */
+    /** Helm parses a value that consists of digits as a number. */
     @ParameterizedTest
     @CsvSource({"1, 1", "20261201, 20261201", "v1, v1", "1.10, 1.10", "'', 0.3.0"})
     void takesATagHoweverHelmReadsIt(String tag, String image) throws IOException {

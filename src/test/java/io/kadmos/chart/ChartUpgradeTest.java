@@ -93,8 +93,8 @@ final class ChartUpgradeTest {
     }
 
     /**
-     * The manifests without what is random, and without the grace period of probes: 0.1.0 has none, and its pods' own
-     * period of five minutes is short enough.
+     * The manifests without random values and without the probes' grace period. Version 0.1.0 sets no such period, and
+     * its pod grace period of five minutes is short enough.
      */
     private static List<String> comparable(TemplateCommand command) {
         return command.call().lines().filter(line -> !line.matches(

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** The values of the chart: which ones the chart refuses, which are documented, and which files they switch on. */
-@NullUnmarked // Every field of an API object may be missing; a test that meets such a one fails.
+/** Tests the chart's values: which are rejected, which are documented, and which files they enable. */
+@NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
 final class ChartValuesTest {
 
     /** Keys whose content Kubernetes or the user defines. */

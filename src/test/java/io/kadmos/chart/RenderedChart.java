@@ -24,10 +24,10 @@ import org.jspecify.annotations.NullUnmarked;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The objects that the chart makes of some values. Objects that Kubernetes itself knows are read into their types,
- * which refuses a field that a type does not have; the others stay maps.
+ * The objects that the chart renders for a set of values. Built-in Kubernetes objects are parsed into their API types,
+ * which rejects unknown fields; all other objects remain maps.
  */
-@NullUnmarked // Every field of an API object may be missing; a test that meets such a one fails.
+@NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
 record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> customObjects) {
 
     static final Path CHART = Path.of("charts", "kadmos");
@@ -39,19 +39,19 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
     private static final Set<String> CUSTOM_KINDS = Set.of("ServiceMonitor", "PrometheusRule", "HTTPRoute");
     private static final Pattern BETWEEN_DOCUMENTS = Pattern.compile("(?m)^---$");
 
-    /** With a file of values, below the resources of the tests. */
+    /** Renders the chart with a values file from the test resources. */
     static RenderedChart ofFile(String file) throws IOException {
         return render(command().withValuesFile(VALUES.resolve(file)));
     }
 
-    /** With single values: keys as after --set. */
+    /** Renders the chart with individual values, whose keys use the syntax of {@code --set}. */
     static RenderedChart of(Map<String, ?> values) throws IOException {
         TemplateCommand command = command();
         values.forEach(command::set);
         return render(command);
     }
 
-    /** With its defaults, from a copy of the chart in which the pod of {@code helm test} is a pod like any other. */
+    /** Renders the defaults from a copy of the chart in which the {@code helm test} pod is an ordinary pod. */
     static RenderedChart withTestPod(Path copy) throws IOException {
         copyTo(copy);
         Path test = copy.resolve("templates").resolve("tests").resolve("smoke.yaml");
@@ -74,7 +74,7 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
         }
     }
 
-    /** Without a cluster to talk to, the engine takes Kubernetes for an older one than the chart wants. */
+    /** Without a cluster, Helm assumes an older Kubernetes version than the chart requires. */
     static void copyTo(Path copy) throws IOException {
         FileSystemUtils.copyRecursively(CHART, copy);
         Path chart = copy.resolve("Chart.yaml");
@@ -111,7 +111,7 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
         return objects.stream().filter(type::isInstance).map(type::cast);
     }
 
-    /** The object of a type and a name; fails if there is none. */
+    /** The object with this type and name; fails if there is none. */
     <T extends KubernetesObject> T one(Class<T> type, String name) {
         return all(type).filter(each -> name.equals(metadata(each).getName())).findFirst()
                 .orElseThrow(() -> new AssertionError("no " + type.getSimpleName() + " " + name + " but " + names()));
@@ -122,7 +122,7 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
                 .orElseThrow(() -> new AssertionError("no " + kind));
     }
 
-    /** Kind and name of every object that Kubernetes itself knows. */
+    /** The kind and name of every built-in Kubernetes object. */
     List<String> names() {
         return objects.stream().map(each -> each.getKind() + " " + metadata(each).getName()).toList();
     }

@@ -1,4 +1,7 @@
-/** Tests of the Helm chart: rendered by the real engine, and checked against the types of the Kubernetes API. */
+/**
+ * Tests of the Helm chart. {@code RenderedChart} renders it with the real Helm engine and validates the result against
+ * the Kubernetes API types.
+ */
 @NullMarked
 package io.kadmos.chart;
 

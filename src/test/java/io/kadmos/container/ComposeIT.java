@@ -25,17 +25,17 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The compose file, as its users bring it up and down. It publishes the ports that it publishes, 8080 to 8084, so that
- * nothing else may have them meanwhile.
+ * Starts and stops the Compose file as users do. The file publishes the fixed ports 8080 to 8084, which must be free
+ * during the test.
  */
 @Testcontainers(disabledWithoutDocker = true)
 @Isolated("five nodes start at once, and Docker gives up on one that is not ready within the image's start period")
 @Tag("long")
 final class ComposeIT {
 
-    /** Apart from a cluster that a developer may have here. */
+    /** A separate project name, so that the test does not touch a developer's own cluster. */
     private static final String PROJECT = "kadmos-compose-test";
-    /** Adds to the file that users have that the nodes live too short for the second compiler. */
+    /** An override file that disables the C2 compiler, because the nodes are too short-lived to benefit from it. */
     private static final String SHORT_LIVED = "src/test/resources/compose-short-lived.yml";
     private static final int FIRST_PORT = 8080;
     private static final int NODES = 5;
@@ -91,8 +91,8 @@ final class ComposeIT {
     }
 
     /**
-     * Starts the nodes that do not run, and waits until all are healthy. Compose says "unhealthy" of a slow node, of
-     * one that does not get ready, and of one that crashed and starts again; a failure shows which it was.
+     * Starts the nodes that are not running, and waits until all are healthy. Compose reports "unhealthy" alike for a
+     * node that is slow, never becomes ready, or crashes and restarts; the failure message shows which applies.
      */
     private static void up() throws IOException, InterruptedException {
         Run up = run("up", "--no-build", "--detach", "--wait");
@@ -104,7 +104,9 @@ final class ComposeIT {
         }
     }
 
-    /** Waits until the first three nodes alone have too few slots to be ready: with these names, half of them. */
+    /**
+     * Waits until the first three nodes hold too few slots to become ready on their own: half, with these node names.
+     */
     private static void awaitHandOver() {
         HttpRequest nodes = HttpRequest.newBuilder(URI.create("http://localhost:" + FIRST_PORT + "/cluster/nodes"))
                 .build();
@@ -123,8 +125,8 @@ final class ComposeIT {
     }
 
     /**
-     * Asks again behind a 503, as the answer tells clients to. Five nodes that have just started, and hand slots over,
-     * may miss a deadline on a slow machine.
+     * Retries after a 503, as the response instructs clients to. Five nodes that have just started and are handing over
+     * slots may miss a deadline on a slow machine.
      */
     private static HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<String> reply = CLIENT.send(request, BodyHandlers.ofString());
@@ -140,7 +142,7 @@ final class ComposeIT {
         return HttpRequest.newBuilder(URI.create("http://localhost:" + (FIRST_PORT + node) + "/kv/" + key));
     }
 
-    /** What a command printed, and whether it ended well. */
+    /** The output of a command, and whether it succeeded. */
     private record Run(String output, boolean succeeded) {}
 
     private static Run run(String... arguments) throws IOException, InterruptedException {

@@ -11,7 +11,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import tools.jackson.databind.JsonNode;
 
-/** Nodes in containers on a network of their own, each with a volume. All of it is gone when this is closed. */
+/** Containerized nodes on a dedicated network, each with a volume. Closing the cluster removes all of them. */
 final class ContainerCluster implements AutoCloseable {
 
     static final String SECRET = "correct horse battery staple";
@@ -26,7 +26,7 @@ final class ContainerCluster implements AutoCloseable {
         this.image = image;
     }
 
-    /** Three nodes of an image that are ready. */
+    /** Starts three nodes from an image and waits until they are ready. */
     static ContainerCluster formed(String image) throws InterruptedException {
         ContainerCluster cluster = new ContainerCluster(image);
         for (String initial : INITIAL_MEMBERS) {
@@ -38,10 +38,10 @@ final class ContainerCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** A node that is not started yet. A name that was there before gets its volume again. */
+    /** Adds a node without starting it. A name that was used before gets its previous volume. */
     ContainerNode add(String name, String secret) {
         ContainerNode node = new ContainerNode(image, name, prefix + name, network, Map.of(
-                // Its life is too short for the second compiler.
+                // The node is too short-lived to benefit from the C2 compiler.
                 "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1",
                 "KADMOS_NODE_STOPDELAY", "0s",
                 "KADMOS_CLUSTER_SECRET", secret,
@@ -52,7 +52,7 @@ final class ContainerCluster implements AutoCloseable {
         return node;
     }
 
-    /** All, in the order in which they were added. */
+    /** All nodes, in the order in which they were added. */
     List<ContainerNode> nodes() {
         return List.copyOf(nodes);
     }
@@ -61,7 +61,7 @@ final class ContainerCluster implements AutoCloseable {
         return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
     }
 
-    /** Waits until every slot has all its replicas and each node holds some: then any one node may be missed. */
+    /** Waits until every slot is fully replicated and every node holds slots, so that any one node may fail. */
     void awaitWhole() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + ContainerNode.PATIENCE.toNanos();
         for (ContainerNode node : nodes) {
@@ -82,18 +82,18 @@ final class ContainerCluster implements AutoCloseable {
                 && slots.get("active").asInt() == slots.get("total").asInt();
     }
 
-    /** Removes what a node that is stopped has stored. */
+    /** Deletes the data of a stopped node. */
     void wipe(String name) {
         docker().removeVolumeCmd(prefix + name).exec();
     }
 
-    /** Ends a container and starts another one with the same volume, under another address. */
+    /** Stops a container and starts a new one with the same volume and a different address. */
     ContainerNode move(String name) {
         String old = node(name).address();
         node(name).stop();
         try (GenericContainer<?> squatter = new GenericContainer<>(image).withNetwork(network)
                 .withCreateContainerCmdModifier(command -> command.withEntrypoint("sleep", "600"))) {
-            // It takes the address that has become free.
+            // Occupies the address that has just been released.
             squatter.start();
             ContainerNode moved = add(name, SECRET);
             moved.start();

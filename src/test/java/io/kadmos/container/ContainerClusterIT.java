@@ -16,13 +16,12 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.testcontainers.junit.jupiter.Testcontainers;
 
 /**
- * Three nodes in containers of the image that the Dockerfile builds, and what happens to containers: cut off, frozen,
- * killed, moved, wiped, started with the wrong secret. Every test begins with a cluster in which any one node may be
- * missed.
+ * Runs three nodes from the Dockerfile's image, and disconnects, freezes, kills, moves and wipes their containers, or
+ * starts them with the wrong secret. Every test starts with a cluster that tolerates the loss of any one node.
  */
 @Testcontainers(disabledWithoutDocker = true)
 @ResourceLock(HostNetwork.LOCK)
-@Order(HostNetwork.FIRST_TURN) // it builds the image, which mostly waits, beside the longest classes
+@Order(HostNetwork.FIRST_TURN) // the image build mostly waits, so overlap it with the longest classes
 @Tag("long")
 final class ContainerClusterIT {
 
@@ -142,7 +141,7 @@ final class ContainerClusterIT {
         expectEverywhere(key);
     }
 
-    /** Puts a new key, which may take more than one try while the others notice that a node is missing. */
+    /** Puts a new key, which may take several attempts while the other nodes detect that a node is down. */
     private static String put(ContainerNode gateway) throws InterruptedException {
         String key = "key-" + UUID.randomUUID();
         int status = 0;
@@ -159,7 +158,7 @@ final class ContainerClusterIT {
         }
     }
 
-    /** A busy machine may miss the deadline of a read, so one that is not answered is tried again. */
+    /** Retries a failed read, because a busy machine may miss the deadline. */
     private static void expect(ContainerNode gateway, String key) throws IOException, InterruptedException {
         HttpResponse<String> reply = gateway.get(key);
         for (int i = 1; i < TRIES && reply.statusCode() == 503; i++) {

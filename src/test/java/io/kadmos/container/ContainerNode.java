@@ -24,19 +24,19 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A node in a container, with a read-only root file system, a volume for its data, and as little right as possible. */
-@NullUnmarked // Every field of an answer of Docker's may be missing; a test that meets such a one fails.
+/** A node in a container with a read-only root file system, a data volume and minimal privileges. */
+@NullUnmarked // Any field of a Docker response may be null; a test that dereferences a missing field fails.
 final class ContainerNode {
 
     private static final int HTTP = 8080;
     private static final int MANAGEMENT = 9080;
     private static final long MEMORY_BYTES = 512L << 20;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-    /** Generous: several nodes start at the same time, on a machine that builds. */
+    /** Generous, because several nodes start at once on a busy build machine. */
     static final Duration PATIENCE = Duration.ofMinutes(4);
     static final long POLL_MILLIS = 200;
     private static final int STOP_SECONDS = 30;
-    /** In bytes, IP's header included. */
+    /** In bytes, including the IP header. */
     private static final String LONG_DATAGRAMS = "1000:65535";
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -47,7 +47,7 @@ final class ContainerNode {
     private final Network network;
     private final GenericContainer<?> container;
 
-    /** A node that is not started yet. Its volume outlives its container. */
+    /** Creates a node without starting it. The volume outlives the container. */
     ContainerNode(String image, String name, String volume, Network network, Map<String, String> settings) {
         this.name = name;
         this.volume = volume;
@@ -75,7 +75,7 @@ final class ContainerNode {
         container.start();
     }
 
-    /** SIGTERM. Returns the exit code; the container is gone afterwards, its volume stays. */
+    /** Sends SIGTERM and returns the exit code. Removes the container and keeps the volume. */
     long stop() {
         docker().stopContainerCmd(container.getContainerId()).withTimeout(STOP_SECONDS).exec();
         long exitCode = inspect().getState().getExitCodeLong();
@@ -83,7 +83,7 @@ final class ContainerNode {
         return exitCode;
     }
 
-    /** Ends it in any case, if it was ever started. */
+    /** Removes the container in any state, if it was ever started. */
     void remove() {
         container.stop();
     }
@@ -92,7 +92,7 @@ final class ContainerNode {
         docker().killContainerCmd(container.getContainerId()).exec();
     }
 
-    /** Starts the container that was killed again. */
+    /** Restarts the container after it was killed. */
     void startAgain() {
         docker().startContainerCmd(container.getContainerId()).exec();
     }
@@ -105,24 +105,24 @@ final class ContainerNode {
         docker().unpauseContainerCmd(container.getContainerId()).exec();
     }
 
-    /** Takes it off the network of the nodes; its published ports go with it. */
+    /** Disconnects the container from the cluster network, which also removes its published ports. */
     void disconnect() {
         docker().disconnectFromNetworkCmd().withContainerId(container.getContainerId())
                 .withNetworkId(network.getId()).exec();
     }
 
-    /** Puts it back there, under the name that it had, and whatever address is free. */
+    /** Reconnects the container to the cluster network, with its previous name and any free address. */
     void reconnect() {
         docker().connectToNetworkCmd().withContainerId(container.getContainerId()).withNetworkId(network.getId())
                 .withContainerNetwork(new ContainerNetwork().withAliases(name)).exec();
     }
 
-    /** Has its network lose every long datagram that comes in, as a link with a small MTU does; only root may. */
+    /** Drops all large incoming datagrams, like a link with a small MTU. Requires root. */
     void loseLongDatagrams() throws IOException, InterruptedException {
         firewall("--append");
     }
 
-    /** Ends that. */
+    /** Stops dropping large datagrams. */
     void passLongDatagrams() throws IOException, InterruptedException {
         firewall("--delete");
     }
@@ -137,12 +137,12 @@ final class ContainerNode {
         }
     }
 
-    /** Its address among the nodes. */
+    /** The container's address on the cluster network. */
     String address() {
         return inspect().getNetworkSettings().getNetworks().values().iterator().next().getIpAddress();
     }
 
-    /** What a command in it prints. */
+    /** Runs a command in the container and returns its output. */
     String run(String... command) throws IOException, InterruptedException {
         return container.execInContainer(command).getStdout();
     }
@@ -155,7 +155,7 @@ final class ContainerNode {
         await("\"reason\":\"ready\"");
     }
 
-    /** Waits until its readiness says something. */
+    /** Waits until the readiness response contains the text. */
     void await(String expected) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         String seen = readiness();
@@ -176,7 +176,7 @@ final class ContainerNode {
         }
     }
 
-    /** Returns the status; 0 if there was no answer. */
+    /** Returns the status code, or 0 if there was no response. */
     int put(String key, String value) throws InterruptedException {
         try {
             return send(request(HTTP, "/kv/" + key).PUT(BodyPublishers.ofString(value)).build()).statusCode();
@@ -189,7 +189,7 @@ final class ContainerNode {
         return send(request(HTTP, "/kv/" + key).build());
     }
 
-    /** What it says about its cluster. */
+    /** The node's response from an endpoint under {@code /cluster}. */
     JsonNode cluster(String path) throws IOException, InterruptedException {
         return JSON.readTree(send(request(HTTP, "/cluster" + path).build()).body());
     }
@@ -203,7 +203,7 @@ final class ContainerNode {
                 .timeout(REQUEST_TIMEOUT);
     }
 
-    /** Where a port is published now: it is another one after a restart or on another network. */
+    /** The current host address of a published port, which changes after a restart or a network change. */
     private String published(int port) throws IOException {
         var bindings = inspect().getNetworkSettings().getPorts().getBindings().get(ExposedPort.tcp(port));
         if (bindings == null || bindings.length == 0) {

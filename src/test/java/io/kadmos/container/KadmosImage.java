@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The image, built from this working copy as its users build it, with whatever builder their Docker has. It bears the
- * name that the compose file gives it, so that one build serves all tests. With {@code -Dpackaged.image=…} there is
- * none.
+ * Builds the image from this working copy as users do, with Docker's default builder. The image has the name used in
+ * the Compose file, so one build serves all tests. {@code -Dpackaged.image=…} skips the build.
  */
 final class KadmosImage {
 
@@ -14,7 +13,7 @@ final class KadmosImage {
 
     private KadmosImage() {}
 
-    /** Builds it, which takes seconds if nothing has changed, and one at a time. Returns its name. */
+    /** Builds the image and returns its name. Builds run one at a time, and take seconds if nothing has changed. */
     static synchronized String build() throws IOException, InterruptedException {
         String given = System.getProperty("packaged.image");
         if (given != null) {

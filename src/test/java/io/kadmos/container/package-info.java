@@ -1,6 +1,6 @@
 /**
- * Tests of the image that the Dockerfile builds, with real containers. They need a Docker engine, and are skipped where
- * none answers.
+ * Tests of the Dockerfile's image in real containers, built on {@code ContainerCluster} and {@code ContainerNode}. They
+ * require a Docker engine, and are skipped if none is reachable.
  */
 @NullMarked
 package io.kadmos.container;

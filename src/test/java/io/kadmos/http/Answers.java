@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** How often a gateway has answered what, as its metrics count it, without what was asked on the management port. */
+/** Reads a gateway's response counts from its metrics, excluding requests to the management port. */
 final class Answers {
 
     private static final String METER = "http_server_requests_seconds_count{";
@@ -13,7 +13,7 @@ final class Answers {
 
     private Answers() {}
 
-    /** Counts by method, route and status, with a space between each. */
+    /** Counts keyed by method, route and status, separated by spaces. */
     static Map<String, Integer> counted(RunningGateway gateway) {
         Map<String, Integer> counts = new TreeMap<>();
         gateway.management("/actuator/prometheus").body().lines().filter(line -> line.startsWith(METER))

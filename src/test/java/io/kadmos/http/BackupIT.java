@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.kv.Spools;
 
-/** Backup and restore, from one node of one to another and back. */
+/** Tests backup and restore from one single-node cluster to another, and back. */
 final class BackupIT {
 
     private static final int KEYS = 300;
@@ -138,7 +138,7 @@ final class BackupIT {
         assertThat(awaitImport(400)).contains("a backup must begin with its header");
     }
 
-    /** Begins an import, again if another one is faster, and ends it by and by. */
+    /** Keeps an incomplete import open for a while. Retries if another import is already running. */
     private static void hold(byte[] unfinished) {
         try {
             String reply = gateway.raw(unfinished, Duration.ofSeconds(3));
@@ -150,7 +150,7 @@ final class BackupIT {
         }
     }
 
-    /** Imports nothing until that has the expected outcome. */
+    /** Repeats an empty import until it returns the expected status. */
     private static String awaitImport(int status) {
         for (int i = 0; i < 10_000; i++) {
             HttpResponse<String> reply = gateway.send("POST", "/cluster/import", "");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Many operations in one request, as clients send them. Each test has keys of its own. */
+/** Tests batch requests over HTTP. Each test uses its own keys. */
 final class BatchIT {
 
     private static final String TYPE = "Content-Type: application/x-ndjson";
@@ -35,7 +35,7 @@ final class BatchIT {
 
     private final JsonMapper json = new JsonMapper();
 
-    /** With a small share of the heap, so that answers have to wait for room. */
+    /** Uses a small share of the heap, so that responses must wait for the memory budget. */
     @BeforeAll
     static void start() {
         long share = 100 * (80L << 20) / Runtime.getRuntime().maxMemory() + 1;
@@ -47,7 +47,7 @@ final class BatchIT {
         gateway.close();
     }
 
-    /** Whatever a batch takes it gives back. */
+    /** A batch must release everything that it reserves. */
     @AfterEach
     void nothingIsHeld() throws InterruptedException {
         await(() -> gateway.admission().bytes() + gateway.admission().inFlight() == 0);
@@ -128,7 +128,7 @@ final class BatchIT {
         assertThat(answers.get(1000).get("line").asInt()).isEqualTo(1001);
     }
 
-    /** A batch leaves room for others: the node works on a part of it at a time. */
+    /** The node runs only part of a batch at a time, which leaves capacity for other requests. */
     @Test
     void beginsFewOperationsAtOnce() throws IOException, InterruptedException {
         Runnable release = gateway.holdUpLoop();
@@ -194,7 +194,7 @@ final class BatchIT {
         }
     }
 
-    /** All answers together are larger than what the node may hold for clients. */
+    /** The responses together exceed the node's memory budget for clients. */
     @Test
     void aClientMaySendEverythingBeforeItReads() throws IOException {
         String value = "x".repeat(LARGE);

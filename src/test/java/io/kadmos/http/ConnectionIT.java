@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.events.EventFeed;
 
-/** Connections end when they should, whatever their clients do: slow ones, too many of one address, ones that left. */
+/** Tests that connections are closed on time for slow clients, excess clients of one address and departed clients. */
 @Order(4)
 final class ConnectionIT {
 
@@ -36,10 +36,10 @@ final class ConnectionIT {
     private static final int CONNECTIONS = 40;
     private static final int ROUNDS = 20;
     private static final int SIP_BYTES = 2000;
-    /** A slow machine needs some seconds more than the bound says. */
+    /** A slow machine may exceed a time limit by a few seconds. */
     private static final Duration SLACK = Duration.ofSeconds(8);
 
-    /** Then comes the name, which may be as long as one likes. */
+    /** A gzip header that is followed by a file name of unlimited length. */
     private static final String GZIP_WITH_A_NAME = "\u001f\u008b\b\b\0\0\0\0\0\0";
 
     private static RunningGateway gateway;
@@ -54,7 +54,7 @@ final class ConnectionIT {
         gateway.close();
     }
 
-    /** A client that sends or takes a few bytes a second is never silent, and would keep its connection for hours. */
+    /** A client that sends or reads a few bytes per second is never idle, and could hold its connection for hours. */
     @Test
     void endOfClientsThatDribble() throws Exception {
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -79,7 +79,7 @@ final class ConnectionIT {
         }
     }
 
-    /** Whoever is refused sees the end of the connection, and leaves no open file behind in the node. */
+    /** A rejected client sees the connection close, and leaks no file descriptor in the node. */
     @ParameterizedTest
     @ValueSource(strings = {CLIENTS, MANAGEMENT})
     void endBehindARefusal(String port) throws IOException {
@@ -91,7 +91,9 @@ final class ConnectionIT {
         assertThat(reply.isEnd()).as("the connection ends").isTrue();
     }
 
-    /** What the node says to the last one of them. If that came late, a silent one has given way to it. */
+    /**
+     * Opens one connection too many and returns its response. If it opened late, it evicted an idle connection instead.
+     */
     private static Heard oneMoreThanMay(String port) throws IOException {
         List<Socket> taken = new ArrayList<>();
         try {
@@ -106,7 +108,7 @@ final class ConnectionIT {
         }
     }
 
-    /** A page that is loaded again and again leaves its streams behind without a word. */
+    /** A page that is reloaded repeatedly abandons its streams without notice. */
     @Test
     void endOfFollowersThatLeft() throws Exception {
         for (int i = 0; i < EventFeed.MAX_FOLLOWERS / 2; i++) {
@@ -135,7 +137,7 @@ final class ConnectionIT {
         }
     }
 
-    /** Long answers go through other buffers than short ones, while the next requests wait in theirs. */
+    /** Large responses use different buffers than small ones, while pipelined requests wait in the input buffers. */
     @Test
     void longAndShortAnswersToRequestsThatCameTogetherAreWhole() throws IOException {
         StringBuilder requests = new StringBuilder();
@@ -151,7 +153,7 @@ final class ConnectionIT {
                 .containsSubsequence(values.stream().map(value -> "\r\n\r\n" + value + "HTTP/1.1 ").toList());
     }
 
-    /** Begins a request, sends a byte a second from then on, and tells after how long the node has ended it. */
+    /** Starts a request, then sends one byte per second. Returns the time until the node closed the connection. */
     private static Callable<Duration> dribble(String port, String beginning) {
         return () -> {
             long startNanos = System.nanoTime();
@@ -167,7 +169,7 @@ final class ConnectionIT {
         };
     }
 
-    /** Sends a byte of a value twice a second until the node answers, and tells the answer. */
+    /** Sends two bytes of a value per second until the node responds, and returns the response. */
     private static String slowBody() throws IOException {
         try (Socket socket = connect(CLIENTS)) {
             socket.getOutputStream().write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n"
@@ -181,7 +183,7 @@ final class ConnectionIT {
         }
     }
 
-    /** Takes a large value in sips, and tells after how long the node has ended the answer. */
+    /** Reads a large value slowly, and returns the time until the node aborted the response. */
     private static Duration sip() throws IOException, InterruptedException {
         gateway.put("/kv/large", "v".repeat(1 << 20));
         long startNanos = System.nanoTime();
@@ -215,6 +217,6 @@ final class ConnectionIT {
         }
     }
 
-    /** What the node has sent until it was silent, and whether it has ended the connection. */
+    /** The text that the node sent before it went idle, and whether it closed the connection. */
     private record Heard(String text, boolean isEnd) {}
 }

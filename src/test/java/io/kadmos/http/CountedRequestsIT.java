@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Wherever a request is refused, and however early: the metrics count it once, under no name that a client chose. */
+/**
+ * Tests that metrics count a rejected request exactly once, however early it is rejected, and never under a label value
+ * that the client chose.
+ */
 final class CountedRequestsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -114,14 +117,14 @@ final class CountedRequestsIT {
         return gateway.raw(request.getBytes(StandardCharsets.US_ASCII), SILENCE);
     }
 
-    /** Asks as a client that has not asked yet. */
+    /** Sends a request as a new client. */
     private void ask(String method, String path, String route, int status, String... headers) {
         String[] all = Arrays.copyOf(headers, headers.length + 1);
         all[headers.length] = newClient();
         send(method, path, route, status, all);
     }
 
-    /** Asks until the node refuses: on a slow machine one request more is allowed meanwhile, again and again. */
+    /** Repeats a request until it gets a 429. On a slow machine, the rate limit may refill between any two requests. */
     private void askTooOften(String method, String path, String route, String... headers) {
         int status = 0;
         for (int i = 0; i < MAX_REQUESTS && status != 429; i++) {
@@ -142,7 +145,7 @@ final class CountedRequestsIT {
         return "X-Forwarded-For: 198.51.100." + clients;
     }
 
-    /** An answer is counted when it has been sent. */
+    /** A response is counted only after it has been sent. */
     private void awaitCounts() throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!Answers.counted(gateway).equals(expected) && System.nanoTime() < deadline) {

@@ -6,7 +6,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The contract of {@code /cluster/drain}, against a node of one, which no other can relieve. */
+/** Tests the contract of {@code /cluster/drain} on a single-node cluster, where no other node can take over. */
 final class DrainIT {
 
     private static final String NOT_ASKED = "{\"state\":\"idle\",\"slots\":{\"total\":0,\"moved\":0,\"endangered\":0},"

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every row of the contract of {@code /kv/{key}}, against a node of one. Each test has keys of its own. */
+/** Tests the whole contract of {@code /kv/{key}} on a single-node cluster. Each test uses its own keys. */
 final class KeyValueIT {
 
     private static RunningGateway gateway;

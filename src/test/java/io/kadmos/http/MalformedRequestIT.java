@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that no client library would send, as bytes: never a 500, never a hang, never another request's answer. */
+/** Sends raw, malformed requests. None may cause a 500, hang, or receive the response to another request. */
 final class MalformedRequestIT {
 
     private static final Duration SILENCE = Duration.ofSeconds(1);
@@ -68,7 +68,7 @@ final class MalformedRequestIT {
                 .doesNotContain("Exception", "Tomcat", "Server:");
     }
 
-    /** Each kind of refusal says what the client has to change. */
+    /** Each kind of rejection states what the client must change. */
     @ParameterizedTest
     @CsvSource(delimiter = '~', value = {
             "GET /kv/a ~ 400 ~ this port supports only HTTP/1.1 and HTTP/1.0",
@@ -97,7 +97,7 @@ final class MalformedRequestIT {
             "PUT /kv/a HTTP/1.0|Connection: keep-alive||hello ~ 411 ~ must have a Content-Length header",
             "POST /cluster/import HTTP/1.0||hello ~ 411 ~ must have a Content-Length header"})
     void saysWhatToChangeAndCloses(String request, int status, String detail) throws IOException {
-        for (int i = 0; i < 2; i++) { // the second one meets what the first one may have left behind
+        for (int i = 0; i < 2; i++) { // the second request detects any state left over from the first
             long began = System.nanoTime();
             String reply = gateway.raw(bytes(request + "||"), Duration.ofSeconds(20));
             assertThat(reply).startsWith("HTTP/1.1 " + status + " \r\n").contains("\r\nConnection: close\r\n",
@@ -131,7 +131,7 @@ final class MalformedRequestIT {
         assertThat(raw("GET /kv/a HTTP/1.1|Host: x|Cookie: " + "a=1; ".repeat(1500) + "||")).startsWith("HTTP/1.1 404");
     }
 
-    /** Actuator and nothing else, and what is refused is refused as on the other port. */
+    /** The management port serves only Actuator, and rejects requests in the same way as the client port. */
     @ParameterizedTest
     @CsvSource(delimiter = '~', value = {
             "GET /actuator/health HTTP/1.1|Host: x ~ 200", "GET /actuator/health/liveness HTTP/1.1|Host: x ~ 200",
@@ -164,7 +164,7 @@ final class MalformedRequestIT {
         assertThat(reply).contains("\r\nX-Content-Type-Options: nosniff\r\n");
     }
 
-    /** Spring reads the header where it looks for others, and fails by a value that names no type. */
+    /** Spring parses Content-Type along with other headers, and fails on a value that is not a concrete media type. */
     @ParameterizedTest
     @ValueSource(strings = {"/v3/api-docs", "/cluster", "/console/", "/cluster/nodes", "/kv/none"})
     void readsNoContentTypeWhereThereIsNoContent(String path) throws IOException {

@@ -9,30 +9,30 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * A directory of files as Kubernetes mounts a secret: each file is a link to {@code ..data/file}, and {@code ..data} is
- * a link to a directory, replaced in one step when the secret changes.
+ * A directory laid out like a mounted Kubernetes secret. Each file is a symlink to {@code ..data/file}, and
+ * {@code ..data} is a symlink to a directory that is swapped atomically when the secret changes.
  */
 public final class MountedSecret {
 
     private final Path directory;
     private int versions;
 
-    /** Will be mounted at a directory that does not exist yet. */
+    /** The directory must not exist yet. */
     public MountedSecret(Path directory) {
         this.directory = directory;
     }
 
-    /** Where a file is mounted. */
+    /** The path of a mounted file. */
     public Path file(String name) {
         return directory.resolve(name);
     }
 
-    /** The directory. */
+    /** The mount point. */
     public Path directory() {
         return directory;
     }
 
-    /** Mounts other content. */
+    /** Replaces the mounted files. */
     public void mount(Map<String, String> files) throws IOException {
         Assumptions.assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows cannot replace a symbolic link atomically");
         Path version = Path.of("..version-" + versions++);

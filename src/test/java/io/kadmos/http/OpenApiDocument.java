@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The OpenAPI document of a node, what of it has been seen to happen, and whether that was as described. */
+/** Validates responses against a node's OpenAPI document, and tracks which documented responses were observed. */
 final class OpenApiDocument {
 
     /** Headers that depend on the value. */
@@ -26,7 +26,7 @@ final class OpenApiDocument {
         this.document = json.readTree(text);
     }
 
-    /** What can be asked for: a method in lower case, and a path. */
+    /** An API operation: a lower-case method and a path. */
     record Operation(String method, String path) {
 
         @Override
@@ -35,7 +35,7 @@ final class OpenApiDocument {
         }
     }
 
-    /** What came back. */
+    /** An observed response. */
     record Answer(int status, HttpHeaders headers, String body) {}
 
     String version() {
@@ -46,12 +46,12 @@ final class OpenApiDocument {
         return new TreeSet<>(document.get("paths").propertyNames());
     }
 
-    /** Every operation that is described with an answer of this status. */
+    /** All operations that document a response with this status. */
     List<Operation> operationsWith(int status) {
         return operations().filter(each -> responses(each).has(Integer.toString(status))).toList();
     }
 
-    /** An answer that was seen must be described, and agree with its description. */
+    /** Asserts that an observed response is documented and matches its description. */
     void check(Operation operation, Answer reply) {
         String what = operation + " " + reply.status();
         JsonNode response = resolve(responses(operation).path(Integer.toString(reply.status())));
@@ -66,7 +66,7 @@ final class OpenApiDocument {
                 .forEach(name -> assertThat(reply.headers().firstValue(name)).as(what + " " + name).isPresent());
     }
 
-    /** Every operation with a status that is described and was not seen. */
+    /** All documented pairs of operation and status that have not been observed. */
     Set<String> unseen() {
         Set<String> unseen = new TreeSet<>();
         operations().forEach(each -> responses(each).propertyNames()
@@ -98,7 +98,7 @@ final class OpenApiDocument {
         }
     }
 
-    /** Types, enumerations, patterns and required members; further members are welcome. */
+    /** Checks types, enumerations, patterns and required members. Additional members are allowed. */
     private void agrees(JsonNode value, JsonNode described, String what) {
         JsonNode schema = resolve(described);
         List<String> types = new ArrayList<>();

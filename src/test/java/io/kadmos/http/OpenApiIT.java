@@ -22,8 +22,8 @@ import io.kadmos.http.OpenApiDocument.Answer;
 import io.kadmos.http.OpenApiDocument.Operation;
 
 /**
- * The OpenAPI document agrees with the node: it describes everything that is served, every answer that it describes is
- * given by some node, and every answer that any of them gives is described.
+ * Tests that the OpenAPI document matches the node: every served route is documented, every documented response is
+ * returned by some node, and every returned response is documented.
  */
 final class OpenApiIT {
 
@@ -38,7 +38,7 @@ final class OpenApiIT {
     private static final String PATCH = "Content-Type: application/merge-patch+json";
     private static final String BROWSER = "Sec-Fetch-Site: same-origin";
     private static final String LINES = "Content-Type: application/x-ndjson";
-    /** Requests to a node that works, and the status that each of them gets. */
+    /** Requests to a healthy node, each with its expected status. */
     private static final List<Call> CALLS = List.of(
             new Call("put", KEY, "/kv/a", "one", 201),
             new Call("put", KEY, "/kv/a", "two", 204),
@@ -118,7 +118,7 @@ final class OpenApiIT {
             Call.post("/cluster/import", "", "nonsense", 415).with("Content-Encoding: br"),
             Call.get("/v3/api-docs", "", 200),
             new Call("put", KEY, "/kv/for-the-backup", "one", 201));
-    /** Something to ask for where the question alone would not do. */
+    /** Paths that require the {@code key} parameter. */
     private static final Set<String> NEEDS_KEY = Set.of("/cluster/placement", "/cluster/lookup", "/cluster/explain");
 
     private final OpenApiDocument document = new OpenApiDocument(read());
@@ -137,7 +137,7 @@ final class OpenApiIT {
             return new Call("post", path, path + query, body, status);
         }
 
-        /** An operation as it would be right, if the node had nothing against it. */
+        /** A well-formed call of an operation, which only the node's state can cause to fail. */
         static Call of(Operation operation, int status) {
             String target = operation.path().replace("{key}", "a").replace("{id}", NO_ID);
             if (operation.method().equals("patch")) {
@@ -174,7 +174,7 @@ final class OpenApiIT {
             assertThat(gateway.get("/v3/api-docs").body()).isEqualTo(read());
             assertThat(document.version()).startsWith("3.1");
             Set<String> described = document.paths();
-            described.removeAll(Set.of(KEY, KEYS)); // a servlet
+            described.removeAll(Set.of(KEY, KEYS)); // served by a servlet, not a controller
             assertThat(described).isEqualTo(new TreeSet<>(gateway.mappedPaths()));
 
             CALLS.forEach(call -> happens(call, gateway));
@@ -204,7 +204,7 @@ final class OpenApiIT {
         }
     }
 
-    /** Every operation has a client of its own, who has just asked for something else. */
+    /** Each operation uses its own client address, whose rate limit a preceding request has just exhausted. */
     private void askOneThatIsAskedTooOften() {
         try (RunningGateway gateway = RunningGateway.start("--kadmos.http.rate-limit=1",
                 "--server.forward-headers-strategy=native")) {
@@ -218,7 +218,7 @@ final class OpenApiIT {
         }
     }
 
-    /** The initial members never meet; and then the node's only thread is held up, so that it cannot even say so. */
+    /** The initial members never connect. Then the event loop is blocked, so that the node cannot even report that. */
     private void askOneWithoutItsCluster() {
         try (RunningGateway gateway = RunningGateway.begin("--kadmos.cluster.initial-members=alone,absent",
                 "--kadmos.peer.insecure=true", "--kadmos.http.request-deadline=300ms")) {
@@ -236,7 +236,7 @@ final class OpenApiIT {
         }
     }
 
-    /** It looks at its disk only now and then. */
+    /** The node checks its free disk space only periodically. */
     private void askOneWithAFullDisk(Path directory) throws InterruptedException {
         try (RunningGateway gateway = RunningGateway.start("--kadmos.storage.engine=rocksdb",
                 "--kadmos.node.data-dir=" + directory, "--kadmos.storage.high-watermark=0%")) {
@@ -268,7 +268,7 @@ final class OpenApiIT {
         return new Answer(reply.statusCode(), reply.headers(), reply.body());
     }
 
-    /** An event, or a problem; events never end. */
+    /** Reads one event or a problem document, because an event stream never ends. */
     private static String firstParagraph(Stream<String> lines) {
         return lines.takeWhile(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
     }

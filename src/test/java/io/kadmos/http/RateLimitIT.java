@@ -76,7 +76,7 @@ final class RateLimitIT {
         }
     }
 
-    /** The second request at the latest comes too early, unless the machine stands still for a second. */
+    /** The second request at the latest exceeds the rate limit, unless the machine stalls for a second. */
     private static HttpResponse<String> limited(Supplier<HttpResponse<String>> request) {
         HttpResponse<String> reply = request.get();
         for (int i = 0; i < 10 && reply.statusCode() != 429; i++) {

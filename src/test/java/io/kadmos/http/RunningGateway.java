@@ -36,7 +36,7 @@ import io.kadmos.Kadmos;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.http.events.EventFeed;
 
-/** A whole node of one in this process, on free ports and in memory, and a client for it. */
+/** A single-node cluster in this process, with free ports and in-memory storage, and an HTTP client for it. */
 public final class RunningGateway implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -48,14 +48,14 @@ public final class RunningGateway implements AutoCloseable {
         this.context = context;
     }
 
-    /** Starts a node with more settings, and waits until it serves. */
+    /** Starts a node with additional settings, and waits until it serves requests. */
     public static RunningGateway start(String... settings) {
         RunningGateway gateway = begin(settings);
         gateway.awaitReady();
         return gateway;
     }
 
-    /** Starts a node with another bean in the place of its own one of this type, and waits until it serves. */
+    /** Starts a node with its bean of this type replaced, and waits until it serves requests. */
     public static <T> RunningGateway startWith(Class<T> type, T bean, String... settings) {
         RunningGateway gateway = begin(context -> ((GenericApplicationContext) context).registerBean("ofTest", type,
                 () -> bean, definition -> definition.setPrimary(true)), settings);
@@ -63,12 +63,12 @@ public final class RunningGateway implements AutoCloseable {
         return gateway;
     }
 
-    /** Starts a node that may never be ready. */
+    /** Starts a node without waiting for readiness, which it may never reach. */
     static RunningGateway begin(String... settings) {
         return begin(_ -> {}, settings);
     }
 
-    /** One at a time: all set up the one log of this process, which does not take two that come together. */
+    /** Synchronized because every node initializes the process-wide logging system, which is not thread-safe. */
     private static synchronized RunningGateway begin(ApplicationContextInitializer<?> beans, String... settings) {
         Map<String, String> arguments = new LinkedHashMap<>();
         Stream.concat(Stream.of("--server.port=0", "--management.server.port=0",
@@ -92,7 +92,7 @@ public final class RunningGateway implements AutoCloseable {
         return request("local.server.port", method, path, body, headers);
     }
 
-    /** Sends bytes of an unknown length, as a stream does, and reads bytes. */
+    /** Sends a body of unknown length, and returns the response body as bytes. */
     HttpResponse<byte[]> stream(String method, String path, byte[] body, String... headers) {
         HttpRequest request = builder("local.server.port", path, headers)
                 .method(method, BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body))).build();
@@ -103,12 +103,12 @@ public final class RunningGateway implements AutoCloseable {
         return request("local.management.port", "GET", path, "");
     }
 
-    /** The lines of an answer that may never end, as they come; a reader that has enough closes the stream. */
+    /** Streams the lines of a possibly endless response. The caller must close the stream. */
     public HttpResponse<Stream<String>> lines(String path, String... headers) {
         return exchange(builder("local.server.port", path, headers).GET().build(), BodyHandlers.ofLines());
     }
 
-    /** Keeps the only thread of the node from doing anything else until it is released. */
+    /** Blocks the node's event loop until the returned action is run. */
     Runnable holdUpLoop() {
         CountDownLatch released = new CountDownLatch(1);
         context.getBean(EventLoop.class).execute(() -> {
@@ -121,32 +121,32 @@ public final class RunningGateway implements AutoCloseable {
         return released::countDown;
     }
 
-    /** How many clients follow keys, in the way that a metric calls so. */
+    /** The value of the subscriber gauge with this {@code kind} label. */
     public int followers(String kind) {
         return (int) context.getBean(MeterRegistry.class).get("kadmos.followers").tag("kind", kind).gauge().value();
     }
 
-    /** Lets clients know that this node is about to end, as the end of its process does first. */
+    /** Signals that the node is about to stop, which is the first step of a process shutdown. */
     void refuseTraffic() {
         AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
     }
 
-    /** What lets requests in. */
+    /** The node's admission control. */
     Admission admission() {
         return context.getBean(Admission.class);
     }
 
-    /** What the node's own events are told to. */
+    /** The feed that receives the node's own events. */
     public EventFeed eventFeed() {
         return context.getBean(EventFeed.class);
     }
 
-    /** Sends bytes as they are and reads until the server closes, or is silent for a moment. */
+    /** Sends raw bytes, and reads until the server closes the connection or is idle for {@code silence}. */
     public String raw(byte[] request, Duration silence) throws IOException {
         return raw("local.server.port", request, silence);
     }
 
-    /** The same on one of the node's ports. */
+    /** Like {@link #raw(byte[], Duration)}, on the given port of the node. */
     String raw(String port, byte[] request, Duration silence) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(port))) {
             socket.setSoTimeout((int) silence.toMillis());
@@ -160,7 +160,7 @@ public final class RunningGateway implements AutoCloseable {
         }
     }
 
-    /** The paths that controllers of this project answer. */
+    /** The paths that this project's controllers are mapped to. */
     Set<String> mappedPaths() {
         return context.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods()
                 .entrySet().stream()
@@ -170,7 +170,7 @@ public final class RunningGateway implements AutoCloseable {
 
     @Override
     public void close() {
-        client.shutdownNow(); // a test that failed may have left a stream open, for which closing would wait for ever
+        client.shutdownNow(); // a failed test may have left a stream open, which would block a graceful close forever
         context.close();
     }
 

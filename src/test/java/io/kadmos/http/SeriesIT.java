@@ -14,12 +14,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever clients choose, it becomes no label: the number of series does not grow with keys, paths and methods. */
+/** Tests that client input never becomes a metric label: keys, paths and methods do not add time series. */
 @Tag("long")
 final class SeriesIT {
 
     private static final int KEYS = 20_000;
-    /** Keys that come many in a request. */
+    /** The number of keys that are sent in batch requests. */
     private static final int BATCHED = 60_000;
     private static final int BATCH = 1_000;
     private static final int PATHS = 20_000;
@@ -95,7 +95,7 @@ final class SeriesIT {
         assertThat(done).hasValue(count);
     }
 
-    /** Without those of Java itself, which come with the kinds of garbage collections that have happened. */
+    /** Excludes the JVM's own series, which depend on the kinds of garbage collection that have occurred. */
     private static Set<String> series(RunningGateway gateway) {
         return gateway.management("/actuator/prometheus").body().lines()
                 .filter(line -> !line.startsWith("#") && !line.startsWith("jvm_"))

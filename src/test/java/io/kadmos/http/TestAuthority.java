@@ -15,7 +15,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** A certificate authority of the tests, made with the JDK's keytool, and what it signs. */
+/** A certificate authority for tests, which issues certificates with the JDK's keytool. */
 public final class TestAuthority {
 
     private static final String PASSWORD = "not a secret";
@@ -26,7 +26,7 @@ public final class TestAuthority {
         this.directory = directory;
     }
 
-    /** Makes a new authority that keeps its files in a directory. */
+    /** Creates an authority that keeps its files in the directory. */
     public static TestAuthority create(Path directory) throws Exception {
         Files.createDirectories(directory);
         var authority = new TestAuthority(directory);
@@ -39,7 +39,7 @@ public final class TestAuthority {
         return pem("CERTIFICATE", entry("ca").getCertificate("ca").getEncoded());
     }
 
-    /** A key pair, for the loopback address if it is a server's, and the certificate that the authority gives it. */
+    /** Generates a key pair and issues its certificate. A server's certificate is valid for the loopback address. */
     public Signed sign(String name) throws Exception {
         keytool(name, "-genkeypair", "-dname", "CN=" + name, "-keyalg", "EC");
         Files.writeString(file(name, "csr"), keytool(name, "-certreq"));
@@ -50,7 +50,7 @@ public final class TestAuthority {
         return new Signed(entry(name), name);
     }
 
-    /** Trusts this authority, and shows a certificate if there is one to show. */
+    /** A client context that trusts this authority and presents the certificate, if one is given. */
     public SSLContext client(Signed... shown) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
@@ -63,7 +63,7 @@ public final class TestAuthority {
         return context;
     }
 
-    /** What the authority has signed. */
+    /** A private key and its certificate, signed by the authority. */
     public record Signed(KeyStore entry, String name) {
 
         /** The certificate. */
@@ -84,7 +84,7 @@ public final class TestAuthority {
             return managers;
         }
 
-        /** For a server that shows it. */
+        /** A server context that presents this certificate. */
         public SSLContext server() throws GeneralSecurityException {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keyManagers().getKeyManagers(), null, null);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.http.TestAuthority.Signed;
 
-/** HTTPS with the settings that security.md shows, its files mounted as Kubernetes mounts a secret. */
+/** Tests HTTPS with the settings shown in security.md, and with files mounted like a Kubernetes secret. */
 @Order(4)
 final class TlsIT {
 

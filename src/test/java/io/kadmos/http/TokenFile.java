@@ -9,12 +9,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A tokens file with two tokens, and the headers that show them. */
+/** A tokens file with two tokens, and their Authorization headers. */
 public record TokenFile(Path path) {
 
-    /** May do everything. */
+    /** Has all permissions. */
     public static final String ADMIN = "Authorization: Bearer the-token-of-admin";
-    /** May read some keys that do not exist, and nothing else. */
+    /** May only read certain keys, which do not exist. */
     public static final String READER = "Authorization: Bearer the-token-of-reader";
 
     public static TokenFile create() {
@@ -27,7 +27,7 @@ public record TokenFile(Path path) {
         }
     }
 
-    /** Leaves the token of the reader out; nodes notice within seconds. */
+    /** Removes the reader's token. Nodes detect the change within seconds. */
     public void withdrawReader() {
         write("");
     }

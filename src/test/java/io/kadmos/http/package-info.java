@@ -1,4 +1,7 @@
-/** Tests of the gateway: its parsers by examples, everything else through sockets to a real node of one. */
+/**
+ * Tests of the HTTP gateway. Parsers have unit tests; everything else is tested over sockets against a real single-node
+ * cluster, {@code RunningGateway}.
+ */
 @NullMarked
 package io.kadmos.http;
 

@@ -7,19 +7,19 @@ import java.util.List;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * What Java has loaded, linked and found to be hot in a run of the packaged jar: with it a node starts as one of the
- * image does, with less than half the work. The first test that starts a process trains it, once for each jar. Where
- * that fails the tests say so, and start their nodes without.
+ * An AOT cache of the classes that the JVM loaded, linked and profiled in a run of the packaged jar. With it, a node
+ * starts as it does in the image, with less than half the work. The first test that starts a process trains the cache,
+ * once for each jar. If training fails, the tests report that and start their nodes without a cache.
  */
 final class AotCache {
 
-    /** Found once; a thread that comes while it is trained waits. */
+    /** Computed once. Other threads block while the cache is being trained. */
     private static final List<String> OPTIONS = optionsFor(ProcessNode.jar());
     private static final int REQUESTS = 50;
 
     private AotCache() {}
 
-    /** What a node is to be started with. */
+    /** The JVM options for starting a node with the cache. */
     static List<String> options() {
         return OPTIONS;
     }

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * The Chromium of this machine, without a screen. It remembers what pages complained about and whom they asked. As an
- * extension of a test it adds the complaints to a failure, which by itself tells only what a page did not show.
+ * The locally installed Chromium in headless mode. Records the errors that pages report and the URLs that they request.
+ * As a JUnit extension, it adds the errors to a test failure, which otherwise says only what a page did not show.
  */
 final class Browser implements AutoCloseable, TestExecutionExceptionHandler {
 
@@ -35,12 +35,12 @@ final class Browser implements AutoCloseable, TestExecutionExceptionHandler {
                 .setHeadless(true).setArgs(FLAGS));
     }
 
-    /** Starts it. */
+    /** Launches the browser. */
     static Browser start() {
         return new Browser(Tool.named("chromium"));
     }
 
-    /** A window of a size, in a colour scheme. */
+    /** Opens a page with the given viewport size and color scheme. */
     Page open(int width, int height, ColorScheme scheme) {
         BrowserContext context = chromium.newContext(new com.microsoft.playwright.Browser.NewContextOptions()
                 .setViewportSize(width, height).setColorScheme(scheme));
@@ -55,17 +55,17 @@ final class Browser implements AutoCloseable, TestExecutionExceptionHandler {
         return page;
     }
 
-    /** What pages complained about. */
+    /** The errors that pages have reported. */
     List<String> complaints() {
         return List.copyOf(complaints);
     }
 
-    /** The addresses that pages asked for. */
+    /** The URLs that pages have requested. */
     List<String> requests() {
         return List.copyOf(requests);
     }
 
-    /** Takes a picture of a whole page. */
+    /** Takes a full-page screenshot. */
     static void picture(Page page, String name) {
         page.screenshot(new Page.ScreenshotOptions().setFullPage(true).setPath(SCREENSHOTS.resolve(name + ".png")));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 import io.kadmos.container.HostNetwork;
 
-/** The console in a real browser, before five nodes in processes. */
+/** Tests the console in a real browser against five node processes. */
 @ResourceLock(HostNetwork.LOCK)
 @Order(HostNetwork.FIRST_TURN - 1)
 @Tag("long")
@@ -32,20 +32,20 @@ final class ConsoleIT {
     private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "node-4", "node-5");
     private static final double PATIENCE_MILLIS = 30_000;
 
-    /** What Chromium says about an answer that the test asked for. */
+    /** Chromium's message for an error response that the test provoked. */
     private static final String REFUSED = "Failed to load resource: the server responded with a status of 40";
 
-    /** What it says about a script that the policy of an answer keeps from running. */
+    /** Chromium's message for a script that the response's content security policy blocks. */
     private static final String BLOCKED = "Blocked script execution in ";
-    /** A value that is a page. It would write as the console does, and tell by its title that it ran. */
+    /** An HTML value whose script, if it ran, would write a key as the console does and change the page title. */
     private static final String TRAP = """
             <!doctype html><title>did not run</title><body onload="document.title = 'ran'">
             <script>document.title = 'ran'; fetch('/kv/trapped', { method: 'PUT', body: 'x' });</script>
             """;
 
     /**
-     * Writes 62 keys in one request; one has a name and a value that would be a page. It does so again while a busy
-     * machine has not written all of them.
+     * Writes 62 keys in one request; one has HTML as its name and value. Retries until all are written, which may be
+     * necessary on a busy machine.
      */
     private static final String SHOP = """
             async () => {
@@ -186,7 +186,7 @@ final class ConsoleIT {
         assertThat(page.locator("#face .question")).hasCount(NAMES.size() - 1);
         assertThat(page.locator("#trace .hint")).containsText("4 requests, 1 hop");
         assertThat(page.locator("#face .ripple")).hasCount(3);
-        page.waitForTimeout(1_000); // for the picture: the last stroke takes a moment
+        page.waitForTimeout(1_000); // for the screenshot: let the last line finish drawing
         Browser.picture(page, "console-lookup");
     }
 

@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.dht.id.Key;
 import io.kadmos.platform.StoredRows;
 
-/** A node alone with one damaged row: no other copy can mend it, so an operator decides. */
+/** Tests a single node with one corrupt row. No other replica can repair the row, so an operator must decide. */
 @Tag("long")
 final class DamagedRecordIT {
 

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Of four nodes under load one dies and another one drains; then an operator gives the dead one up. It would keep its
- * place for a day, so nothing here ends because that time is over.
+ * Of four nodes under load, one dies and another drains; then an operator force-removes the dead node. The dead node
+ * would be replaced automatically only after a day, so no step succeeds because of that timeout.
  */
 @Order(3)
 @Tag("long")

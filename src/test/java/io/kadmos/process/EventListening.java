@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A client that follows the events of a node. */
+/** A subscriber to a node's event stream. */
 final class EventListening implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -22,7 +22,7 @@ final class EventListening implements AutoCloseable {
     private final HttpResponse<InputStream> response;
     private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
 
-    /** Begins to follow. */
+    /** Subscribes to the node's events. */
     EventListening(ProcessNode node) throws IOException, InterruptedException {
         response = client.send(node.request("/cluster/events").build(), BodyHandlers.ofInputStream());
         Thread.ofVirtual().start(this::read);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
-/** A node alone whose device fails for a while: a write reaches the page cache, and its fsync ends with EIO. */
+/** Tests a single node whose device fails temporarily: a write reaches the page cache, but fsync returns EIO. */
 @Tag("long")
 final class FailingDiskIT {
 
@@ -47,7 +47,7 @@ final class FailingDiskIT {
     private static boolean acknowledgesAWrite(ProcessNode node) throws InterruptedException {
         try {
             return node.put("later", "x") < 300;
-        } catch (IOException e) { // the process has ended
+        } catch (IOException e) { // the process has exited
             return false;
         }
     }

@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports that are free, below those that systems give to outgoing connections: a client that calls a node that is down
- * would else now and then take the node's port for its own end, and keep the node from coming back. What was drawn once
- * belongs to the node that it was drawn for, even while that one is down.
+ * Allocates free ports below the ephemeral port range. Otherwise, a client that connects to a stopped node could get
+ * the node's port as its own local port, and prevent the node from restarting. An allocated port stays reserved for its
+ * node, even while that node is down.
  */
 final class FreePorts {
 

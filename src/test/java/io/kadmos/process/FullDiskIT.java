@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
-/** A node alone on a small volume, which first a neighbour fills, and then its clients with the largest values. */
+/** Tests a single node on a small volume that is filled first by another writer, then by maximum-size values. */
 @Tag("long")
 final class FullDiskIT {
 
@@ -71,7 +71,7 @@ final class FullDiskIT {
     private void outlastANeighbour(ProcessNode node, TestVolume volume) throws Exception {
         putUntil(node, 201);
         Path neighbour = volume.fill();
-        // Its log has taken some space in advance: the node notices first, or a write meets the end and waits.
+        // The log has preallocated space, so either the node detects the full disk first or a write hits it and waits.
         putUntil(node, 503, 507);
         readBack(node);
 
@@ -92,7 +92,7 @@ final class FullDiskIT {
         }
     }
 
-    /** Writes new keys until one has one of these answers. */
+    /** Writes new keys until a write returns one of these status codes. */
     private void putUntil(ProcessNode node, Integer... answers) throws Exception {
         List<Integer> expected = List.of(answers);
         long deadline = System.nanoTime() + PATIENCE.toNanos();

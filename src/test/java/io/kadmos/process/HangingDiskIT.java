@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.platform.TestVolume;
 
-/** A node alone whose volume stops: on a frozen file system a write neither ends nor fails. */
+/** Tests a single node whose volume hangs: on a frozen file system, a write neither completes nor fails. */
 @Tag("long")
 final class HangingDiskIT {
 

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
-/** What a cluster of processes tells about itself: lookups, reads, events, and a node that the others left alone. */
+/** Tests what a cluster of processes reports about itself: lookups, reads, events, and an isolated node. */
 @Isolated("its requests have two seconds")
 @Tag("long")
 final class IntrospectionIT {
 
     private static final List<String> NAMES = List.of("alice", "bob", "carol");
-    /** Within this time a node that hears no other says so. */
+    /** A node must report within this time that it is isolated. */
     private static final Duration ZOMBIE_BOUND = Duration.ofSeconds(15);
-    /** The deadline of a request, and some time for a busy machine. */
+    /** The request deadline plus a margin for a busy machine. */
     private static final Duration ANSWER_BOUND = Duration.ofSeconds(3);
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -64,7 +64,7 @@ final class IntrospectionIT {
         assertThat(lookup.get("closest")).hasSize(2);
     }
 
-    /** A busy machine may answer 503: the deadline of the request has passed. */
+    /** A busy machine may return 503 because the request deadline has passed. */
     private static JsonNode lookUp(ProcessNode alice) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         JsonNode answer = alice.cluster("/lookup?key=color");
@@ -130,7 +130,7 @@ final class IntrospectionIT {
         }
     }
 
-    /** The others are stopped, not killed: their sockets are there, and they do not answer. */
+    /** The other nodes are paused, not killed: their sockets stay open, but they do not respond. */
     private static void isNotReadyWhileNoNodeAnswers(ProcessCluster cluster, ProcessNode alice) throws Exception {
         cluster.node("bob").pause();
         cluster.node("carol").pause();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What is in the packaged jar, and what is not. */
+/** Tests which files the packaged jar contains and omits. */
 final class JarIT {
 
     private static final long MAX_BYTES = 140_000_000;

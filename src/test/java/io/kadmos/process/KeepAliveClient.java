@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * A client that keeps its connection for as long as it is left open, and never sends a request twice: what is not
- * answered counts as failed. The clients of the JDK would retry by themselves.
+ * A client that reuses its connection until the server closes it, and never retries: a request without a response
+ * counts as failed. The JDK's HTTP clients would retry automatically.
  */
 final class KeepAliveClient implements Runnable {
 
@@ -30,13 +30,13 @@ final class KeepAliveClient implements Runnable {
     private final AtomicInteger connections = new AtomicInteger();
     private volatile boolean hasEnough;
 
-    /** A client of one key, which asks for an address whenever it needs a connection. */
+    /** Creates a client for one key, which gets an address from the supplier for each new connection. */
     KeepAliveClient(String key, Supplier<String> address) {
         this.key = key;
         this.address = address;
     }
 
-    /** What became of the requests that were not answered as they should. */
+    /** Descriptions of the requests that did not get the expected response. */
     Queue<String> failures() {
         return failures;
     }
@@ -49,7 +49,7 @@ final class KeepAliveClient implements Runnable {
         return connections.get();
     }
 
-    /** Ends it behind its present request. */
+    /** Stops the client after its current request. */
     void end() {
         hasEnough = true;
     }

@@ -27,9 +27,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Clients that follow the keys with a prefix, each through whatever node, and come again where they were when a stream
- * ends; while another one creates, replaces and deletes such keys. Each builds its own picture of the keys from the
- * events.
+ * Subscribers that watch a key prefix through arbitrary nodes and resume when a stream ends, while a writer creates,
+ * replaces and deletes keys with that prefix. Each subscriber builds its own view of the keys from the events.
  */
 final class KeyFollowers implements AutoCloseable {
 
@@ -38,7 +37,7 @@ final class KeyFollowers implements AutoCloseable {
     static final String PREFIX = "followed/";
     private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final Duration PAUSE = Duration.ofMillis(100);
-    /** Between two writes, so that the nodes have the processor. */
+    /** The pause between writes, which leaves CPU time for the nodes. */
     private static final Duration THOUGHT = Duration.ofMillis(5);
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -53,7 +52,7 @@ final class KeyFollowers implements AutoCloseable {
     private final AtomicInteger events = new AtomicInteger();
     private final Map<String, Integer> breaks = new ConcurrentSkipListMap<>();
 
-    /** Begins at once. There are no such keys yet. */
+    /** Starts immediately. No keys with the prefix exist yet. */
     KeyFollowers(ProcessCluster cluster) throws InterruptedException {
         this.cluster = cluster;
         for (int i = 0; i < FOLLOWERS; i++) {
@@ -65,10 +64,10 @@ final class KeyFollowers implements AutoCloseable {
         threads.execute(() -> write(new SplittableRandom(FOLLOWERS)));
     }
 
-    /** One client, and what it believes. */
+    /** One subscriber and its view of the keys. */
     private final class Follower implements Runnable {
 
-        /** Which of the running nodes it follows: together they follow all, so that some lose theirs. */
+        /** The index of its gateway among the running nodes. The subscribers cover all nodes, so some lose theirs. */
         private int gateway;
         private final Semaphore begun = new Semaphore(0);
         private final Map<String, String> tags = new ConcurrentSkipListMap<>();
@@ -163,8 +162,8 @@ final class KeyFollowers implements AutoCloseable {
     }
 
     /**
-     * Lets the writer pause until every follower believes what the keys really hold. Whoever does not get there in time
-     * has missed something.
+     * Pauses the writer until every subscriber's view matches the actual keys. A subscriber that does not converge in
+     * time has missed an event.
      */
     void compare() throws IOException, InterruptedException {
         mayWrite.acquire();
@@ -174,7 +173,7 @@ final class KeyFollowers implements AutoCloseable {
             while (!followers.stream().allMatch(each -> each.tags.equals(truth)) && System.nanoTime() < deadline) {
                 Thread.sleep(PAUSE);
                 truth.clear();
-                truth.putAll(truth()); // a write without an answer may still appear
+                truth.putAll(truth()); // a write that got no response may still take effect
             }
             followers.stream().filter(each -> !each.tags.equals(truth))
                     .forEach(each -> mistakes.add("the keys are " + truth + ", a follower believes " + each.tags));
@@ -193,12 +192,12 @@ final class KeyFollowers implements AutoCloseable {
         return tags;
     }
 
-    /** Writes that were acknowledged so far. */
+    /** The number of writes acknowledged so far. */
     int writes() {
         return writes.get();
     }
 
-    /** Whatever a follower missed. */
+    /** Descriptions of what subscribers missed. */
     List<String> mistakes() {
         return List.copyOf(mistakes);
     }

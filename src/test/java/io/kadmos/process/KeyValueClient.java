@@ -23,8 +23,8 @@ import io.kadmos.simulation.Attempt.Condition;
 import io.kadmos.simulation.Attempt.Outcome;
 
 /**
- * Makes single attempts through gateways and writes down how each of them ended: an error of the connection, unless
- * there never was one, and an answer that says so leave it open whether a write took effect.
+ * Makes single attempts through gateways and records each outcome. The outcome of a write is unknown if the response
+ * says so, or if the connection fails after it was established.
  */
 final class KeyValueClient implements AutoCloseable {
 
@@ -41,7 +41,7 @@ final class KeyValueClient implements AutoCloseable {
         this.pauses = pauses;
     }
 
-    /** Tries something once. */
+    /** Makes one attempt, without retrying. */
     Outcome attempt(ProcessNode gateway, String key, Action action) throws InterruptedException {
         int number = history.nextNumber();
         HttpRequest request = request(gateway.request("/kv/" + key), action, number);
@@ -54,18 +54,18 @@ final class KeyValueClient implements AutoCloseable {
         return outcome;
     }
 
-    /** How often there was no answer, by why. */
+    /** The number of attempts without a definite result, by cause. */
     Map<String, Integer> unanswered() {
         return unanswered;
     }
 
-    /** Breaks off what is under way. */
+    /** Aborts the requests in flight. */
     @Override
     public void close() {
         http.shutdownNow();
     }
 
-    /** Whether the client knows now what it wanted to know. */
+    /** Whether the outcome is a definite result that needs no retry. */
     static boolean identifiesItself(Outcome outcome) {
         return !(outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NeverHappened);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.http.MountedSecret;
 
-/** The peer secret is changed in three steps while clients read and write: no request fails. */
+/** Rotates the cluster secret in three steps while clients read and write. No request may fail. */
 @Order(3)
 @Tag("long")
 final class KeyringRotationIT {
@@ -31,7 +31,7 @@ final class KeyringRotationIT {
         MountedSecret keys = new MountedSecret(directory.resolve("keys"));
         keys.mount(Map.of("old.key", OLD, "primary", "old"));
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"))) {
-            // No request may fail, on a busy machine either.
+            // No request may fail, even on a busy machine.
             cluster.form("--kadmos.cluster.keyring-dir=" + keys.directory(), "--kadmos.http.request-deadline=20s");
             rotate(cluster, keys, "add the new key", Map.of("old.key", OLD, "new.key", NEW, "primary", "old"));
             rotate(cluster, keys, "make it primary", Map.of("old.key", OLD, "new.key", NEW, "primary", "new"));

@@ -22,8 +22,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Clients that list all keys of a cluster page by page, each page through whatever node, while another one creates and
- * deletes keys among them.
+ * Clients that list all keys of a cluster, fetching each page through an arbitrary node, while a writer creates and
+ * deletes keys in the same range.
  */
 final class Listers implements AutoCloseable {
 
@@ -31,7 +31,7 @@ final class Listers implements AutoCloseable {
     private static final int PAGE = 70;
     private static final int CHANGING = 40;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** Between two requests of a client, so that the nodes have the processor. */
+    /** The pause between a client's requests, which leaves CPU time for the nodes. */
     private static final Duration THOUGHT = Duration.ofMillis(10);
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -45,10 +45,7 @@ final class Listers implements AutoCloseable {
     private final Map<String, Integer> unanswered = new ConcurrentSkipListMap<>();
     private final Queue<String> mistakes = new ConcurrentLinkedQueue<>();
 
-    /**
-     * Begins at once. These keys are there all the time, and nothing else is but keys that listers and followers
-     * write.
-     */
+    /** Starts immediately. The expected keys always exist; the only others are written by listers and subscribers. */
     Listers(ProcessCluster cluster, List<String> expected) {
         this.cluster = cluster;
         this.expected = expected;
@@ -96,7 +93,7 @@ final class Listers implements AutoCloseable {
         lists.release();
     }
 
-    /** Tries one node after the other. */
+    /** Tries the nodes in turn. */
     private JsonNode page(String after, RandomGenerator random) throws InterruptedException {
         while (true) {
             try {
@@ -130,7 +127,7 @@ final class Listers implements AutoCloseable {
         return running.get(random.nextInt(running.size()));
     }
 
-    /** Waits until so many more lists that begin from now on are complete. */
+    /** Waits until {@code count} listings that start after this call have completed. */
     void awaitLists(int count) throws InterruptedException {
         lists.drainPermits();
         for (int i = 0; i < count + LISTERS; i++) {
@@ -140,7 +137,7 @@ final class Listers implements AutoCloseable {
         }
     }
 
-    /** Every list that was not as it must be. */
+    /** Descriptions of all incorrect listings. */
     List<String> mistakes() {
         return List.copyOf(mistakes);
     }

@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients list all keys, again and again, and others follow some of them, while nodes are killed, join and drain, their
- * own gateways among them. What is there all the time is on every list, and what was deleted before is on none; each
- * follower is told the last state of every key.
+ * Clients list all keys repeatedly and others watch some keys, while nodes, including their own gateways, are killed,
+ * join and drain. Every listing must contain the keys that exist throughout, and no key that was deleted before it
+ * began. Every subscriber must receive the final state of every key.
  */
 @Order(2)
 @Tag("long")
 final class ListingAndFollowingIT {
 
     private static final int KEYS = 300;
-    /** So many lists and writes at least, while each state of the cluster lasts. */
+    /** The minimum numbers of listings and writes in each state of the cluster. */
     private static final int LISTS = 5;
     private static final int WRITES = 300;
 

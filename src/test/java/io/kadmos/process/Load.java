@@ -22,9 +22,9 @@ import io.kadmos.simulation.Attempt.Condition;
 import io.kadmos.simulation.Attempt.Outcome;
 
 /**
- * Clients that do one thing after the other through any node that runs, ready or not (or in vain through any, where
- * none does), and try again through another one, under the same name, until they have an answer. Some keys are shared
- * by all; others are written once, and what was acknowledged of them must stay.
+ * Clients that run operations sequentially through any running node, ready or not (or through any stopped node, if none
+ * is running). They retry through another node with the same idempotency key until they have a result. Some keys are
+ * shared by all clients; others are written once, and their acknowledged values must persist.
  */
 final class Load implements AutoCloseable {
 
@@ -41,9 +41,9 @@ final class Load implements AutoCloseable {
     private final Pauses pauses = new Pauses(System.nanoTime());
     private final KeyValueClient client = new KeyValueClient(history, pauses);
     private final SharedKeys shared;
-    /** What clients have seen last, and refer to in conditions. */
+    /** The versions that clients saw last, for use in conditional writes. */
     private final Map<String, Version> seen = new ConcurrentHashMap<>();
-    /** Of the keys that are written once. */
+    /** The acknowledged versions of the write-once keys. */
     private final Map<String, Version> acknowledged = new ConcurrentHashMap<>();
     private final AtomicInteger acknowledgedWrites = new AtomicInteger();
     private final AtomicInteger names = new AtomicInteger();
@@ -51,7 +51,7 @@ final class Load implements AutoCloseable {
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean isStopping;
 
-    /** Nothing begins before {@link #start}; the prefix tells its keys from those of other loads. */
+    /** Sends nothing until {@link #start}. The prefix separates this load's keys from those of other loads. */
     Load(ProcessCluster cluster, String prefix) {
         this.cluster = cluster;
         this.prefix = prefix;
@@ -71,7 +71,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Lets every client finish what it is about. */
+    /** Stops the clients after their current operations. */
     void stop() throws InterruptedException {
         isStopping = true;
         for (Future<?> each : clients) {
@@ -98,17 +98,17 @@ final class Load implements AutoCloseable {
         return pauses;
     }
 
-    /** How often a client had no answer, by why. */
+    /** The number of attempts without a definite result, by cause. */
     Map<String, Integer> unanswered() {
         return new TreeMap<>(client.unanswered());
     }
 
-    /** How many writes were acknowledged. */
+    /** The number of acknowledged writes. */
     int acknowledgedWrites() {
         return acknowledgedWrites.get();
     }
 
-    /** Reads every key once more. Tells which were written once, acknowledged, and are not there as they were. */
+    /** Reads every key again. Returns the acknowledged write-once keys that are missing or have changed. */
     List<String> lost() throws InterruptedException {
         List<String> lost = new ArrayList<>();
         RandomGenerator random = new SplittableRandom(CLIENTS);

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a node writes into its log. */
+/** Tests a node's log output. */
 @Tag("long")
 final class LogIT {
 
-    /** Requests that some part of the web server finds odd, each with one header. */
+    /** Requests that some part of the web server considers invalid, each with one header. */
     private static final List<String> STRANGE = List.of("GET /console/%252e%252e/x", "GET /console/..%252fx",
             "GET /console/%255c..%255cx", "GET /console/WEB-INF/x", "GET /console/META-INF/x",
             "GET /console/file:/etc/passwd", "GET /console/http://x/", "GET /console/%0a2026%20WARN%20x",
@@ -31,7 +31,7 @@ final class LogIT {
             "GET /kv/a\ntraceparent: x",
             "GET /kv/a\nExpect: x", "POST /cluster/recover\nContent-Type: x", "POST /cluster/import\nContent-Type: x",
             "GET /kv/a\nTransfer-Encoding: x", "GET /kv/a\nContent-Length: -1", "GET /cluster/placement?key=%ff");
-    /** The page itself belongs to the gateway's port. */
+    /** The console page is served only on the client port. */
     private static final String CONSOLE = "GET /console/\n";
     private static final String BROKEN_BACKUP = """
             {"kadmos":1,"cluster":"c","clusterId":"1","startedAt":"2026-01-01T00:00:00Z"}
@@ -80,7 +80,7 @@ final class LogIT {
         }
     }
 
-    /** Of the files, those that RocksDB made: no other user may read one. */
+    /** Other users must not be able to read any file, including those that RocksDB created. */
     private static void expectPrivate(Path data) throws IOException {
         try (Stream<Path> files = Files.walk(data)) {
             assertThat(files.toList()).hasSizeGreaterThan(5).allSatisfy(each -> assertThat(PosixFilePermissions
@@ -88,7 +88,7 @@ final class LogIT {
         }
     }
 
-    /** Sends a request line with a header, and waits for the end of the answer. */
+    /** Sends a request line with a header, and waits for the end of the response. */
     private static void send(String address, String request) throws IOException {
         String[] parts = address.split(":", 2);
         String[] lines = request.split("\n", 2);

@@ -18,18 +18,18 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is told to listen on loopback only has no socket that other machines reach, of any library either. */
+/** Tests that a node bound to loopback has no socket that other machines can reach, even one opened by a library. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
 @Tag("long")
 final class LoopbackIT {
 
     private static final List<String> TABLES = List.of("udp", "udp6", "tcp", "tcp6");
-    /** 127.0.0.1 as the kernel writes it, and the same within IPv6. */
+    /** 127.0.0.1 in the kernel's notation, as IPv4 and as IPv4-mapped IPv6. */
     private static final Set<String> LOOPBACK = Set.of("0100007F", "0000000000000000FFFF00000100007F");
     private static final int LOCAL = 1;
     private static final int STATE = 3;
     private static final int INODE = 9;
-    /** A UDP socket that takes datagrams of anyone, and a TCP socket that listens. */
+    /** The states of an unconnected UDP socket and of a listening TCP socket. */
     private static final Set<String> OPEN = Set.of("07", "0A");
 
     @TempDir

@@ -32,7 +32,7 @@ final class MissingSecretIT {
             first.awaitReady();
             second.awaitReady();
             second.awaitMetric("(?m)^kadmos_slots_held [1-9]");
-            // An acknowledged write makes the earlier changes of the members durable as well.
+            // An acknowledged write also makes the earlier membership changes durable.
             assertThat(first.put("key", "value")).isEqualTo(201);
             first.kill();
 

@@ -9,7 +9,7 @@ import io.kadmos.simulation.Attempt;
 import io.kadmos.simulation.LinearizabilityChecker;
 import io.kadmos.simulation.LinearizabilityChecker.Verdict;
 
-/** Every attempt of every client, by key, as the checker of the simulation takes it. For several threads. */
+/** Records all client attempts by key, as input for the simulation's linearizability checker. Thread-safe. */
 final class ObservedHistory {
 
     private final Map<String, List<Attempt>> byKey = new TreeMap<>();
@@ -24,12 +24,12 @@ final class ObservedHistory {
         byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(attempt);
     }
 
-    /** How many attempts have ended. */
+    /** The number of completed attempts. */
     synchronized int size() {
         return byKey.values().stream().mapToInt(List::size).sum();
     }
 
-    /** How many attempts on a key have ended. */
+    /** The number of completed attempts on a key. */
     synchronized int size(String key) {
         return byKey.getOrDefault(key, List.of()).size();
     }
@@ -38,7 +38,7 @@ final class ObservedHistory {
         return List.copyOf(byKey.keySet());
     }
 
-    /** Every key whose attempts fit no order, why, and which they were. */
+    /** Describes every key whose history is not linearizable, with the reason and the attempts. */
     synchronized List<String> violations() {
         LinearizabilityChecker checker = new LinearizabilityChecker();
         List<String> violations = new ArrayList<>();

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * SIGSTOP under load, until the others suspect the node. It wakes with old requests, old datagrams and old rows, and
- * then has to make the majority while the next node is stopped.
+ * Pauses a node with SIGSTOP under load until the other nodes suspect it. The node resumes with stale requests,
+ * datagrams and rows, and is then needed for the quorum while the next node is paused.
  */
 @Tag("long")
 final class PausedNodeIT {

@@ -2,7 +2,7 @@ package io.kadmos.process;
 
 import java.time.Duration;
 
-/** How long the clients of a cluster were kept waiting. For several threads. */
+/** Measures how long the clients of a cluster had to wait. Thread-safe. */
 final class Pauses {
 
     private long lastAnswer;
@@ -14,7 +14,7 @@ final class Pauses {
         lastAnswer = nowNanos;
     }
 
-    /** One request is over; an answer is whatever tells a client what it wanted to know. */
+    /** Records a completed request. Only a definite result counts as a response. */
     synchronized void requestEnded(long calledAt, long endedAt, boolean isAnswered) {
         longestRequest = Math.max(longestRequest, endedAt - calledAt);
         if (isAnswered) {
@@ -23,12 +23,12 @@ final class Pauses {
         }
     }
 
-    /** A client has its answer, after all retries that it took. */
+    /** Records a completed operation, including all its retries. */
     synchronized void operationEnded(long calledAt, long endedAt) {
         longestOperation = Math.max(longestOperation, endedAt - calledAt);
     }
 
-    /** The longest stretch in which no client got an answer, up to this moment. */
+    /** The longest interval so far in which no client got a response. */
     synchronized Duration longestSilence(long nowNanos) {
         return Duration.ofNanos(Math.max(longestSilence, nowNanos - lastAnswer));
     }
@@ -37,7 +37,7 @@ final class Pauses {
         return Duration.ofNanos(longestRequest);
     }
 
-    /** The longest that one client tried to have one thing done. */
+    /** The longest duration of a single operation, including retries. */
     synchronized Duration longestOperation() {
         return Duration.ofNanos(longestOperation);
     }

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A piece of the life of a cluster under load, and what its clients saw of it. */
+/** One phase of a test that runs a cluster under load, with the observations of its clients. */
 final class Phase implements AutoCloseable {
 
     private static final long CALM_MILLIS = 1_000;
-    /** Fewer would prove nothing. */
+    /** Fewer writes would prove nothing. */
     private static final int MIN_WRITES = 50;
     private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
@@ -23,7 +23,7 @@ final class Phase implements AutoCloseable {
     private final List<String> whole = new ArrayList<>();
     private String result = "did not end";
 
-    /** Lets the load begin. */
+    /** Starts the load. */
     Phase(String name, ProcessCluster cluster) throws InterruptedException {
         this.name = name;
         this.cluster = cluster;
@@ -32,13 +32,13 @@ final class Phase implements AutoCloseable {
         Thread.sleep(CALM_MILLIS);
     }
 
-    /** Waits until no slot is short of a replica, and writes down how long that took since something began. */
+    /** Waits until no slot is under-replicated, and records the time elapsed since {@code sinceNanos}. */
     void awaitWhole(String what, long sinceNanos) throws IOException, InterruptedException {
         cluster.awaitWhole();
         whole.add(what + ' ' + millis(Duration.ofNanos(System.nanoTime() - sinceNanos)));
     }
 
-    /** Ends the load and judges what clients saw. */
+    /** Stops the load and verifies what the clients observed. */
     void end() throws InterruptedException {
         long deadline = System.nanoTime() + MAX_SILENCE.toNanos();
         do {
@@ -63,12 +63,12 @@ final class Phase implements AutoCloseable {
         assertThat(silence).as("the longest time in which no client had an answer").isLessThan(MAX_SILENCE);
     }
 
-    /** How often a client had no answer, by why. */
+    /** The number of attempts without a definite result, by cause. */
     Map<String, Integer> unanswered() {
         return load.unanswered();
     }
 
-    /** Reads everything once more, long after. */
+    /** Reads all keys again, long after the phase has ended. */
     void checkAgain() throws InterruptedException {
         assertThat(load.lost()).as("acknowledged writes of an earlier phase that are lost").isEmpty();
         assertThat(load.history().violations()).as("keys of an earlier phase").isEmpty();
@@ -79,7 +79,7 @@ final class Phase implements AutoCloseable {
         load.close();
     }
 
-    /** One line. */
+    /** A one-line summary. */
     @Override
     public String toString() {
         return name + ": " + result;

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Nodes in processes on loopback that find each other through the addresses at which the initial members started. */
+/** A cluster of node processes on loopback. The seeds are the original addresses of the initial members. */
 final class ProcessCluster implements AutoCloseable {
 
     static final String SECRET = "correct horse battery staple";
@@ -23,7 +23,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<Integer> seedPorts = new ArrayList<>();
     private final List<ProcessNode> nodes = new CopyOnWriteArrayList<>();
 
-    /** A cluster that these nodes are to form, all with more settings; none of them is there yet. */
+    /** Defines a cluster with these initial members and additional settings for all nodes. Creates no nodes yet. */
     ProcessCluster(Path directory, List<String> initialMembers, String... settings) {
         this.directory = directory;
         this.settings = List.of(settings);
@@ -36,7 +36,7 @@ final class ProcessCluster implements AutoCloseable {
         form("--kadmos.cluster.secret=" + SECRET);
     }
 
-    /** Does so with other settings in the place of the secret. */
+    /** Like {@link #form()}, with other settings instead of the cluster secret. */
     void form(String... credentials) throws IOException, InterruptedException {
         for (String initial : initialMembers) {
             initialMember(initial, credentials).start();
@@ -46,7 +46,7 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** An initial member that is not started yet. */
+    /** Adds an initial member without starting it. */
     ProcessNode addInitialMember(String name, String secret) {
         return initialMember(name, "--kadmos.cluster.secret=" + secret);
     }
@@ -56,7 +56,7 @@ final class ProcessCluster implements AutoCloseable {
                 Stream.of("--kadmos.cluster.initial-members=" + String.join(",", initialMembers))).toList());
     }
 
-    /** A node that is not started yet, and knows no more than the secret and the seeds. */
+    /** Adds a joining node that knows only the secret and the seeds, without starting it. */
     ProcessNode addNewcomer(String name) {
         return add(name, FreePorts.draw(), List.of("--kadmos.cluster.secret=" + SECRET));
     }
@@ -71,7 +71,7 @@ final class ProcessCluster implements AutoCloseable {
         return node;
     }
 
-    /** All that were ever added, in this order. */
+    /** All nodes ever added, in the order of addition. */
     List<ProcessNode> nodes() {
         return List.copyOf(nodes);
     }
@@ -85,8 +85,8 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every running node says that it knows every slot, that no slot is short of a living replica and that
-     * none moves, and that each of them holds some.
+     * Waits until every running node reports that it knows all slots, that no slot lacks a live replica or is moving,
+     * and that every running node holds slots.
      */
     void awaitWhole() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -117,7 +117,7 @@ final class ProcessCluster implements AutoCloseable {
         return holders.containsAll(running().stream().map(ProcessNode::name).toList());
     }
 
-    /** Waits until every other running node says that a node is in a state. */
+    /** Waits until every other running node reports the named node in the given state. */
     void awaitState(String name, String state) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!statesOf(name).stream().allMatch(state::equals)) {
@@ -128,7 +128,7 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** In which state each other running node says that a node is. */
+    /** The state of the named node as reported by each other running node. */
     List<String> statesOf(String name) throws IOException, InterruptedException {
         List<String> states = new ArrayList<>();
         for (ProcessNode asked : running().stream().filter(other -> !other.name().equals(name)).toList()) {

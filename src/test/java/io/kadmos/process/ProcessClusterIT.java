@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Three processes on loopback, killed and started again: what was acknowledged is never lost. Restarted one after the
- * other, they fail no request.
+ * Kills and restarts three node processes on loopback. No acknowledged write may be lost, and a rolling restart must
+ * not fail any request.
  */
 @Isolated("it measures a pause, and none of its requests may fail")
 final class ProcessClusterIT {
@@ -133,7 +133,7 @@ final class ProcessClusterIT {
         }
     }
 
-    /** Writes one new key after the other, whatever happens. Returns the longest time between two acknowledgements. */
+    /** Writes new keys sequentially, despite failures. Returns the longest time between two acknowledgements. */
     private static Duration write(List<String> acknowledged, int count, List<ProcessNode> gateways)
             throws InterruptedException {
         long lastNanos = System.nanoTime();

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A node in a process of its own, started from the packaged jar as its users start it. */
+/** A node in its own process, started from the packaged jar as users start it. */
 final class ProcessNode {
 
-    /** Its life is so short that the second compiler would take two thirds of it, and G1 a tenth, for nothing. */
+    /** The process is so short-lived that C2 would waste two thirds of its CPU time, and G1 a tenth. */
     private static final List<String> JAVA_OPTIONS = List.of("-Xmx160m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
             "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
             "--sun-misc-unsafe-memory-access=allow");
@@ -49,14 +49,14 @@ final class ProcessNode {
     private int peerPort;
     private volatile @Nullable Process process;
 
-    /** A node that is not started yet; what it stores and logs goes into the directory, which bears its name. */
+    /** Creates a node without starting it. The node is named after the directory, which holds its data and log. */
     ProcessNode(Path directory, int peerPort, List<String> settings) {
         this.directory = directory;
         this.peerPort = peerPort;
         this.settings = settings;
     }
 
-    /** What its users start. */
+    /** The packaged jar. */
     static Path jar() {
         return Path
                 .of(Objects.requireNonNull(System.getProperty("packaged.jar"), "packaged.jar names the packaged jar"));
@@ -66,12 +66,12 @@ final class ProcessNode {
         return directory.getFileName().toString();
     }
 
-    /** Where clients reach it. */
+    /** The address of the client port. */
     String address() {
         return "127.0.0.1:" + httpPort;
     }
 
-    /** Where it tells how it fares. */
+    /** The address of the management port. */
     String managementAddress() {
         return "127.0.0.1:" + managementPort;
     }
@@ -80,7 +80,7 @@ final class ProcessNode {
         start(AotCache.options());
     }
 
-    /** Starts it with more options of Java's. */
+    /** Starts the node with additional JVM options. */
     void start(List<String> options) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -93,7 +93,7 @@ final class ProcessNode {
         Files.createDirectories(directory);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        // Unless its settings say something else: no client is to be waited for.
+        // No shutdown delay, unless the node's settings specify one.
         builder.environment().putIfAbsent("KADMOS_NODE_STOPDELAY", "0s");
         process = builder.start();
     }
@@ -107,19 +107,19 @@ final class ProcessNode {
         return started != null && started.isAlive();
     }
 
-    /** kill -9, if it runs. */
+    /** Sends SIGKILL if the node is running. */
     void kill() {
         if (isRunning()) {
             started().destroyForcibly().onExit().join();
         }
     }
 
-    /** SIGSTOP: it is there, and does nothing. */
+    /** Sends SIGSTOP, which suspends the process. */
     void pause() throws IOException, InterruptedException {
         signal("STOP");
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     void resume() throws IOException, InterruptedException {
         signal("CONT");
     }
@@ -132,7 +132,7 @@ final class ProcessNode {
         }
     }
 
-    /** SIGTERM, which may make it leave first. */
+    /** Sends SIGTERM, which may make the node drain first. */
     void askToStop() {
         assumeSignals();
         started().destroy();
@@ -142,7 +142,7 @@ final class ProcessNode {
         Assumptions.assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows has no SIGTERM or SIGSTOP");
     }
 
-    /** Asks it to stop, and returns the exit status. */
+    /** Stops the node gracefully and returns the exit status. */
     int terminate() throws InterruptedException {
         askToStop();
         return awaitEnd();
@@ -156,7 +156,7 @@ final class ProcessNode {
         return started().exitValue();
     }
 
-    /** Removes everything it stored. It must not run. */
+    /** Deletes the node's data. The node must be stopped. */
     void wipe() throws IOException {
         try (Stream<Path> all = Files.walk(data())) {
             for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -165,7 +165,7 @@ final class ProcessNode {
         }
     }
 
-    /** The next start is at another peer port. */
+    /** Sets a different peer port for the next start. */
     void moveTo(int newPeerPort) {
         peerPort = newPeerPort;
     }
@@ -174,7 +174,7 @@ final class ProcessNode {
         await("\"reason\":\"ready\"");
     }
 
-    /** Waits until readiness says something. */
+    /** Waits until the readiness response contains the text. */
     void await(String expected) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         String seen = "";
@@ -201,12 +201,12 @@ final class ProcessNode {
                 BodyHandlers.ofString());
     }
 
-    /** What it says about its cluster, or its departure. */
+    /** The node's response from an endpoint under {@code /cluster}, such as the drain status. */
     JsonNode cluster(String path) throws IOException, InterruptedException {
         return json.readTree(client.send(request("/cluster" + path).build(), BodyHandlers.ofString()).body());
     }
 
-    /** Sends a request. Returns the status of the answer. */
+    /** Sends a request and returns the response status. */
     int send(HttpRequest.Builder request) throws IOException, InterruptedException {
         return send(request, BodyHandlers.discarding()).statusCode();
     }
@@ -216,13 +216,13 @@ final class ProcessNode {
         return client.send(request.build(), body);
     }
 
-    /** What Prometheus reads. */
+    /** The node's metrics in Prometheus format. */
     String metrics() throws IOException, InterruptedException {
         return client.send(HttpRequest.newBuilder(URI.create("http://" + managementAddress() + "/actuator/prometheus"))
                 .timeout(REQUEST_TIMEOUT).build(), BodyHandlers.ofString()).body();
     }
 
-    /** Waits until its metrics contain a regular expression. */
+    /** Waits until the metrics contain a match of the regular expression. */
     void awaitMetric(String regex) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!Pattern.compile(regex).matcher(metrics()).find()) {
@@ -233,7 +233,7 @@ final class ProcessNode {
         }
     }
 
-    /** Asks it to leave. */
+    /** Requests a drain. */
     void drain() throws IOException, InterruptedException {
         int status = client.send(request("/cluster/drain").POST(BodyPublishers.noBody()).build(),
                 BodyHandlers.discarding()).statusCode();
@@ -242,7 +242,7 @@ final class ProcessNode {
         }
     }
 
-    /** Waits until it says that it may be stopped. */
+    /** Waits until the node reports that it has drained and may be stopped. */
     void awaitDrained() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
         JsonNode seen = cluster("/drain");
@@ -255,7 +255,7 @@ final class ProcessNode {
         }
     }
 
-    /** A request to its gateway. */
+    /** A request to the node's gateway. */
     HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path)).timeout(REQUEST_TIMEOUT);
     }
@@ -264,14 +264,14 @@ final class ProcessNode {
         return Files.readString(log());
     }
 
-    /** The names of all classes that it has loaded so far, and more that Java tells about them. */
+    /** The JVM's report on the classes that the node has loaded so far, which includes their names. */
     String loadedClasses() throws IOException {
         Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                 Long.toString(started().pid()), "VM.class_hierarchy").start();
         return new String(asking.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    /** The end of its log. */
+    /** The end of the node's log. */
     String tail() {
         try {
             List<String> lines = Files.exists(log()) ? Files.readAllLines(log()) : List.of();
@@ -281,7 +281,7 @@ final class ProcessNode {
         }
     }
 
-    /** Waits until it has logged something. */
+    /** Waits until the log contains the text. */
     void awaitOutput(String expected) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!output().contains(expected)) {
@@ -292,7 +292,7 @@ final class ProcessNode {
         }
     }
 
-    /** What its readiness says. */
+    /** The node's readiness response. */
     String readiness() throws InterruptedException {
         try {
             return client.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + managementPort

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real Prometheus that scrapes nodes every second and knows the shipped rules. */
+/** A real Prometheus server that scrapes nodes every second and evaluates the shipped rules. */
 final class Prometheus implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -44,19 +44,23 @@ final class Prometheus implements AutoCloseable {
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
-    /** Starts it, and waits until it has seen every node. */
+    /** Starts Prometheus and waits until it has scraped every node. */
     static Prometheus watching(Path directory, List<ProcessNode> nodes) throws IOException, InterruptedException {
         Prometheus prometheus = new Prometheus(Tool.named("prometheus"), Files.createDirectories(directory), nodes);
         prometheus.await("count(up == 1) == " + nodes.size());
         return prometheus;
     }
 
-    /** Asks a query of this moment. @return the vector that it answers with */
+    /**
+     * Runs an instant query.
+     *
+     * @return the result vector
+     */
     JsonNode query(String expression) throws IOException, InterruptedException {
         return get("/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8)).at("/data/result");
     }
 
-    /** Asks until there is an answer that is not empty. */
+    /** Repeats a query until its result is not empty. */
     JsonNode await(String expression) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real Prometheus scrapes a running cluster, answers the queries of the dashboard, and follows the alerts. */
+/** A real Prometheus server scrapes a running cluster and evaluates the dashboard's queries and the alerts. */
 @Order(3)
 @Tag("long")
 final class PrometheusIT {
@@ -32,13 +32,13 @@ final class PrometheusIT {
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
     private static final Pattern HELP = Pattern.compile("# HELP (\\S+) (.+)");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
-    /** These are empty while nothing is wrong and no slot moves. */
+    /** These panels are empty while the cluster is healthy and no slot is moving. */
     private static final Set<String> EMPTY_WHEN_QUIET = Set.of("Reconfigurations", "Reconfiguration duration",
             "Garbage collection");
-    /** Tells of the disk of the machine, which may be nearly full: then it is pending, and fires after ten minutes. */
+    /** Depends on the host's disk. If that is nearly full, the alert is pending and fires after ten minutes. */
     private static final String OF_THE_MACHINE = "KadmosDiskFilling";
 
-    /** Name, type and labels of every metric that is promised. */
+    /** The name, type and labels of every metric that is part of the public interface. */
     private static final Map<String, Promised> PROMISED = Map.ofEntries(
             promise("http_server_requests_seconds", "summary", "error", "exception", "method", "outcome", "status",
                     "uri"),
@@ -105,7 +105,7 @@ final class PrometheusIT {
                 .satisfies(result -> assertThat(result.status()).as(result.output()).isZero());
     }
 
-    /** Something of everything that clients can do. */
+    /** Runs each kind of client operation. */
     private static void work(ProcessCluster cluster) throws IOException, InterruptedException {
         for (int i = 0; i < 60; i++) {
             ProcessNode gateway = cluster.nodes().get(i % NAMES.size());
@@ -181,7 +181,7 @@ final class PrometheusIT {
         System.out.println("rules loaded and silent: " + rules);
     }
 
-    /** Long before an alert fires it is pending, and that comes within seconds. */
+    /** Checks for pending alerts, because an alert is pending within seconds but fires much later. */
     private static void followsALoss(Prometheus prometheus, ProcessCluster cluster) throws Exception {
         cluster.node("carol").kill();
         prometheus.await("max(kadmos_slots_under_replicated) == 4096");

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Does what a load balancer does: asks every node for its readiness, and sends clients to those that are ready. */
+/** Acts like a load balancer: polls the readiness of every node, and routes clients to the ready nodes. */
 final class ReadyNodes implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -19,14 +19,14 @@ final class ReadyNodes implements AutoCloseable {
     private final Thread thread;
     private volatile List<String> ready;
 
-    /** A view of nodes that all are ready now. */
+    /** All nodes must be ready initially. */
     ReadyNodes(List<ProcessNode> nodes) {
         this.nodes = nodes;
         this.ready = nodes.stream().map(ProcessNode::address).toList();
         this.thread = Thread.ofVirtual().start(this::watch);
     }
 
-    /** One that is ready, or was a moment ago. */
+    /** A node that was ready when it was last polled. */
     String any() {
         List<String> now = ready;
         return now.get(ThreadLocalRandom.current().nextInt(now.size()));

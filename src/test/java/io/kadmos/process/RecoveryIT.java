@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Two of four machines burn down, and an operator begins anew with what the other two have. */
+/** Two of four nodes are permanently lost, and an operator recovers the cluster from the two survivors. */
 @Tag("long")
 final class RecoveryIT {
 
@@ -70,7 +70,7 @@ final class RecoveryIT {
         }
     }
 
-    /** They are killed, and believed to be lost as soon as the others have noticed. Returns their disks. */
+    /** Kills the nodes and waits until the other nodes suspect them. Returns the disk IDs of the killed nodes. */
     private static List<String> lose(ProcessCluster cluster, String... names) throws Exception {
         List<String> all = List.of(names);
         List<String> disks = cluster.node("alice").cluster("/nodes").get("nodes").valueStream()

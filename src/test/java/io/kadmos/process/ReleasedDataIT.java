@@ -26,8 +26,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The data directory and the backup that each release wrote open whole. The release exported the backup just before it
- * was killed, so the backup also describes the data directory. See developing.md for how to add a release.
+ * Tests that the data directory and the backup written by each release open without loss. The release exported the
+ * backup just before it was killed, so the backup also describes the data directory. See developing.md for how to add a
+ * release.
  */
 @Tag("long")
 final class ReleasedDataIT {
@@ -87,7 +88,7 @@ final class ReleasedDataIT {
         }
     }
 
-    /** A directory of 0.1.0 has no index of keys, and a listing is refused until the node has built one. */
+    /** A 0.1.0 directory has no key index, and listings are rejected until the node has built one. */
     private List<String> listing(ProcessNode node) throws Exception {
         HttpResponse<String> page = node.get("");
         for (int attempt = 0; page.statusCode() == 503 && attempt < 600; attempt++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.kubernetes.ApiServerDouble;
 
-/** Pods are asked to stop while clients read and write: only one that goes for good hands over its slots. */
+/** Stops pods while clients read and write. Only a pod that is removed permanently hands over its slots. */
 @Order(2)
 @Tag("long")
 final class ScaleDownIT {
@@ -88,7 +88,7 @@ final class ScaleDownIT {
         node.awaitReady();
     }
 
-    /** All at once, as the pods of a set with parallel management. */
+    /** Stops all pods at once, as a StatefulSet with parallel pod management does. */
     private static void scaleDown(ProcessCluster cluster, String... names) throws Exception {
         List<ProcessNode> leavers = Stream.of(names).map(cluster::node).toList();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

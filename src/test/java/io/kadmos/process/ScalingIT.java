@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes come and go while clients read and write through all of them: nothing that was acknowledged is lost, every
- * answer fits one order of everything that happened, and no client waits for long.
+ * Nodes join and leave while clients read and write through all of them. No acknowledged write may be lost, the history
+ * must be linearizable, and no client may wait long.
  */
 @Order(1)
 @Tag("long")

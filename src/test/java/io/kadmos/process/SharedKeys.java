@@ -7,15 +7,15 @@ import java.util.random.RandomGenerator;
 import io.kadmos.simulation.LinearizabilityChecker;
 
 /**
- * The keys that clients contend for: a few hot ones and some cold ones. One that was tried often enough to be checked
- * makes room for a new one. For several threads.
+ * The keys that clients contend for: a few hot keys and some cold ones. A key is replaced by a new one once it has
+ * enough attempts for the linearizability check. Thread-safe.
  */
 final class SharedKeys {
 
     private static final int HOT = 4;
     private static final int COLD = 40;
     private static final int HOT_PERCENT = 60;
-    /** Leaves room for what is under way, with its retries, and for the reads at the end. */
+    /** Leaves a margin for operations in flight, their retries, and the final reads. */
     private static final int MAX_ATTEMPTS = LinearizabilityChecker.MAX_ATTEMPTS / 2;
 
     private final String prefix;

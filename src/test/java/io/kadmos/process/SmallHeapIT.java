@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node in the smallest heap that works: clients that want more than it has get 503, and the others go on. */
+/** Tests a node with the minimum heap: clients that exceed its capacity get 503, and other clients are still served. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux routes all of 127.0.0.0/8 to loopback")
 @Tag("long")
 final class SmallHeapIT {
@@ -33,10 +33,10 @@ final class SmallHeapIT {
     private static final int UPLOADS = 30;
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final int RETRY_AFTER_MILLIS = 1_000;
-    /** Fewer than the seconds after which an incomplete body is cut anyway. */
+    /** Fewer than the number of seconds after which an incomplete body times out anyway. */
     private static final int RETRIES = 10;
     private static final String ATTACKER = "127.0.0.1";
-    /** Another client, with a share of its own. */
+    /** A second client address, which has its own quota. */
     private static final String CLIENT = "127.0.0.2";
 
     @TempDir
@@ -84,7 +84,7 @@ final class SmallHeapIT {
         assertThat(node.isRunning()).as(node.tail()).isTrue();
     }
 
-    /** Small requests are served, and management answers. */
+    /** Small requests are served, and the management port responds. */
     private void assertThatOthersGoOn() throws Exception {
         for (int i = 0; i < 10; i++) {
             Socket socket = send(CLIENT, "PUT /kv/small HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
@@ -94,7 +94,7 @@ final class SmallHeapIT {
         }
     }
 
-    /** Its silent connections give way to new ones, once they have been silent for a second. */
+    /** New connections evict connections from the same address that have been idle for a second. */
     private void assertThatRoomIsMadeForTheSameAddress() throws Exception {
         String status = "503";
         for (int i = 0; i < RETRIES && status.equals("503"); i++) {
@@ -119,7 +119,7 @@ final class SmallHeapIT {
         }
     }
 
-    /** A client may fail to send the rest of a body that is refused; the answer is there all the same. */
+    /** Sending the rest of a rejected body may fail, but the response can still be read. */
     private String upload(String key) throws IOException {
         try (Socket socket = connect(CLIENT)) {
             socket.getOutputStream().write(("PUT /kv/" + key + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
-/** Takes spans as a collector of OpenTelemetry does, and keeps them. */
+/** A minimal OpenTelemetry collector that stores the spans it receives. */
 final class SpanCollector implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -55,7 +55,7 @@ final class SpanCollector implements AutoCloseable {
             return span.getKind();
         }
 
-        /** What it says under a name; nothing is empty. */
+        /** The value of an attribute, or the empty string if it is absent. */
         String says(String name) {
             return attribute(span.getAttributesList(), name);
         }
@@ -65,12 +65,12 @@ final class SpanCollector implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/v1/traces";
     }
 
-    /** Everything so far. */
+    /** All spans received so far. */
     List<Received> spans() {
         return List.copyOf(spans);
     }
 
-    /** Waits until the spans of a trace are as they should be. */
+    /** Waits until the spans of a trace satisfy the predicate. */
     List<Received> await(String trace, Predicate<List<Received>> complete) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         List<Received> found = of(trace);
@@ -102,11 +102,11 @@ final class SpanCollector implements AutoCloseable {
                         scope -> scope.getSpansList().forEach(span -> spans.add(new Received(node, span))));
             }
             exchange.getResponseHeaders().set("Content-Type", "application/x-protobuf");
-            exchange.sendResponseHeaders(200, -1); // the answer that says nothing has no bytes
+            exchange.sendResponseHeaders(200, -1); // an empty response message is encoded as zero bytes
         }
     }
 
-    /** Reads first: the server's own 404 does not, and closes, which some clients see as no answer at all. */
+    /** Reads the body first. The server's default 404 closes without reading, so some clients would see no response. */
     private static void refuse(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());

@@ -5,18 +5,19 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A request as careless and hostile clients send them. The line and the length of one half are right, so that it comes
- * far; the other half is wrong in several places at once. The same seed draws the same request.
+ * A random request as a careless or hostile client might send it. Half of the requests have a valid request line and
+ * length, so that they get past the parser; the other half are invalid in several ways at once. The same seed generates
+ * the same request.
  *
- * @param text one character a byte
+ * @param text the request, with one character per byte
  */
 record StrangeRequest(String text) {
 
-    /** The first choices of the lists for the line are right. */
+    /** The number of valid entries at the start of each list of request line parts. */
     private static final int RIGHT = 5;
     private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "DELETE", "POST", "OPTIONS", "TRACE",
             "PATCH", "CONNECT", "get", "PROPFIND", "G T", "");
-    /** But for /cluster/drain, which would do what it is asked for. */
+    /** Omits /cluster/drain, which would actually drain the node. */
     private static final List<String> PATHS = List.of("/kv/", "/kv/", "/kv/", "/kv", "/", "/console/", "/cluster",
             "/cluster/nodes", "/cluster/placement", "/cluster/lookup", "/cluster/explain", "/cluster/routing-table",
             "/cluster/export", "/cluster/import", "/cluster/recover", "/cluster/events", "/v3/api-docs", "/actuator",
@@ -79,7 +80,7 @@ record StrangeRequest(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether it names a way to transfer a body that the node may not know: then 501 is right (RFC 9112 §6.1). */
+    /** Whether the request names a transfer coding that the node may not support, so 501 is correct (RFC 9112 §6.1). */
     boolean namesTransferCoding() {
         return text.contains("Transfer-Encoding");
     }

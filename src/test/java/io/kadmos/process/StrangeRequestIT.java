@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random requests on both ports: none ends the node, makes it say that it has failed, or writes a line into its log.
- * {@code -Dstrange.requests=200000} sends more of them, and {@code -Dstrange.seed} the same ones again.
+ * Sends random requests to both ports. None may stop the node, cause an internal error, or produce a log line.
+ * {@code -Dstrange.requests=200000} sends more requests, and {@code -Dstrange.seed} reproduces a run.
  */
 @Tag("long")
 final class StrangeRequestIT {
@@ -31,12 +31,12 @@ final class StrangeRequestIT {
     private static final int REQUESTS = Integer.getInteger("strange.requests", 4000);
     private static final long SEED = Long.getLong("strange.seed", System.nanoTime());
     private static final int CLIENTS = 8;
-    /** Longer than the node takes for any answer; it hangs up on heads that do not end. */
+    /** Longer than any response takes; the node closes connections whose request headers never end. */
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int MANAGEMENT_IN = 4;
     private static final String STATUS_LINE = "HTTP/1.1 200";
     private static final String NO_ANSWER = "none";
-    /** A node may have no room or no time, or be asked for what it need not know. */
+    /** A node may be out of capacity or time, or be asked for a feature that it need not implement. */
     private static final Set<String> FAILURES = Set.of("501", "503", "507");
 
     @TempDir
@@ -44,7 +44,7 @@ final class StrangeRequestIT {
     private final Map<String, Integer> answers = new ConcurrentSkipListMap<>();
 
     @Test
-    @SuppressWarnings("checkstyle:ConsoleOutput") // the counts are what this test is run for with many requests
+    @SuppressWarnings("checkstyle:ConsoleOutput") // the counts are the purpose of a run with many requests
     void areAnsweredWithoutAFailureOrALine() throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("strange"), FreePorts.draw(),
                 List.of("--kadmos.peer.bind-host=127.0.0.1"));
@@ -89,7 +89,7 @@ final class StrangeRequestIT {
                 request.text()).isFalse();
     }
 
-    /** The client says that it has no more to send, so that the node waits for no rest of a request. */
+    /** Shuts down the socket's output, so that the node does not wait for the rest of a request. */
     private static String status(StrangeRequest request, int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -100,7 +100,7 @@ final class StrangeRequestIT {
             assertThat(line).matches("(HTTP/1.1 [1-5][0-9][0-9])?");
             return line.isEmpty() ? NO_ANSWER : line.substring(line.indexOf(' ') + 1);
         } catch (SocketException e) {
-            return NO_ANSWER; // the node has closed the connection before it had read all
+            return NO_ANSWER; // the node closed the connection before reading the whole request
         }
     }
 }

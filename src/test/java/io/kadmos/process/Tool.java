@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A program of this machine that a test needs; where it is missing, the test is skipped and says so. */
+/** A local program that a test requires. If it is missing, the test is skipped with a message. */
 record Tool(Path path) {
 
-    /** Finds it where shells find programs. */
+    /** Finds the program on the PATH. */
     static Tool named(String name) {
         String searched = System.getenv().getOrDefault("PATH", "");
         List<Path> found = Stream.of(searched.split(File.pathSeparator, -1)).map(directory -> Path.of(directory, name))
@@ -23,7 +23,7 @@ record Tool(Path path) {
         return new Tool(found.getFirst());
     }
 
-    /** Runs it to its end. */
+    /** Runs the program to completion. */
     Result run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(path.toString()));
         command.addAll(List.of(arguments));
@@ -32,6 +32,6 @@ record Tool(Path path) {
         return new Result(process.waitFor(), output);
     }
 
-    /** How it ended, and what it said. */
+    /** The exit status and output of a run. */
     record Result(int status, String output) {}
 }

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import io.kadmos.process.SpanCollector.Received;
 
-/** What real nodes tell a collector about the requests of clients. */
+/** Tests the spans that real nodes export to a collector for client requests. */
 @Tag("long")
 final class TracingIT {
 
     private static final String CLIENT_SPAN = "00f067aa0ba902b7";
     private static final String KEY = "private-matters/business";
-    /** The time to end of a node that has nothing to wait for, on a busy machine. */
+    /** The time that a node with nothing to wait for needs to shut down on a busy machine. */
     private static final Duration GRACE = Duration.ofSeconds(5);
     private static final int REQUESTS = 200;
 
@@ -52,7 +52,7 @@ final class TracingIT {
 
             isOneTree(trace);
             assertThat(trace.toString()).doesNotContain("private-matters", "business");
-            // A node sends its spans in their order, so those of the earlier requests would be here.
+            // A node exports its spans in order, so any spans of the earlier requests would have arrived.
             assertThat(collector.spans()).extracting(Received::trace).containsOnly(wanted);
         }
     }
@@ -80,7 +80,7 @@ final class TracingIT {
         }
     }
 
-    /** Every request is traced, and no span gets anywhere. */
+    /** Every request is traced, but no span can be exported. */
     private void servesAsEver(String endpoint, String reason) throws IOException, InterruptedException {
         ProcessNode alone = alone("traced", "--kadmos.tracing.endpoint=" + endpoint, "--kadmos.tracing.sample=1");
         try {
@@ -115,7 +115,7 @@ final class TracingIT {
                 .PUT(BodyPublishers.ofString("value")));
     }
 
-    /** Both other nodes have had the write accepted, and nothing is missing above what is there. */
+    /** Whether both other nodes have an accept span for the write, and the parent of every span is present. */
     private static boolean isComplete(List<Received> trace) {
         Set<String> ids = trace.stream().map(Received::id).collect(Collectors.toSet());
         Set<String> accepted = trace.stream().filter(each -> each.kind() == SpanKind.SPAN_KIND_SERVER

@@ -1,4 +1,7 @@
-/** Tests of whole processes: the packaged jar, started as its users start it. */
+/**
+ * Tests of whole processes, which start the packaged jar as users do. {@code ProcessNode} runs one node,
+ * {@code ProcessCluster} runs several, and {@code Load} generates client traffic.
+ */
 @NullMarked
 package io.kadmos.process;
 

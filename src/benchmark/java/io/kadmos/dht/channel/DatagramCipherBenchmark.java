@@ -10,7 +10,7 @@ import org.openjdk.jmh.annotations.State;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
-/** A datagram of 200 bytes on its way from one node to another. */
+/** Measures encrypting and decrypting a 200-byte datagram between two nodes. */
 @State(Scope.Thread)
 public class DatagramCipherBenchmark {
 

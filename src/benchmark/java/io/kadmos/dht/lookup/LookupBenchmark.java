@@ -7,7 +7,7 @@ import org.openjdk.jmh.annotations.State;
 
 import io.kadmos.dht.id.Id;
 
-/** A whole lookup among a thousand nodes: what the asking node and all that it asks compute, without the network. */
+/** Measures the CPU cost of a lookup among 1,000 nodes, on the initiator and all queried nodes, without a network. */
 @State(Scope.Thread)
 public class LookupBenchmark {
 

@@ -7,7 +7,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** One message of every type, written and read. */
+/** Measures encoding and decoding one message of every type. */
 @State(Scope.Thread)
 public class MessageCodecBenchmark {
 

@@ -11,7 +11,7 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 
-/** A table that has met a thousand nodes. */
+/** Measures a routing table that has seen 1,000 nodes. */
 @State(Scope.Thread)
 public class RoutingTableBenchmark {
 

@@ -11,7 +11,7 @@ import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.gateway.Samples;
 
-/** The rows of a node over a disk that is a map: what a node adds to its disk. */
+/** Measures row storage on an in-memory disk, which isolates the overhead that a node adds to its disk. */
 @State(Scope.Thread)
 public class RowsBenchmark {
 

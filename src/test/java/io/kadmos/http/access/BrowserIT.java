@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
 
-/** What browsers send, as bytes, to a node that listens on loopback only and has one foreign origin allowed. */
+/** Sends raw browser requests to a node that listens on loopback only and allows one foreign origin. */
 final class BrowserIT {
 
     private static final String FRIEND = "https://app.example.com";
@@ -141,7 +141,7 @@ final class BrowserIT {
     void keepsConnectionsAsSpringsSettingsSay() throws IOException {
         String one = "GET /kv/none HTTP/1.1\r\nHost: localhost\r\nConnection: keep-alive\r\n\r\n";
         long began = System.nanoTime();
-        String idle = gateway.raw(one.getBytes(StandardCharsets.US_ASCII), PATIENCE); // ends when the node closes
+        String idle = gateway.raw(one.getBytes(StandardCharsets.US_ASCII), PATIENCE); // reads until the node closes
         assertThat(idle).contains("\r\nKeep-Alive: timeout=2\r\n");
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isBetween(Duration.ofSeconds(1),
                 Duration.ofSeconds(15));
@@ -149,7 +149,7 @@ final class BrowserIT {
         assertThat(three.split("HTTP/1.1 404", -1)).as("two answers").hasSize(3);
     }
 
-    /** That is, more than the usual 10 seconds. */
+    /** The configured timeout is longer than the default of 10 seconds. */
     @Test
     void givesAHeadTheTimeThatSpringsSettingSays() throws IOException {
         long began = System.nanoTime();

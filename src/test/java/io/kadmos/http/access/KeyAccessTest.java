@@ -16,7 +16,7 @@ final class KeyAccessTest {
 
     private static final Key KEY = Key.of("carts/1");
 
-    /** The hash is that of the word token. */
+    /** The hash is that of the word "token". */
     private final TokenAuthorization authorization = new TokenAuthorization(AccessTokens.parse("""
             tokens:
               - name: shop

@@ -24,7 +24,7 @@ final class RateLimiterTest {
 
         int admitted = admitted(limiter, 2 * requestsPerSecond);
 
-        // whole nanoseconds: the highest rates come to a little more
+        // intervals are whole nanoseconds, so the highest rates admit slightly more
         assertThat(admitted).isBetween(requestsPerSecond, requestsPerSecond + requestsPerSecond / 1_000);
     }
 

@@ -57,7 +57,7 @@ final class TokenAuthorizationIT {
         assertThat(reply.body()).contains("\"type\":\"/problems/unauthenticated\"");
     }
 
-    /** They might be taken for another path than the one whose token was checked. */
+    /** Such a path could be routed differently from the path for which the token was authorized. */
     @ParameterizedTest
     @ValueSource(strings = {"/cluster;x/export", "//cluster", "/%63luster"})
     void refusesPathsThatCanBeReadInTwoWays(String path) {

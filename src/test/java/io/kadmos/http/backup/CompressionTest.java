@@ -76,7 +76,7 @@ final class CompressionTest {
         assertThatThrownBy(() -> Compression.plain(body("gzip", half)).readAllBytes()).isInstanceOf(EOFException.class);
     }
 
-    /** A thousandth of its size on the wire, it would fill the heap if anything held it whole. */
+    /** The body expands a thousandfold, and would fill the heap if it were buffered completely. */
     @Test
     void aBombIsRefusedAtTheBoundOfALine() throws IOException {
         ByteArrayOutputStream bomb = new ByteArrayOutputStream();

@@ -141,7 +141,7 @@ final class ExportTest {
         return new Value(new Version(1, 2), new Body("a/b", Bytes.wrap(key.text().getBytes(UTF_8))), null);
     }
 
-    /** Some keys in each slot, listed a few at a time. */
+    /** A source with several keys in each slot, listed in small pages. */
     private static class Shelf implements Export.Source {
 
         private final AtomicInteger gets = new AtomicInteger();

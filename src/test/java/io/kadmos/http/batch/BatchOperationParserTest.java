@@ -48,7 +48,7 @@ final class BatchOperationParserTest {
         assertThat(delete.mutation().conditions()).isEqualTo(Conditions.NONE);
     }
 
-    /** An answer has the tag without quotes, a header with them. */
+    /** An ETag is unquoted in a batch result and quoted in a header. */
     @Test
     void takesATagInBothForms() {
         Version version = new Version(3, 4);

@@ -17,7 +17,7 @@ import io.kadmos.http.problem.ProblemWriter;
 
 final class BatchResultFormatTest {
 
-    /** The container knows what to do then; anything else is a fault of this node, and told to its operator. */
+    /** The servlet container handles this exception. Any other would be reported to the operator as a node failure. */
     @ParameterizedTest
     @ValueSource(ints = {10, 100_000})
     void tellsThatTheClientHasGone(int valueBytes) {

@@ -38,7 +38,7 @@ final class EventMessageTest {
                 new EventMessage("self", new EventMessage.Self("active", "ready")));
     }
 
-    /** The console and other followers rely on these names. */
+    /** The console and other subscribers rely on these names. */
     @Test
     void keepsTheNameOfEveryEventAndTheKindOfEveryTrouble() {
         List<EventMessage> messages = EventMessage.of(List.of(

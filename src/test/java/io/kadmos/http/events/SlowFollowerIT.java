@@ -20,20 +20,20 @@ import org.junit.jupiter.api.parallel.Isolated;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.RunningGateway;
 
-/** Two clients follow the events of a node over real connections. One reads; the other one does not. */
+/** Two clients subscribe to a node's events over real connections. One reads them, and the other does not. */
 @Isolated("it measures the heap")
 @Tag("long")
 final class SlowFollowerIT {
 
-    /** What the buffer of a follower holds easily, and what happens before the next round. */
+    /** The number of events per round, which fits easily into a subscriber's buffer. */
     private static final int EVENTS_A_ROUND = EventBuffer.MAX_EVENTS / 2;
     private static final String LONG_TEXT = "x".repeat(1_000);
-    /** A full buffer, and as much again on its way; far less than what happens. */
+    /** Allows for a full buffer and as much again in transit, which is far less than the total size of the events. */
     private static final long MAX_GROWTH_BYTES = 64 << 20;
-    /** More than the kernel keeps for one connection. */
+    /** More than the kernel buffers for one connection. */
     private static final long MAX_UNDER_WAY_BYTES = 32 << 20;
     private static final int SMALL_WINDOW = 4_096;
-    /** A write that does not come forward is given up after ten seconds. */
+    /** The node aborts a write that makes no progress for ten seconds. */
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @Test
@@ -69,7 +69,9 @@ final class SlowFollowerIT {
         return (long) rounds * EVENTS_A_ROUND * LONG_TEXT.length();
     }
 
-    /** Events that the quick one is told of, all of them, while the node serves. */
+    /**
+     * Publishes a round of events, and checks that the fast subscriber receives all and the node still serves requests.
+     */
     private static void oneRound(RunningGateway gateway, AtomicInteger told, int round) throws InterruptedException {
         for (int i = 0; i < EVENTS_A_ROUND; i++) {
             gateway.eventFeed().accept(new NodeEvent.BugCaught(LONG_TEXT + i));
@@ -94,7 +96,7 @@ final class SlowFollowerIT {
         }
     }
 
-    /** Reads what was under way when the connection ended. */
+    /** Reads the bytes that were in transit when the connection was closed. */
     private static long bytesUntilTheEnd(Socket socket) throws IOException {
         socket.setSoTimeout((int) PATIENCE.toMillis());
         byte[] buffer = new byte[1 << 16];

@@ -11,7 +11,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A client that follows keys, and reads one message when it is told to. */
+/** A subscriber that watches keys and reads one message at a time, on demand. */
 final class EventReader implements AutoCloseable {
 
     private static final int PATIENCE_MILLIS = 30_000;
@@ -23,7 +23,7 @@ final class EventReader implements AutoCloseable {
     private final Map<String, String> headers = new LinkedHashMap<>();
     private String lastId = "";
 
-    /** A message: an event, or without a name and data only an id. */
+    /** A server-sent message: an event, or only an ID without a name and data. */
     record Message(String event, JsonNode data) {
 
         String key() {
@@ -41,7 +41,7 @@ final class EventReader implements AutoCloseable {
         }
     }
 
-    /** Sends a request and reads the head of its answer. */
+    /** Sends a request and reads the status line and headers of the response. */
     static EventReader open(int port, String path, String... headers) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(PATIENCE_MILLIS);
@@ -51,7 +51,7 @@ final class EventReader implements AutoCloseable {
         return new EventReader(socket);
     }
 
-    /** The first line of the answer. */
+    /** The status line of the response. */
     String status() {
         return status;
     }
@@ -60,7 +60,7 @@ final class EventReader implements AutoCloseable {
         return headers;
     }
 
-    /** With which a client would come again. */
+    /** The event ID with which a client would reconnect. */
     String lastId() {
         return lastId;
     }
@@ -74,7 +74,11 @@ final class EventReader implements AutoCloseable {
         return message;
     }
 
-    /** The next message. @throws java.io.EOFException if the stream ends before one */
+    /**
+     * The next message.
+     *
+     * @throws java.io.EOFException if the stream ends first
+     */
     Message message() throws IOException {
         String event = "";
         String data = "null";

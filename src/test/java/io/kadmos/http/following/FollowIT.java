@@ -21,7 +21,7 @@ import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TokenFile;
 import io.kadmos.http.following.EventReader.Message;
 
-/** Clients follow the keys of a real node, each with a token. */
+/** Tests watching keys on a real node, with token authentication. */
 final class FollowIT {
 
     private static final int WRITES = 200;
@@ -69,7 +69,7 @@ final class FollowIT {
                 "Last-Event-ID: " + last)) {
             Message message = reader.next();
             while (!message.key().equals("users/3")) {
-                message = reader.next(); // what was told already may be told again
+                message = reader.next(); // an event may be delivered more than once
             }
             assertThat(message.data().path("value").asString()).isEqualTo("d2hpbGUgbm9ib2R5IGZvbGxvd3M=");
         }
@@ -92,7 +92,7 @@ final class FollowIT {
         assertThat(nanos[WRITES / 2]).isLessThan(MAX_MEDIAN_NANOS);
     }
 
-    /** More keys than wait for a client, each with more values than it is sent. */
+    /** Uses more keys than a subscriber's buffer holds, and writes each key more often than it is delivered. */
     @Test
     void tellsASlowClientTheLastStateOfEveryKey() throws IOException {
         int keys = 2 * PendingChanges.MAX;
@@ -145,7 +145,7 @@ final class FollowIT {
         }
     }
 
-    /** A third connection is none too many: the first two do not count any more. */
+    /** A third connection is accepted once the first two are closed. */
     @Test
     void hasPlacesForSoMany() throws IOException {
         try (EventReader one = follow("/kv/?follow", TokenFile.ADMIN);

@@ -21,10 +21,10 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.KeyChange.Kind;
 import io.kadmos.dht.register.RangePage.Found;
 
-/** Stands for a node: tells followers what a test says has changed, on a thread of its own. */
+/** A fake node that delivers the changes specified by a test to subscribers, on its own thread. */
 final class RememberedChanges implements Follows, AutoCloseable {
 
-    /** More than an event ID rounds a position down. */
+    /** Larger than the amount by which an event ID rounds a resume position down. */
     private static final long STEP = HybridClock.span(Duration.ofSeconds(2));
 
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
@@ -34,7 +34,7 @@ final class RememberedChanges implements Follows, AutoCloseable {
     private long forgotten;
     private @Nullable End refusal;
 
-    /** One following. */
+    /** One subscription. */
     private final class Told implements Following {
 
         private final Followed keys;
@@ -90,13 +90,13 @@ final class RememberedChanges implements Follows, AutoCloseable {
         return told;
     }
 
-    /** A key has a value of so many bytes from now on. */
+    /** Sets a key to a value of the given size. */
     void put(String key, Version version, int bytes) {
         Key changed = Key.of(key);
         tell(changed, Kind.PUT, new Found(changed, version, "text/plain", bytes, Instant.EPOCH));
     }
 
-    /** A key has no value any more. */
+    /** Removes the value of a key. */
     void end(String key, Kind kind) {
         tell(Key.of(key), kind, null);
     }
@@ -109,12 +109,12 @@ final class RememberedChanges implements Follows, AutoCloseable {
         });
     }
 
-    /** Forgets what has happened so far. */
+    /** Discards the changes recorded so far. */
     void forget() {
         loop.execute(() -> forgotten = position + 1);
     }
 
-    /** Refuses whoever comes from now on; null for nobody. */
+    /** Rejects all new subscribers with this reason; null accepts them again. */
     void refuse(@Nullable End end) {
         loop.execute(() -> refusal = end);
     }

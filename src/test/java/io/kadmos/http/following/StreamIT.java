@@ -16,7 +16,7 @@ import io.kadmos.dht.register.KeyChange.Kind;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.following.EventReader.Message;
 
-/** Streams of changes over real connections, from a node that tells what the test says. */
+/** Tests change streams over real connections, on a node whose changes the test scripts. */
 final class StreamIT {
 
     private static final Version VERSION = new Version(7, 5);

@@ -14,7 +14,7 @@ final class SubscriberQuotaTest {
     private final SubscriberQuota followers = new SubscriberQuota(3, 2);
     private final AtomicInteger disconnect = new AtomicInteger();
 
-    /** A client that counts when it is let go. */
+    /** A subscriber that counts how often it is disconnected. */
     private record Counting(ClientNetwork network, Object name, AtomicInteger ended) implements SubscriberQuota.Client {
 
         @Override

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
 
-/** Requests that wait for a change. */
+/** Tests long polls: requests that wait for a change. */
 final class WaitIT {
 
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
@@ -101,7 +101,7 @@ final class WaitIT {
         }
     }
 
-    /** An answer, and how long after a change it came. */
+    /** A response, and its delay after the change. */
     private record Timed(HttpResponse<String> response, Duration sinceChange) {}
 
     private static Timed after(Runnable change, String path, String... headers) {

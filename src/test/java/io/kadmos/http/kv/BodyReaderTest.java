@@ -67,7 +67,7 @@ final class BodyReaderTest {
         assertThat(reader.read(announcing(100, 100)).length()).isEqualTo(100);
     }
 
-    /** A request that announces a length, or none at -1, and has a body of another. */
+    /** A request with a declared content length (-1 for none) that may differ from the length of its body. */
     private static MockHttpServletRequest announcing(int announced, int length) {
         var request = new MockHttpServletRequest() {
 

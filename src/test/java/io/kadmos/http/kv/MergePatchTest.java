@@ -14,7 +14,7 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.http.problem.Problem;
 
-/** Whatever bytes a client has stored or sends, a patch has an answer. */
+/** Tests that a merge patch has a defined result for any stored value and any request body. */
 class MergePatchTest {
 
     static Stream<String> noJson() {

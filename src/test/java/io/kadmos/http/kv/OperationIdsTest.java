@@ -13,7 +13,7 @@ import io.kadmos.dht.record.OpId;
 
 class OperationIdsTest {
 
-    /** A client whose node is upgraded tries again through a node of another release. */
+    /** During an upgrade, a client may retry through a node that runs a different release. */
     @Test
     void aRetryHasTheSameIdInEveryRelease() {
         OpId op = OperationIds.hash("k1", "PUT", Key.of("a"));

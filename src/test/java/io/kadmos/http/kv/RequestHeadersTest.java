@@ -13,7 +13,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import io.kadmos.dht.id.Key;
 import io.kadmos.http.problem.Problem;
 
-/** What is read from headers: content types, idempotency keys, dates. */
+/** Tests header parsing: content types, idempotency keys and dates. */
 final class RequestHeadersTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -78,7 +78,7 @@ final class RequestHeadersTest {
                 .isInstanceOf(Problem.class);
     }
 
-    /** Every release must compute the same, or a retry across an update applies twice. */
+    /** Every release must compute the same ID, or a write that is retried across an upgrade is applied twice. */
     @Test
     void namesAWriteByItsIdempotencyKeyMethodAndKey() {
         assertThat(OperationIds.hash("retry-1", "PUT", Key.of("a")).hex())

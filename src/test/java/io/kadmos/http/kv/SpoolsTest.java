@@ -67,7 +67,7 @@ final class SpoolsTest {
                 .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(status));
     }
 
-    /** Has several responses in their spools at once. */
+    /** Keeps several responses spooled at the same time. */
     private static MockHttpServletResponse nested(Spools spools, int responses, int size) throws IOException {
         return send(spools, out -> {
             out.write(new byte[size]);

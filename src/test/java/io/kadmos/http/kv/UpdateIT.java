@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
 
-/** Changes of a value in one step, as clients ask for them. */
+/** Tests atomic updates of a value over HTTP. */
 final class UpdateIT {
 
     private static final String MERGE = "Content-Type: application/merge-patch+json";

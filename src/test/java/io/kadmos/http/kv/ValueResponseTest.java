@@ -21,7 +21,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.EntityTags;
 
-/** Dates of answers, with a value that a gateway set whose clock was an hour ahead. */
+/** Tests the dates in responses for a value written by a gateway whose clock was an hour ahead. */
 final class ValueResponseTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00.9Z");

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.http.RunningGateway;
 
-/** What a client gets for {@code GET /kv/}. */
+/** Tests listing keys with {@code GET /kv/}. */
 final class ListingIT {
 
     private static final String LINES = "Accept: application/x-ndjson";

@@ -145,7 +145,7 @@ final class TomcatInternalsIT {
         awaitNoAsyncRequests();
     }
 
-    /** Both connections of the first address were just active, so neither gives way for being idle. */
+    /** Both connections of the first address were just active, so neither is evicted for being idle. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux routes all of 127.0.0.0/8 to loopback")
     void addressAboveItsShareGivesWayToAnotherAddress() throws IOException {

@@ -11,7 +11,7 @@ import io.kadmos.dht.register.gateway.Samples;
 import io.kadmos.dht.storage.Row;
 import io.kadmos.dht.storage.SampleRows;
 
-/** What a replica decides for one write. */
+/** Measures a replica's acceptor logic for one write. */
 @State(Scope.Thread)
 public class AcceptorBenchmark {
 
