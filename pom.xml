@@ -28,10 +28,10 @@
         <start-class>io.kadmos.Kadmos</start-class>
         <build.folder>${project.basedir}/target</build.folder>
 
-        <!-- The Netty that this Vert.x was built on. -->
+        <!-- The Netty version that this Vert.x version was built against. -->
         <netty.version>4.2.22.Final</netty.version>
         <vertx.version>5.2.5</vertx.version>
-        <!-- Newer than what Spring Boot manages, which nothing of Boot's is used with. -->
+        <!-- Newer than the version that Spring Boot manages; no Spring Boot component uses it here. -->
         <opentelemetry.version>1.69.1</opentelemetry.version>
         <rocksdb.version>11.8.1</rocksdb.version>
 
@@ -50,17 +50,20 @@
         <nullaway.version>0.14.3</nullaway.version>
         <spotless.version>3.11.0</spotless.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
-        <!-- The last Checkstyle that runs on Java 17, where Maven may have started; later ones need 21. -->
+        <!-- The last Checkstyle that runs on Java 17, which Maven itself may be using; later versions require 21. -->
         <checkstyle.version>12.3.1</checkstyle.version>
 
-        <!-- RocksDB loads a native library, and Netty reaches for memory through sun.misc.Unsafe: Java wants to be told. -->
+        <!--
+          RocksDB loads a native library, and Netty accesses memory through sun.misc.Unsafe. The JVM warns about both
+          unless they are explicitly allowed.
+        -->
         <native.arguments>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</native.arguments>
         <!--
-          For Java's work in a build: much memory at once, in huge pages where Linux has them. The compiler and the
-          simulations take about a tenth less time with it.
+          For the JVMs of a build: a large initial heap, in huge pages where Linux supports them. Compilation and the
+          simulations take about 10% less time.
         -->
         <heap.arguments>-XX:+UseParallelGC -XX:InitialRAMPercentage=5 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</heap.arguments>
-        <!-- JUnit runs two test classes at a time, the longest first, and those that say @Isolated alone, at the end. -->
+        <!-- JUnit runs two test classes at a time, the longest first. @Isolated classes run alone, at the end. -->
         <tests.side-by-side>
             junit.jupiter.execution.parallel.enabled = true
             junit.jupiter.execution.parallel.mode.default = same_thread
@@ -81,7 +84,7 @@
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-webmvc</artifactId>
             <exclusions>
-                <!-- Nothing here speaks WebSocket. -->
+                <!-- Kadmos does not use WebSocket. -->
                 <exclusion>
                     <groupId>org.apache.tomcat.embed</groupId>
                     <artifactId>tomcat-embed-websocket</artifactId>
@@ -119,7 +122,7 @@
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-exporter-otlp</artifactId>
             <exclusions>
-                <!-- Java has an HTTP client of its own. -->
+                <!-- The JDK's HTTP client is used instead. -->
                 <exclusion>
                     <groupId>io.opentelemetry</groupId>
                     <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
@@ -134,7 +137,7 @@
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
         </dependency>
-        <!-- One script of it is unpacked into the console; the modules that it was put together from are in that script. -->
+        <!-- One script from this jar is unpacked into the console. That script already bundles the d3 modules. -->
         <dependency>
             <groupId>org.webjars.npm</groupId>
             <artifactId>d3</artifactId>
@@ -170,7 +173,7 @@
             <version>${archunit.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- A file system with the rules of Windows. -->
+        <!-- An in-memory file system with Windows semantics. -->
         <dependency>
             <groupId>com.google.jimfs</groupId>
             <artifactId>jimfs</artifactId>
@@ -236,7 +239,7 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
                     <parameters>true</parameters>
-                    <!-- A forked compiler is the only one that takes the -J options Error Prone needs. -->
+                    <!-- Only a forked compiler accepts the -J options that Error Prone needs. -->
                     <fork>true</fork>
                     <showWarnings>true</showWarnings>
                     <annotationProcessorPaths>
@@ -280,7 +283,7 @@
                         <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                         <!-- Error Prone's own use of sun.misc.Unsafe would print a warning on every build. -->
                         <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                        <!-- A run is over before it pays to compile the compiler well. -->
+                        <!-- A compilation is too short to benefit from the C2 compiler. -->
                         <arg>-J-XX:TieredStopAtLevel=1</arg>
                         <!-- heap.arguments -->
                         <arg>-J-XX:+UseParallelGC</arg>
@@ -291,7 +294,7 @@
                 </configuration>
             </plugin>
 
-            <!-- What is in the jar and in the image, for scanners: META-INF/sbom/application.cdx.json in CycloneDX's format. -->
+            <!-- The CycloneDX SBOM of the jar and the image, for scanners: META-INF/sbom/application.cdx.json. -->
             <plugin>
                 <groupId>org.cyclonedx</groupId>
                 <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -305,7 +308,7 @@
                 </configuration>
             </plugin>
 
-            <!-- No dependency comes in by a licence that is not on this list: one of its licences is enough. -->
+            <!-- Every dependency must have at least one license from this list. -->
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>license-maven-plugin</artifactId>
@@ -328,7 +331,9 @@
                                 <includedLicense>ISC</includedLicense>
                                 <includedLicense>MIT</includedLicense>
                             </includedLicenses>
-                            <!-- The names that projects give to these licences; Bouncy Castle's is MIT's, and EDL 1.0 is BSD-3-Clause. -->
+                            <!--
+                              Aliases for these licenses. The Bouncy Castle license is MIT, and EDL 1.0 is BSD-3-Clause.
+                            -->
                             <licenseMerges>
                                 <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
                                 <licenseMerge>BSD-3-Clause|EDL 1.0|Eclipse Distribution License - v 1.0</licenseMerge>
@@ -340,7 +345,7 @@
                 </executions>
             </plugin>
 
-            <!-- The one script of the console that is not ours, served beside it. -->
+            <!-- Unpacks the console's only third-party script, which is served with the console. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
@@ -382,18 +387,20 @@
                 </configuration>
             </plugin>
 
-            <!-- The integration tests run after the jar is packaged, so that they can start it as its users do. -->
+            <!-- The integration tests run after the jar is packaged, so that they can start it as users do. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- Their own work is over before the second compiler has earned what it costs. -->
+                    <!-- The test JVM does too little work to benefit from the C2 compiler. -->
                     <argLine>@{argLine} ${heap.arguments} -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading ${native.arguments}</argLine>
                     <includes>
                         <include>**/*IT.java</include>
                     </includes>
                     <properties>
-                        <!-- They wait for processes a quarter of the time, so three run at a time. -->
+                        <!--
+                          These tests spend a quarter of their time waiting for processes, so three run at a time.
+                        -->
                         <configurationParameters>
                             ${tests.side-by-side}
                             junit.jupiter.execution.parallel.config.fixed.parallelism = 3
@@ -415,8 +422,8 @@
             </plugin>
 
             <!--
-              ./mvnw spotless:apply formats. What is not formatted fails verify when every test has run: the plugins of a
-              phase run in the order in which they stand here, so this one and the next stay behind Failsafe.
+              ./mvnw spotless:apply formats the code. Unformatted code fails verify only after all tests have run: the
+              plugins of a phase run in declaration order, so this plugin and the next must stay after Failsafe.
             -->
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
@@ -433,7 +440,9 @@
                         <eclipse>
                             <file>${project.basedir}/src/quality/eclipse-formatter.xml</file>
                         </eclipse>
-                        <!-- The formatter moves @Nullable to a line of its own; it belongs to the type behind it. -->
+                        <!--
+                          The formatter moves @Nullable to its own line, but it belongs with the type that follows.
+                        -->
                         <formatAnnotations/>
                         <!-- The formatter loses the space between two patterns of one case label. -->
                         <replaceRegex>
@@ -497,9 +506,9 @@
             </plugin>
 
             <!--
-              One flat jar, as the parent sets it up. In Boot's own layout, jars within a jar, each of 5 000 classes is
-              looked for in one jar after the other: a fifth of the CPU time of a start. And the AOT cache of Java takes
-              a flat jar as it is.
+              Builds one flat jar, as configured by the parent POM. In Spring Boot's nested-jar layout, each of 5,000
+              classes is searched for jar by jar, which costs a fifth of the startup CPU time. The JVM's AOT cache also
+              works directly with a flat jar.
             -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -510,7 +519,7 @@
                         <configuration>
                             <createDependencyReducedPom>false</createDependencyReducedPom>
                             <filters combine.children="append">
-                                <!-- Nothing of these is read from a jar on the class path. -->
+                                <!-- None of these files is read from a jar on the class path. -->
                                 <filter>
                                     <artifact>*:*</artifact>
                                     <excludes>
@@ -525,15 +534,18 @@
                                 </filter>
                             </filters>
                             <transformers combine.children="append">
-                                <!-- Without it Boot loads every auto-configuration to see that it does not apply. -->
+                                <!--
+                                  Without this file, Spring Boot loads every auto-configuration only to find that it
+                                  does not apply.
+                                -->
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                                     <resource>META-INF/spring-autoconfigure-metadata.properties</resource>
                                 </transformer>
-                                <!-- The names of all settings, by which misspelt ones are found. -->
+                                <!-- The names of all settings, used to detect misspelled ones. -->
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                                     <resource>META-INF/spring-configuration-metadata.json</resource>
                                 </transformer>
-                                <!-- Every licence and notice stays. -->
+                                <!-- Keeps every license and notice. -->
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                                     <resource>META-INF/LICENSE</resource>
                                 </transformer>
@@ -564,12 +576,12 @@
                             <goal>build-info</goal>
                         </goals>
                     </execution>
-                    <!-- The shade plugin makes the jar. -->
+                    <!-- The shade plugin builds the jar. -->
                     <execution>
                         <id>repackage</id>
                         <phase>none</phase>
                     </execution>
-                    <!-- ./mvnw spring-boot:run: five nodes to try things out; java -jar is one node. -->
+                    <!-- ./mvnw spring-boot:run starts five nodes for experiments; java -jar starts one node. -->
                     <execution>
                         <id>default-cli</id>
                         <configuration>
@@ -585,10 +597,10 @@
 
     <profiles>
         <!--
-          The inner loop: ./mvnw -Pfast test compiles with nothing but javac and runs the tests that need no seeds,
-          sockets or containers; -Dtest=SomeTest runs one, of whichever kind. The image is compiled so as well. What it
-          builds it keeps to itself, so that verify takes over no class that Error Prone has not seen, in folders by
-          whose names ArchUnit tells tests.
+          For fast iteration: ./mvnw -Pfast test compiles with plain javac and runs the tests that need no seeds,
+          sockets or containers; -Dtest=SomeTest runs one test of any kind. The image is also compiled with this
+          profile. The output goes to a separate directory, so that verify reuses no class that Error Prone has not
+          checked. The directory keeps the folder names by which ArchUnit recognizes tests.
         -->
         <profile>
             <id>fast</id>
@@ -623,8 +635,8 @@
             </build>
         </profile>
         <!--
-          Changes the code in many small ways and tells which changes no test notices:
-          ./mvnw -Pfast,mutation test-compile org.pitest:pitest-maven:mutationCoverage. See testing.md.
+          Mutation testing, which reports the small code changes that no test detects: ./mvnw -Pfast,mutation
+          test-compile org.pitest:pitest-maven:mutationCoverage. See testing.md.
         -->
         <profile>
             <id>mutation</id>
@@ -662,8 +674,8 @@
             </build>
         </profile>
         <!--
-          What a node costs: ./mvnw -Pfast,benchmark test-compile exec:exec@load (whole nodes under load) or @micro
-          (its parts). See developing.md. No other build compiles this.
+          Benchmarks: ./mvnw -Pfast,benchmark test-compile exec:exec@load (whole nodes under load) or @micro
+          (components). See developing.md. Only this profile compiles them.
         -->
         <profile>
             <id>benchmark</id>
@@ -766,7 +778,7 @@
                 <maven.jar.forceCreation>true</maven.jar.forceCreation>
             </properties>
         </profile>
-        <!-- A test that is named runs whatever its tags. -->
+        <!-- A test that is selected by name runs regardless of its tags. -->
         <profile>
             <id>named-integration-test</id>
             <activation>

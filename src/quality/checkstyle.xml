@@ -2,8 +2,8 @@
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
         "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!--
-  The hard limits of the house style. Layout is the formatter's business, dependencies are ArchitectureTest's.
-  A justified exception carries @SuppressWarnings("checkstyle:<name or id of the check>") and a comment that says why.
+  The hard limits of the code style. The formatter handles layout, and ArchitectureTest checks dependencies. A justified
+  exception needs @SuppressWarnings("checkstyle:<name or id of the check>") and a comment that gives the reason.
 -->
 <module name="Checker">
     <property name="charset" value="UTF-8"/>
@@ -11,7 +11,7 @@
     <property name="fileExtensions" value="java"/>
 
     <module name="SuppressWarningsFilter"/>
-    <!-- The names of tests say what they check, and a test or a benchmark may print. -->
+    <!-- Test names describe what they check, so tests need no Javadoc. Tests and benchmarks may print. -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="MissingJavadoc.*"/>
         <property name="files" value="[\\/]src[\\/]test[\\/]"/>
@@ -44,7 +44,7 @@
             <property name="max" value="6"/>
             <property name="ignoreOverriddenMethods" value="true"/>
         </module>
-        <!-- A statement inside three others is too deep. An "else if" is not deeper than its "if". -->
+        <!-- A statement nested inside three others is too deep. An "else if" is at the same depth as its "if". -->
         <module name="MatchXpath">
             <property name="id" value="Nesting"/>
             <property name="query" value="//(LITERAL_IF[not(parent::LITERAL_ELSE)]|LITERAL_FOR|LITERAL_WHILE|LITERAL_DO|LITERAL_TRY|LITERAL_SWITCH|LITERAL_SYNCHRONIZED)[count(ancestor::LITERAL_IF[not(parent::LITERAL_ELSE)]|ancestor::LITERAL_FOR|ancestor::LITERAL_WHILE|ancestor::LITERAL_DO|ancestor::LITERAL_TRY|ancestor::LITERAL_SWITCH|ancestor::LITERAL_SYNCHRONIZED) >= 3]"/>
@@ -56,7 +56,7 @@
         <module name="RedundantImport"/>
         <module name="UnusedImports"/>
 
-        <!-- Names that say nothing. A "Datagram" is fine, a "DataStore" and a "StoreUtils" are not. -->
+        <!-- Rejects meaningless names. "Datagram" is allowed; "DataStore" and "StoreUtils" are not. -->
         <module name="TypeName">
             <property name="format" value="^(?!(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Common)s?([A-Z0-9]|$))(?!.*(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Common)s?$)[A-Z][a-zA-Z0-9]*$"/>
             <message key="name.invalidPattern" value="The name ''{0}'' begins or ends with a word that says nothing: name what the type is."/>
@@ -65,7 +65,7 @@
         <module name="MissingJavadocType">
             <property name="scope" value="public"/>
         </module>
-        <!-- Methods of one or two lines may speak for themselves. -->
+        <!-- Methods of one or two lines need no Javadoc. -->
         <module name="MissingJavadocMethod">
             <property name="scope" value="public"/>
             <property name="tokens" value="METHOD_DEF"/>

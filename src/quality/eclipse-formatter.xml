@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="no"?>
 <!--
-  How the code is laid out. What is not listed has the formatter's default. Comments keep their text, and line breaks made
-  by hand stay. Between the comments "@formatter:off" and "@formatter:on" nothing is touched.
+  The code layout. Unlisted settings use the formatter's defaults. Comment text and manual line breaks are preserved.
+  Code between the comments "@formatter:off" and "@formatter:on" is not formatted.
 -->
 <profiles version="23">
     <profile kind="CodeFormatterProfile" name="Kadmos" version="23">
