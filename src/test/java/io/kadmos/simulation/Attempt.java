@@ -6,30 +6,30 @@ import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
 
 /**
- * One try of an operation on one key, as a client saw it. The retries of a write are attempts of their own under one
- * operation id.
+ * One attempt of an operation on one key, as a client observed it. Retries of a write are separate attempts with the
+ * same operation ID.
  *
- * @param number unique in the history; the value that a put stores names it
- * @param endedAt when the outcome came; {@link #NEVER} if it may still take effect
- * @param knewTime whether the gateway could tell the time when it was called. One that cannot shows values whose time
- *     is over (protocol.md G6)
+ * @param number unique in the history; the value that a put stores carries this number
+ * @param endedAt when the outcome arrived; {@link #NEVER} if the attempt may still take effect
+ * @param knewTime whether the gateway had a trusted clock when it was called. A gateway without one returns expired
+ *     values (protocol.md G6)
  */
 public record Attempt(int number, long calledAt, long endedAt, Action action, Outcome outcome, boolean knewTime) {
 
-    /** The end of an attempt of unknown outcome. */
+    /** The end time of an attempt whose outcome is unknown. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** An attempt through a gateway that could tell the time. */
+    /** Creates an attempt through a gateway that had a trusted clock. */
     public Attempt(int number, long calledAt, long endedAt, Action action, Outcome outcome) {
         this(number, calledAt, endedAt, action, outcome, true);
     }
 
-    /** Whether it must have a place in the order of everything that happened. */
+    /** Whether the linearization must include this attempt. */
     public boolean isCertain() {
         return !(outcome instanceof Outcome.Unknown);
     }
 
-    /** The operation of a write. */
+    /** The operation ID, if this attempt is a write. */
     public Optional<OpId> op() {
         return switch (action) {
             case Action.Get() -> Optional.empty();
@@ -38,57 +38,57 @@ public record Attempt(int number, long calledAt, long endedAt, Action action, Ou
         };
     }
 
-    /** What was asked for. */
+    /** The requested operation. */
     public sealed interface Action {
 
         record Get() implements Action {}
 
-        /** A write, with how long its value may stay, or {@link #NEVER}. */
+        /** A write with the TTL of its value, or {@link #NEVER} if the value does not expire. */
         record Put(OpId op, Condition condition, long ttlNanos) implements Action {}
 
         record Delete(OpId op, Condition condition) implements Action {}
     }
 
-    /** What must be there for a write to go ahead. */
+    /** The precondition of a write. */
     public sealed interface Condition {
 
         record None() implements Condition {}
 
-        /** Exactly this version. */
+        /** The key must have exactly this version. */
         record Match(Version version) implements Condition {}
 
-        /** Anything. */
+        /** The key must have a value. */
         record MatchAny() implements Condition {}
 
-        /** Anything but this version, or nothing. */
+        /** The key must be absent or have a different version. */
         record NoMatch(Version version) implements Condition {}
 
-        /** Nothing. */
+        /** The key must be absent. */
         record Absent() implements Condition {}
     }
 
-    /** How it ended. */
+    /** The result of an attempt. */
     public sealed interface Outcome {
 
-        /** A read found the value that this attempt wrote. */
+        /** A read returned the value that attempt {@code writer} wrote. */
         record Found(int writer, Version version) implements Outcome {}
 
-        /** A read found nothing. */
+        /** A read found the key absent. */
         record Nothing() implements Outcome {}
 
-        /** The write is applied, by this attempt or an earlier one of the same operation. */
+        /** The write was applied, by this attempt or an earlier attempt of the same operation. */
         record Written(Version version, boolean created) implements Outcome {}
 
-        /** The delete is applied, as {@link Written}, but the answer does not tell over what. */
+        /** The delete was applied, as in {@link Written}, but the response does not say whether a value existed. */
         record Removed() implements Outcome {}
 
-        /** The condition did not hold over this. */
+        /** The condition did not hold for the {@code current} version. */
         record Failed(Optional<Version> current) implements Outcome {}
 
-        /** It may have been applied, and may yet be, under this version if that is known. */
+        /** The write may have been applied or may be applied later, with this version if the version is known. */
         record Unknown(Optional<Version> version) implements Outcome {}
 
-        /** Nothing was done and nothing will be. */
+        /** The attempt had no effect and never will. */
         record NeverHappened() implements Outcome {}
     }
 }

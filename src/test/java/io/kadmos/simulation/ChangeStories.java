@@ -14,18 +14,21 @@ import java.util.List;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.storage.DurableRows;
 
-/** Stories of slots whose members become others while machines are cut off, crash or miss what is decided. */
+/** Scripted scenarios in which slots are reconfigured while machines are partitioned, crash or miss the decision. */
 final class ChangeStories {
 
     private static final int COPIES = 3;
-    /** Slow enough that a crash finds much that is not durable, and fast enough that a change comes about. */
+    /** Slow enough that a crash loses many unsynced writes, and fast enough that a reconfiguration completes. */
     private static final Duration SLOW_SYNC = Duration.ofMillis(500);
-    /** How long after the start of a newcomer the members are about to propose it: they have to want it for a while. */
+    /**
+     * The time from the start of a joining replica until just before the members propose it. They propose a
+     * reconfiguration only after it has been needed for a while.
+     */
     private static final Duration JUST_BEFORE_A_CHANGE = Duration.ofMillis(1_600);
 
     private ChangeStories() {}
 
-    /** The members that answered that a newcomer is in forget it in a crash, before it was durable. */
+    /** The members that accepted a joining replica crash before their decree is durable, and lose the decree. */
     static Ending decreeLost(long seed) {
         int newcomer = 3;
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
@@ -50,7 +53,10 @@ final class ChangeStories {
         });
     }
 
-    /** Two members take each other for lost and see different newcomers; the third one accepts what both decide. */
+    /**
+     * Two members consider each other lost and see different joining replicas; the third member accepts the proposals
+     * of both.
+     */
     static Ending twoWills(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), story -> {
             story.cut((from, to) -> !isPair(from, to, 0, 1) && !isPair(from, to, 1, 2) && !isPair(from, to, 0, 3)
@@ -66,7 +72,10 @@ final class ChangeStories {
         });
     }
 
-    /** Two of three members cannot take over for a while, and the third one has reason for another change. */
+    /**
+     * Two of three members cannot finish the state transfer for a while, and the third has a reason for another
+     * reconfiguration.
+     */
     static Ending changeBeforeTheTakeover(long seed) {
         int newcomer = 3;
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), List.of(newcomer, 2),
@@ -92,7 +101,10 @@ final class ChangeStories {
         return (from == a && to == b) || (from == b && to == a);
     }
 
-    /** A newcomer warmed up, was cut off, and comes back when the key has been deleted and forgotten. */
+    /**
+     * A joining replica pre-copies a key, is partitioned, and returns after the key was deleted and its tombstone was
+     * purged.
+     */
     static Ending warmUpKept(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 1).withSpares(2, 1), List.of(2, 1, 0), story -> {
             story.put(0, "hello");
@@ -110,7 +122,7 @@ final class ChangeStories {
         });
     }
 
-    /** A member misses a delete of the present epoch, just before those of the epoch before are forgotten. */
+    /** A member misses a delete in the current epoch, just before the tombstones of the previous epoch are purged. */
     static Ending presentForgotten(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(1, COPIES), story -> {
             List<Integer> members = story.nearest().subList(0, COPIES);
@@ -130,8 +142,8 @@ final class ChangeStories {
     }
 
     /**
-     * A member is gone when a newcomer is about to take the place of another one, and then the newcomer is gone, too:
-     * the two members that were there before both and still are must be enough.
+     * One member is lost just before a joining replica replaces another member, and then the joining replica is lost
+     * too. The two original members that remain must be sufficient.
      */
     static Ending goneBeforeAChange(long seed) {
         int newcomer = 3;
@@ -152,8 +164,8 @@ final class ChangeStories {
     }
 
     /**
-     * The disk of a newcomer is lost between the decision and the takeover. Of the two members of the slot one is left,
-     * and the one before still has every row: they must find another member without an operator.
+     * The disk of a joining replica is lost between the decision and the state transfer. One of the slot's two members
+     * remains, and the former member still has every row: they must find another member without an operator.
      */
     static Ending newcomerLost(long seed) {
         int newcomer = 2;
@@ -170,8 +182,8 @@ final class ChangeStories {
     }
 
     /**
-     * All members stand still while they decide on a newcomer, which goes for good meanwhile. They go on, and name a
-     * member that is gone.
+     * All members are paused while they decide on a joining replica, which leaves permanently in the meantime. They
+     * resume and choose a member that is gone.
      */
     static Ending newcomerGone(long seed) {
         int newcomer = 2;
@@ -196,8 +208,9 @@ final class ChangeStories {
     }
 
     /**
-     * The only member of a slot decides on a newcomer and crashes before it tells anybody. The newcomer, which has
-     * forgotten its warm-up in a restart, is asked to leave. If it does, nobody can confirm the other disk again.
+     * The only member of a slot decides on a joining replica and crashes before it notifies any node. The joining
+     * replica, which forgot its pre-copy in a restart, is asked to leave. If it leaves, no node can ever verify the
+     * other disk again.
      */
     static Ending newcomerUntold(long seed) {
         int newcomer = 2;
@@ -223,7 +236,7 @@ final class ChangeStories {
         });
     }
 
-    /** Of two members that are cut off from each other, only one may go on with the newcomer that it sees. */
+    /** Of two members that are partitioned from each other, only one may proceed with the joining replica it sees. */
     static Ending twoHalves(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(2, 2), story -> {
             int senior = story.nearest().stream().filter(machine -> machine < 2).findFirst().orElseThrow();

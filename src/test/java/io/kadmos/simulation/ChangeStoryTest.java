@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Slots go on whatever becomes of the newcomer that was decided upon last. */
+/** Tests that slots stay available whatever happens to the most recently chosen joining replica. */
 class ChangeStoryTest {
 
     @ParameterizedTest

@@ -13,25 +13,25 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.storage.DurableRows;
 
-/** Stories of clocks that are years off, and of a clock reading that is no clock's. */
+/** Scripted scenarios with clocks that are wrong by years, and with a forged HLC timestamp. */
 final class ClockStories {
 
     static final Duration YEARS = Duration.ofDays(3_650);
     private static final Duration MILLENNIUM = Duration.ofDays(365_000);
     private static final Duration SOON = Duration.ofSeconds(30);
-    /** The latency of a network on which a client comes before the first answer of another node. */
+    /** A network latency at which a client request arrives before the first response from another node. */
     private static final Duration SLOW = Duration.ofMillis(200);
-    /** The steps of a story take no longer, and clocks in it drift no further. */
+    /** How far the time of a version may be from the expected time; covers scenario steps and clock drift. */
     private static final Duration NEARLY = HybridClock.MAX_LEAD.plusMinutes(10);
 
     private ClockStories() {}
 
-    /** One message of a process with the secret claims that it is a thousand years later. */
+    /** A process with the cluster secret sends one message with a timestamp a thousand years in the future. */
     static Ending readingFromTheFuture(long seed) {
         return readingFromTheFuture(seed, MILLENNIUM);
     }
 
-    /** One message of a process with the secret claims that it is so much later. */
+    /** A process with the cluster secret sends one message with a timestamp that is ahead by {@code later}. */
     static Ending readingFromTheFuture(long seed, Duration later) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(0, "before");
@@ -47,7 +47,7 @@ final class ClockStories {
         });
     }
 
-    /** All clocks were years ahead and have been set right; then nodes with empty disks come. */
+    /** All clocks were years ahead and have been corrected; then nodes with empty disks join. */
     static Ending clusterSetBack(long seed) {
         return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, 3).withSpares(2, 3), story -> {
             for (int node = 0; node < 3; node++) {
@@ -73,12 +73,12 @@ final class ClockStories {
         });
     }
 
-    /** A node is started again with a clock that is years ahead. */
+    /** A node restarts with a clock that is years ahead. */
     static Ending nodeYearsAhead(long seed) {
         return nodeWithAnotherClock(seed, YEARS);
     }
 
-    /** A node is started again with a clock that is off, and clients write through it at once. */
+    /** A node restarts with a wrong clock, and clients immediately write through it. */
     static Ending nodeWithAnotherClock(long seed, Duration ahead) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
@@ -95,7 +95,7 @@ final class ClockStories {
         });
     }
 
-    /** The clock of a node steps while it runs, and clients write through it at once. */
+    /** The clock of a running node steps, and clients immediately write through that node. */
     static Ending clockStepsWhileRunning(long seed, Duration ahead) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
@@ -114,7 +114,10 @@ final class ClockStories {
         });
     }
 
-    /** A node starts while all times of day are years ahead, which the others do not count on. Then they are right. */
+    /**
+     * A node starts while all wall clocks are years ahead, which the running nodes do not trust. Then the clocks are
+     * corrected.
+     */
     static Ending startWhileAllAreAhead(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
@@ -131,7 +134,7 @@ final class ClockStories {
         });
     }
 
-    /** A node whose clock is years ahead starts again and again, and takes a write before it can tell the time. */
+    /** A node whose clock is years ahead restarts repeatedly, and receives a write before it has a trusted clock. */
     static Ending startsAgainWhileYearsAhead(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
@@ -148,7 +151,7 @@ final class ClockStories {
         });
     }
 
-    /** A node has promised to wait for a time that is years ahead. It says so, until it has a new disk. */
+    /** A node's promise ceiling is years ahead. The node reports clock skew until it gets a new disk. */
     static Ending promiseYearsAhead(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.put(1, "before");
@@ -166,7 +169,7 @@ final class ClockStories {
         });
     }
 
-    /** All nodes start with clocks that are years apart; then the clocks are set right. */
+    /** All nodes start with clocks that are years apart; then the clocks are corrected. */
     static Ending allClocksDiffer(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 4), story -> {
             story.put(0, "before");
@@ -209,7 +212,7 @@ final class ClockStories {
         mustPutNear(story, through, value, Duration.ZERO);
     }
 
-    /** Writes at once, under a version of the time that the nodes count on while all times of day are ahead. */
+    /** Asserts a prompt write whose version has the time that the nodes trust while all wall clocks are ahead. */
     private static void mustPutNear(ScriptedScenario story, int through, String value, Duration ahead) {
         Version version = story.mustPut(through, value, Duration.ofSeconds(10));
         Instant now = story.wallTime(0).minus(ahead);

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever clocks show, clients write and read, and a write is of about the time at which it was (protocol.md W14). */
+/**
+ * Tests that clients can write and read whatever the clocks show, and that the version of a write is close to the real
+ * time of the write (protocol.md W14).
+ */
 class ClockStoryTest {
 
     @ParameterizedTest
@@ -49,7 +52,7 @@ class ClockStoryTest {
         assertThat(ClockStories.allClocksDiffer(seed)).isEqualTo(Ending.HELD);
     }
 
-    /** The seeds are some in which the node heard a time of day before it heard what the others count on. */
+    /** With these seeds, the node receives a peer's wall clock time before it learns the time that its peers trust. */
     @ParameterizedTest
     @ValueSource(longs = {3, 26, 32, 52, 82, 92, 120})
     void aNodeThatStartsWhileAllTimesOfDayAreAheadCountsOnWhatTheOthersDo(long seed) {

@@ -26,14 +26,14 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.storage.DurableRows;
 
-/** All machines of a run, their addresses, and what lies on their disks. */
+/** All machines of a run, with their addresses and the contents of their disks. */
 final class Cluster {
 
     static final String NAME = "simulated";
     private static final int PORT = 4_000;
-    /** More addresses than machines, so that a restarted one may move. */
+    /** There are more addresses than machines, so that a restarted machine can move. */
     private static final int SPARE_ADDRESSES = 2;
-    /** A node whose clock is further off than this from the others' removes nothing; half of it is on the safe side. */
+    /** A node whose clock skew exceeds this limit expires nothing; half of the limit is safe. */
     private static final long TOLERATED_SKEW_NANOS = 5_000_000_000L;
 
     private final World world;
@@ -46,9 +46,9 @@ final class Cluster {
     private final SlotInvariants slotInvariants;
     private final RandomGenerator disks;
     private final Formation formation;
-    /** How long replicas did not answer because the members of their slots changed. */
+    /** How long replicas were unavailable because their slots were reconfigured. */
     private final List<Duration> pauses = new ArrayList<>();
-    /** How few machines were to stay at any time. */
+    /** The smallest number of machines that were to remain at any time in the run. */
     private int fewest;
 
     Cluster(World world, SimulationOptions options) {
@@ -75,7 +75,7 @@ final class Cluster {
         concerned.accept(write);
     }
 
-    /** The states of slots as they lie on the disks. */
+    /** The slot states stored on the disks. */
     private final class DiskStates implements SlotInvariants.States {
 
         @Override
@@ -95,7 +95,7 @@ final class Cluster {
         pauses.add(elapsed);
     }
 
-    /** How long replicas did not answer because the members of their slots changed, the shortest first. */
+    /** How long replicas were unavailable because their slots were reconfigured, shortest first. */
     List<Duration> pauses() {
         return pauses.stream().sorted().toList();
     }
@@ -116,17 +116,17 @@ final class Cluster {
         return invariants;
     }
 
-    /** The names with which the cluster begins. */
+    /** The names of the initial members. */
     List<String> names() {
         return initial().map(machine -> machine.identity().name()).toList();
     }
 
-    /** How the cluster forms: all machines that are present at first are initial members. */
+    /** The bootstrap record: all machines that are present at the start are initial members. */
     Formation formation() {
         return formation;
     }
 
-    /** The addresses with which the name service answers. */
+    /** The addresses that the name service returns. */
     List<Endpoint> addresses() {
         return machines.stream().map(Machine::endpoint).toList();
     }
@@ -135,7 +135,7 @@ final class Cluster {
         return machines.stream().limit(options.machines());
     }
 
-    /** The machines that are to take part. */
+    /** The machines that currently belong to the cluster. */
     List<Machine> present() {
         return machines.stream().filter(machine -> !machine.hasDeparted()).toList();
     }
@@ -152,7 +152,7 @@ final class Cluster {
         return new DiskId(disks.nextLong(), disks.nextLong());
     }
 
-    /** Starts a machine, maybe at an address that another one had before. */
+    /** Starts a machine, possibly at an address that another machine had before. */
     void boot(Machine machine) {
         if (machine.isUp()) {
             return;
@@ -162,8 +162,8 @@ final class Cluster {
     }
 
     /**
-     * A machine that is none of the cluster's: its disk is a copy of another one's, and it lies beside a third one,
-     * with which it is cut off from others.
+     * Creates a machine outside the cluster whose disk is a copy of the disk of {@code original}. In a partition, the
+     * copy is on the same side as machine {@code beside}.
      */
     Machine copy(Machine original, int beside) {
         Machine copy = new Machine(world, new Machine.Identity(beside, original.identity().name()), original.label(),
@@ -174,8 +174,8 @@ final class Cluster {
     }
 
     /**
-     * For every configuration of a key's slot that any disk knows of: the rows on its members' disks that a crash of
-     * everything would leave, without the damaged ones.
+     * For every configuration of the key's slot that is known to any disk, returns the rows on its members' disks that
+     * would survive a crash of all machines. Corrupt rows are omitted.
      */
     List<ReplicaInvariants.Durable> durable(Key key) {
         return configurations(options.slots().slotOf(key.id())).stream()
@@ -185,7 +185,7 @@ final class Cluster {
                 .toList();
     }
 
-    /** How many copies of a key's row are damaged; they were durable, but cannot be read. */
+    /** The number of corrupt copies of a key's row; they were durable but cannot be read. */
     int damagedCopies(Key key) {
         return ledger.count(nameOf(key));
     }
@@ -195,7 +195,7 @@ final class Cluster {
         return Optional.ofNullable(machine.disk().durable().get(nameOf(key))).flatMap(DurableRows::read);
     }
 
-    /** Whether the row of a key on one disk cannot be read. */
+    /** Whether the row of a key on one disk is unreadable. */
     boolean isDamaged(Machine machine, Key key) {
         byte[] row = machine.disk().durable().get(nameOf(key));
         return row != null && DurableRows.read(row).isEmpty();
@@ -205,7 +205,7 @@ final class Cluster {
         return new RowName(DurableRows.nameOf(formation.slots().slotOf(key.id()), key));
     }
 
-    /** The machines that keep a key. */
+    /** The machines that replicate a key. */
     List<Machine> members(Key key) {
         return machines(configurations(options.slots().slotOf(key.id())).getFirst());
     }
@@ -219,7 +219,7 @@ final class Cluster {
         return machines.stream().filter(machine -> configuration.contains(machine.member())).toList();
     }
 
-    /** The configurations of a slot that any disk knows of, the newest first. */
+    /** The configurations of a slot that are known to any disk, newest first. */
     List<Configuration> configurations(Slot slot) {
         Stream<Configuration> known = machines.stream().flatMap(machine -> state(machine, slot).stream())
                 .map(SlotState::transition)
@@ -229,13 +229,13 @@ final class Cluster {
                 .sorted(Comparator.comparingInt(Configuration::epoch).reversed()).toList();
     }
 
-    /** What one disk knows of a slot, if it was ever reconfigured. */
+    /** The state of a slot on one disk, if the slot was ever reconfigured. */
     Optional<SlotState> state(Machine machine, Slot slot) {
         return Optional.ofNullable(machine.disk().durable().get(new RowName(DurableRows.nameOf(slot))))
                 .map(DurableRows::readState);
     }
 
-    /** Whether the replica that writes a row answers for it, or hands it over; else it is only a cache. */
+    /** Whether the replica that writes a row serves it or hands it over; otherwise the row is only cached. */
     private boolean hasSay(RowWrite write) {
         Machine machine = machine(write.machine());
         Slot slot = options.slots().slotOf(DurableRows.keyOf(write.row().bytes()).id());
@@ -246,14 +246,14 @@ final class Cluster {
     }
 
     /**
-     * Whether every slot is held by the machines nearest to it, all of them active. A member that is gone without
-     * having drained keeps its place as long as there is no node to take it.
+     * Whether every slot is held by its nearest machines, all of them active. A member that disappeared without
+     * draining remains a member as long as no node can replace it.
      */
     boolean isSettled() {
         return IntStream.range(0, options.slots().count()).mapToObj(Slot::new).allMatch(this::isSettled);
     }
 
-    /** The slots that are not where they belong, as text for a failure. */
+    /** Describes the slots that are not on the machines where they belong, for a failure message. */
     List<String> unsettled() {
         return IntStream.range(0, options.slots().count()).mapToObj(Slot::new).filter(slot -> !isSettled(slot))
                 .map(slot -> slot.index() + ": " + configurations(slot).stream().map(each -> each.epoch() + " "
@@ -277,7 +277,7 @@ final class Cluster {
                                 slot).filter(state -> state.isActiveIn(newest.epoch())).isPresent()));
     }
 
-    /** Whether a disk may be lost: nothing else is lost or damaged. */
+    /** Whether a disk may be lost now, which requires that nothing else is lost or corrupt. */
     boolean mayLoseDisk() {
         RowName beginning = new RowName(DurableRows.nameOfFormation());
         boolean hasFormed = present().stream().allMatch(machine -> machine.disk().durable().containsKey(beginning));
@@ -285,11 +285,16 @@ final class Cluster {
     }
 
     /**
-     * Whether a disk may be put back to its snapshot. First, a disk may be lost. Second, at least one configuration
-     * names the disk. Third, in every configuration that names it, too few members to confirm the disk are unaware that
-     * it went on, as far as their own disks know. The configurations of the snapshot count, too, for the machine will
-     * believe them: no member can contradict a disk that goes back to when it was the only one of a slot.
-     * Fourth, not all machines that know have left.
+     * Whether a disk may be rolled back to its snapshot. All of these conditions must hold:
+     *
+     * <ol>
+     * <li>A disk may be lost.
+     * <li>At least one configuration includes the disk.
+     * <li>In every configuration that includes the disk, the members whose durable watermarks show no write after the
+     * snapshot are too few to verify the disk. The configurations in the snapshot count too, because the machine will
+     * trust them: no member can detect a rollback to a time when the disk was the only member of a slot.
+     * <li>At least one machine that knows of a later write is still present.
+     * </ol>
      */
     boolean mayRollBack(Machine machine) {
         List<Configuration> shared = IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
@@ -312,13 +317,13 @@ final class Cluster {
         return 1 + unaware >= configuration.quorum();
     }
 
-    /** How many edits of another machine's disk one machine's disk has a mark of. */
+    /** The write watermark that the disk of {@code witness} stores for the disk of {@code machine}. */
     private static long seenChanges(Machine witness, Machine machine) {
         byte[] mark = witness.disk().durable().get(new RowName(DurableRows.nameOfMark(machine.member())));
         return mark == null ? 0 : DurableRows.readNumber(mark);
     }
 
-    /** Whether every slot has three members or more, all of them with their disks and active. */
+    /** Whether every slot has at least three members, all of which are active and still have their disks. */
     private boolean isWhole() {
         return IntStream.range(0, options.slots().count()).mapToObj(Slot::new).allMatch(slot -> {
             Configuration newest = configurations(slot).getFirst();
@@ -332,10 +337,11 @@ final class Cluster {
     }
 
     /**
-     * How far apart any two clocks have been that their nodes may trust: all but those that have jumped. A node that
-     * starts after a jump trusts its clock if another one confirms it, or if there is none.
+     * The largest difference there has been between two clocks that their nodes may trust, which excludes clocks that
+     * have jumped. A node that starts after a jump trusts its clock if another node confirms it, or if there is no
+     * other node.
      *
-     * @param certainFrom when all nodes could tell the time at last
+     * @param certainFrom the time from which all nodes had a trusted clock
      */
     ExpiryWindow expiryWindow(long certainFrom) {
         long least = machines.stream().mapToLong(machine -> machine.clock().leastErrorNanos()).min().orElse(0);
@@ -350,13 +356,13 @@ final class Cluster {
         return new ExpiryWindow(spread, isAlwaysCertain ? 0 : certainFrom);
     }
 
-    /** Of two nodes, one whose clock has jumped confirms another one that starts with the same time. */
+    /** With two nodes, a node whose clock has jumped confirms the other if that one starts with the same time. */
     private boolean mayBeTrusted(Machine machine, long offset) {
         return fewest < 2 || machines.stream().filter(other -> other != machine)
                 .anyMatch(other -> fewest == 2 ? other.clock().wasAt(offset) : other.clock().hasStartedAt(offset));
     }
 
-    /** Takes note that a machine has begun to drain, or has drained: one that did so before may have no slot yet. */
+    /** Records that a machine has begun or finished draining. A machine that drained earlier may have no slot yet. */
     void drains() {
         fewest = Math.min(fewest, (int) present().stream().filter(machine -> !machine.isDraining()).count());
         fewest = Math.min(fewest, (int) IntStream.range(0, options.slots().count()).mapToObj(Slot::new)

@@ -29,7 +29,7 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
-/** Machines join, leave and crash while their slots move and a client writes: what was acknowledged stays. */
+/** Tests that acknowledged writes survive when machines join, leave and crash while slots move and a client writes. */
 class ComingAndGoingTest {
 
     private static final int INITIAL_MEMBERS = 3;
@@ -52,7 +52,7 @@ class ComingAndGoingTest {
         assertThat(scenario.world().findings().all()).isEmpty();
     }
 
-    /** There is nothing left to compare its clock with. */
+    /** No peer remains to compare its clock with. */
     @Test
     void aNodeWhoseClockIsOffIsReadyOnceItIsAlone() {
         Scenario scenario = new Scenario(SimulationOptions.calm(5, 3));
@@ -82,7 +82,7 @@ class ComingAndGoingTest {
         assertThat(scenario.cluster().present()).hasSize(INITIAL_MEMBERS);
     }
 
-    /** One node hands its slots over to many, whose disks are slow: most slots can be used all the while. */
+    /** One node hands its slots over to many nodes with slow disks; most slots stay available throughout. */
     @Test
     void aNodeBeginsNoMoreBatchesThanTheirMembersTakeOver() {
         Scenario alone = new Scenario(SimulationOptions.calm(3, 1).withSpares(6, 1));
@@ -207,7 +207,7 @@ class ComingAndGoingTest {
         assertThat(scenario.cluster().durable(leaver, Key.of(straggler))).as("after a restart").isPresent();
     }
 
-    /** Has a machine accept a write of which no other machine hears. */
+    /** Makes one machine accept a write that reaches no other machine. */
     private void strand(Machine machine, String key) {
         scenario.network().weather(new NetworkWeather(Duration.ofMillis(20), 0, 0, 0, 0));
         CompletableFuture<WriteOutcome> write = machine.node().orElseThrow().write(Key.of(key),
@@ -228,7 +228,7 @@ class ComingAndGoingTest {
                         .filter(state -> state.isActiveIn(newest.epoch())).isPresent());
     }
 
-    /** Has a machine leave, and its node say at the end how that went. */
+    /** Drains a machine and collects the final drain status from its node. */
     private List<DrainStatus> drainAndAsk(Machine leaver) {
         List<DrainStatus> last = new ArrayList<>();
         leaver.drain(() -> {
@@ -265,7 +265,7 @@ class ComingAndGoingTest {
         });
     }
 
-    /** One client that writes one key after the other, through any machine that serves, until something holds. */
+    /** Writes one key after another, through any serving machine, until the condition holds. */
     private void writeUntil(BooleanSupplier holds) {
         long end = scenario.world().scheduler().nowNanos() + LONGEST_MOVE.toNanos();
         while (!holds.getAsBoolean()) {
@@ -279,7 +279,7 @@ class ComingAndGoingTest {
         }
     }
 
-    /** Tries, under one id, until it is acknowledged; a machine may leave before it answers. */
+    /** Retries with the same operation ID until acknowledged, because a machine may leave before it responds. */
     private void write(String key, Mutation mutation) {
         @Nullable WriteOutcome outcome = null;
         for (int tries = 0; !(outcome instanceof Written); tries++) {

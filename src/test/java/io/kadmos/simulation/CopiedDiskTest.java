@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import io.kadmos.dht.node.Readiness.Reason;
 
-/** A data directory is copied, and both processes run: at most one of them votes (protocol.md B8). */
+/** Tests that at most one process votes when a data directory is copied and both run (protocol.md B8). */
 class CopiedDiskTest {
 
     private final Scenario three = new Scenario(1, 3);
@@ -40,7 +40,7 @@ class CopiedDiskTest {
         });
     }
 
-    /** What the original has written since is not on the copy. */
+    /** The copy lacks what the original wrote after the copy was made. */
     @Test
     void theCopyDoesNotTakeThePlaceOfAnOriginalThatWentOn() {
         startTheCopyAfterTheOriginalWentOn();

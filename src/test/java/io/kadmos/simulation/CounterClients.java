@@ -25,10 +25,9 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
 /**
- * Clients that count in one key, each adding ones through whatever node it comes to, often several at a time, which the
- * node may add together. What they are told is a
- * number that no other was told and that grows with time, and so is the fence (protocol.md R20); and in the end each
- * addition counts once.
+ * Clients that increment one counter key through arbitrary nodes. They often send several increments at once, which the
+ * node may batch. Each returned number must be unique and must increase over time, and the same holds for the fencing
+ * token (protocol.md R20). At the end, each increment must have been counted once.
  */
 final class CounterClients {
 
@@ -47,7 +46,7 @@ final class CounterClients {
     private final Mutation.Function one = new One();
     private boolean stopped;
 
-    /** An addition that a client was told of. */
+    /** An acknowledged increment. */
     private record Counted(long calledAt, long endedAt, long number, long fence) {}
 
     CounterClients(World world, Cluster cluster, SimulationOptions options) {
@@ -121,7 +120,7 @@ final class CounterClients {
         });
     }
 
-    /** The first outcome counts: a client whose connection is gone hears no other. */
+    /** Only the first outcome counts: a client whose connection is closed receives no other. */
     private void end(boolean[] ended, Runnable outcome, Runnable next) {
         if (!ended[0]) {
             ended[0] = true;
@@ -149,7 +148,7 @@ final class CounterClients {
         return Long.parseLong(new String(body.value().array(), StandardCharsets.US_ASCII));
     }
 
-    /** Reads the counter when everything is healed, and judges what the clients were told. */
+    /** Reads the counter after all faults are healed, and checks the responses that the clients received. */
     void judge(Machine through) {
         if (!counted.isEmpty()) {
             through.node().ifPresent(node -> {
@@ -174,7 +173,7 @@ final class CounterClients {
         }
     }
 
-    /** The list is in the order in which the clients were told, and so {@code one} was told first. */
+    /** The list is in response order, so {@code one} was acknowledged first. */
     private void compare(Counted one, Counted other) {
         if (one.number() == other.number()) {
             world.findings().add(key, "two additions are told the same number: " + one + " " + other);

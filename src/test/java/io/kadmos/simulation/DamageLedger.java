@@ -7,22 +7,23 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps damage to what the protocol promises to survive: of every row a quorum of copies must stay readable. A copy
- * counts as damaged until it is durably written again.
+ * Limits injected corruption to what the protocol guarantees to survive: a quorum of the copies of every row must stay
+ * readable. A copy counts as corrupt until it is durably rewritten.
  */
 final class DamageLedger {
 
     private final BooleanSupplier isBearable;
     private final Map<RowName, Set<Integer>> damaged = new HashMap<>();
 
-    /** The ledger of a cluster, which says when one damaged copy of a row, and no more, is allowed. */
+    /** Creates a ledger; {@code isBearable} says when the cluster tolerates one corrupt copy of a row (never more). */
     DamageLedger(BooleanSupplier isBearable) {
         this.isBearable = isBearable;
     }
 
     /**
-     * Whether a copy may be damaged now; if so, it counts as damaged from here on. The same copy may be damaged again,
-     * if that can still be borne: after a read that failed once it is sound, and its slot may have fewer members now.
+     * Whether a copy may be corrupted now; if so, it counts as corrupt from now on. The same copy may be corrupted
+     * again only if the cluster still tolerates that: after a transient read error the copy is intact, and its slot may
+     * have fewer members by now.
      */
     boolean mayDamage(RowName row, int machine) {
         Set<Integer> machines = damaged.computeIfAbsent(row, each -> new HashSet<>());
@@ -30,7 +31,7 @@ final class DamageLedger {
         return isOnlyOne && isBearable.getAsBoolean() && (machines.contains(machine) || machines.add(machine));
     }
 
-    /** A copy was written again. */
+    /** Records that a copy was rewritten. */
     void mended(RowName row, int machine) {
         Set<Integer> machines = damaged.get(row);
         if (machines != null) {
@@ -38,17 +39,17 @@ final class DamageLedger {
         }
     }
 
-    /** A machine has another disk. */
+    /** Records that a machine's disk was replaced. */
     void replaced(int machine) {
         damaged.values().forEach(machines -> machines.remove(machine));
     }
 
-    /** Whether every copy of everything can be read. */
+    /** Whether every copy of every row is readable. */
     boolean isClean() {
         return damaged.values().stream().allMatch(Set::isEmpty);
     }
 
-    /** How many copies of a row are damaged now. */
+    /** The current number of corrupt copies of a row. */
     int count(RowName row) {
         return damaged.getOrDefault(row, Set.of()).size();
     }

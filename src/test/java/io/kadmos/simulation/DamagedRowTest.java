@@ -24,7 +24,7 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
 
-/** Rows of which too few sound copies are left: they block their keys until an operator decides (protocol.md R18). */
+/** Tests that a row with too few intact copies blocks its key until an operator intervenes (protocol.md R18). */
 class DamagedRowTest {
 
     private static final String KEY = "k-1";

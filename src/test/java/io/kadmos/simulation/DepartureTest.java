@@ -22,11 +22,11 @@ import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 
-/** Nodes that leave while others are dead, or leave at the same time. */
+/** Tests nodes that drain while other nodes are dead or are draining too. */
 class DepartureTest {
 
     private static final int KEYS = 20;
-    /** Until a node that crashed is suspect, and long before it counts as lost. */
+    /** Long enough for a crashed node to become suspect, and far too short for it to count as lost. */
     private static final Duration UNTIL_SUSPECT = Duration.ofSeconds(4);
 
     @Test
@@ -41,7 +41,7 @@ class DepartureTest {
         everythingIsRead(scenario, 0);
     }
 
-    /** Hundreds of slots have the dead one as their nearest member, from which a newcomer would fetch first. */
+    /** The dead node is the nearest member of hundreds of slots, so a joining replica would fetch from it first. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aDeadMemberCostsADrainSecondsHoweverManySlotsThereAre(int dead) {
@@ -53,7 +53,7 @@ class DepartureTest {
         assertThat(status(scenario, 0).state()).as(status(scenario, 0).detail()).isEqualTo(State.DRAINED);
     }
 
-    /** No third node is there, so the slots wait for the dead one, until an operator says that it never comes back. */
+    /** There is no third node, so the slots wait for the dead node until an operator force-removes it. */
     @Test
     void aDrainThatWaitsForADeadMemberSaysSoAndGoesOnWhenItIsGivenUp() {
         Scenario scenario = written(3);
@@ -81,7 +81,7 @@ class DepartureTest {
                 + " to be force-removed or to be replaced; other nodes that are ready: 1;");
     }
 
-    /** Of the three nodes one is dead, and two want to leave. */
+    /** One of the three nodes is dead, and the other two drain. */
     @Test
     void aDrainThatFailsTellsHowManySlotsWaitForWhat() {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 3).withSpares(0, 2));
@@ -119,7 +119,7 @@ class DepartureTest {
                 .isEqualTo(status.total() - status.moved());
     }
 
-    /** An orchestrator may not give a node much time to leave. */
+    /** An orchestrator may give a node little time to drain. */
     @Test
     void nodesThatLeaveDoNotWaitForTheNextTick() {
         Duration tick = SimulatedNodes.SLOTS.tick();
@@ -156,7 +156,7 @@ class DepartureTest {
                         refused -> assertThat(refused.reason()).contains("16 slots have no majority"));
     }
 
-    /** Three of five: most slots lose a majority of their members. */
+    /** Three of five nodes drain, so most slots lose a majority of their members. */
     @Test
     void ofSeveralNodesThatLeaveAtOnceNoneTakesAMajorityWithIt() {
         Scenario scenario = written(5);
@@ -174,7 +174,7 @@ class DepartureTest {
         everythingIsRead(scenario, 0);
     }
 
-    /** Whichever of the two comes back restores the majority, so neither disk is one to spare. */
+    /** Either of the two members restores the majority by returning, so neither disk is expendable. */
     @Test
     void ofTwoSilentMembersOfThreeNeitherIsGivenUp() {
         Scenario scenario = written(3);
@@ -207,14 +207,14 @@ class DepartureTest {
         return scenario;
     }
 
-    /** Until every node has heard from every other one that it takes part. */
+    /** Waits until every node knows that every other node is active. */
     private static Scenario acquainted(SimulationOptions options) {
         Scenario scenario = new Scenario(options);
         scenario.pass(Duration.ofSeconds(12));
         return scenario;
     }
 
-    /** Those that stay have slow disks. */
+    /** The remaining nodes have slow disks. */
     private static Scenario twoOfFiveLeaveSlowly() {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 5));
         IntStream.range(0, 3).forEach(staying -> scenario.machine(staying).disk()
@@ -230,7 +230,7 @@ class DepartureTest {
                 .allMatch(scenario.cluster().configurations(slot).getFirst()::contains));
     }
 
-    /** How many slots a machine does not serve any more, of which it still is a member, or is none any more. */
+    /** Counts the sealed slots on a machine of which it is still a member, or no longer a member. */
     private static int sealed(Scenario scenario, int machine, boolean isMember) {
         return (int) slots().flatMap(slot -> scenario.cluster().state(scenario.machine(machine), slot).stream())
                 .filter(state -> state.replica() == ReplicaState.SEALED)

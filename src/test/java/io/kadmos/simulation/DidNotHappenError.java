@@ -1,6 +1,6 @@
 package io.kadmos.simulation;
 
-/** A step for which a scenario waited did not come about: what follows it would prove nothing. */
+/** Thrown when a step that a scenario waited for did not happen, so that the remaining steps would prove nothing. */
 final class DidNotHappenError extends AssertionError {
 
     DidNotHappenError(String step) {

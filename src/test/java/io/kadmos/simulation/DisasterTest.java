@@ -28,8 +28,9 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
 
 /**
- * Random runs beyond what the protocol survives by itself, while slots move. An operator does what operations.md says;
- * then every value of which a replica was left is there, and every key can be written (protocol.md §8, R18).
+ * Random runs with more faults than the protocol survives unaided, while slots move. An operator follows the documented
+ * recovery procedure. Afterwards, every value with a surviving replica must be present, and every key must be writable
+ * (protocol.md §8, R18).
  */
 @ParameterizedClass
 @MethodSource("seeds")
@@ -88,7 +89,10 @@ class DisasterTest {
         expectWholeWith(left);
     }
 
-    /** A node that refuses its disk gets an empty one. One initial member is spared, or they would form anew. */
+    /**
+     * A node that rejects its disk gets an empty one. One initial member is spared, because otherwise the nodes would
+     * bootstrap a new cluster.
+     */
     @Test
     void anyMachinesButOneStartWithDamagedFacts() {
         List<Machine> others = cluster.present().stream().filter(machine -> machine.index() > 0).toList();
@@ -103,7 +107,7 @@ class DisasterTest {
         expectWholeWith(left);
     }
 
-    /** Returns the keys of which a replica has a sound row then. */
+    /** Returns the keys for which a replica has an intact row afterwards. */
     private List<String> calmDown() {
         scenario.network().calm();
         scenario.pass(UNTIL_NOTICED);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.node.Readiness;
 
-/** Starts copies of running machines, one at a time. A copy that does not notice what it is, is a finding. */
+/** Starts copies of running machines, one at a time. A copy that does not detect that it is a copy is a finding. */
 final class DiskCopies {
 
     private static final long NOTICE_CHECK_NANOS = 200_000_000L;
@@ -17,10 +17,10 @@ final class DiskCopies {
     private final Cluster cluster;
     private final Consumer<String> told;
     private boolean hasEnded;
-    /** A copy of a running machine, of which no node has told yet. */
+    /** A copy of a running machine that no node has reported yet. */
     private @Nullable Machine copy;
 
-    /** Copies of machines of a cluster; each one that starts is told in a sentence. */
+    /** Creates the injector for a cluster; {@code told} receives a description of each copy that starts. */
     DiskCopies(World world, Cluster cluster, Consumer<String> told) {
         this.world = world;
         this.cluster = cluster;
@@ -31,16 +31,16 @@ final class DiskCopies {
         return copy != null;
     }
 
-    /** Ends the copy that runs, and starts no more. */
+    /** Stops the running copy and starts no further copies. */
     void end() {
         hasEnded = true;
         endCopy();
     }
 
     /**
-     * Starts a copy of a running machine, when every other one has met it. As long as the copy has not said that it is
-     * one, nothing else goes wrong: nobody could tell the copy of a node that does not answer from that node after a
-     * restart. For the same reason nobody drains, for who has drained goes.
+     * Starts a copy of a running machine, once every other machine has completed a handshake with the original. No
+     * other fault is injected until the copy reports that it is a copy, because the copy of an unresponsive node is
+     * indistinguishable from that node after a restart. For the same reason no node drains: a drained node exits.
      */
     void start(Machine victim) {
         List<Machine> present = List.copyOf(cluster.present());
@@ -62,7 +62,7 @@ final class DiskCopies {
                 .allMatch(machine -> machine.isReady() && !machine.isFrozen() && !machine.isDraining());
     }
 
-    /** Whether a machine's node knows the other machine's where it is now. */
+    /** Whether a machine's node knows the other machine's node at its current address. */
     private static CompletableFuture<Boolean> hasMet(Machine machine, Machine other) {
         return machine.node().orElseThrow().status().thenApply(status -> status.nodes().stream()
                 .anyMatch(peer -> peer.name().equals(other.identity().name())

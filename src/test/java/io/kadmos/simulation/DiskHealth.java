@@ -3,14 +3,14 @@ package io.kadmos.simulation;
 import java.time.Duration;
 
 /**
- * How a disk behaves for a while. Rates are shares of 1.
+ * The temporary behaviour of a disk. Rates are fractions between 0 and 1.
  *
- * @param sync the mean time that making a group of batches durable takes
- * @param slowSyncRate how many syncs take up to five seconds
- * @param readErrorRate how many reads of a record fail
+ * @param sync the mean time to make a group of batches durable
+ * @param slowSyncRate the fraction of syncs that take up to five seconds
+ * @param readErrorRate the fraction of record reads that fail
  */
 record DiskHealth(Duration sync, double slowSyncRate, double readErrorRate) {
 
-    /** A good solid-state disk. */
+    /** A healthy SSD. */
     static final DiskHealth GOOD = new DiskHealth(Duration.ofNanos(300_000), 0, 0);
 }

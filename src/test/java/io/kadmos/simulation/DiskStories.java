@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.ReadOutcome;
 
-/** Stories of members that come back with another disk, or with their own as it was earlier. */
+/** Scripted scenarios in which a member returns with a different disk, or with its own disk rolled back. */
 final class DiskStories {
 
     private static final int MACHINES = 3;
@@ -19,7 +19,7 @@ final class DiskStories {
 
     private DiskStories() {}
 
-    /** A member comes back with an empty disk before another node has taken its place: it must not count. */
+    /** A member returns with an empty disk before another node has replaced it; its vote must not count. */
     static Ending newDisk(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             Partition without = story.isolate(2);
@@ -33,7 +33,7 @@ final class DiskStories {
         });
     }
 
-    /** A member's disk is put back to before a write that only one of the others has. */
+    /** A member's disk is rolled back to before a write that only one other member has. */
     static Ending putBackToBeforeAWrite(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
             story.put(0, "old");
@@ -53,8 +53,8 @@ final class DiskStories {
     }
 
     /**
-     * A running node's disk is copied, and the copy started. A moment later the network falls apart, with the original
-     * on one side and the copy on the other: one client at most may create the key.
+     * The disk of a running node is copied, and the copy is started. A moment later a partition separates the original
+     * from the copy. At most one client may create the key.
      */
     static Ending copiedWhileItRuns(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
@@ -75,8 +75,8 @@ final class DiskStories {
     }
 
     /**
-     * A node is cut off, and a copy of its disk takes its place. When the node is back, its own clients must not be
-     * answered from what it had.
+     * A node is partitioned, and a copy of its disk replaces it. When the node is reachable again, it must not serve
+     * its clients from its stale data.
      */
     static Ending replacedByACopyWhileCutOff(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
@@ -99,8 +99,8 @@ final class DiskStories {
     }
 
     /**
-     * A disk is put back to when its node was the only member of every slot, because the others had left for a while;
-     * and the node does not reach them in the first moment.
+     * A disk is rolled back to a time when its node was the only member of every slot, because the other nodes had left
+     * temporarily. At first, the node cannot reach the other nodes.
      */
     static Ending putBackToWhenItWasAlone(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {

@@ -1,24 +1,24 @@
 package io.kadmos.simulation;
 
 /**
- * How a {@link ScriptedScenario} or the run of a random seed ends. It travels between class loaders as its text.
+ * The result of a {@link ScriptedScenario} or of a random run. It is passed between class loaders as text.
  *
- * @param what what is wrong, or which step did not come about; empty if the protocol held
+ * @param what the violation, or the step that did not happen; empty if the protocol held
  */
 record Ending(Result result, String what) {
 
-    /** The end of a story that came to its end, in which nothing is wrong. */
+    /** The result of a scenario that completed without a violation. */
     static final Ending HELD = new Ending(Result.HELD, "");
 
     private static final String SEPARATOR = ": ";
 
-    /** The three ways to end. */
+    /** The three possible results. */
     enum Result {
-        /** Every step came about, and nothing is wrong. */
+        /** Every step happened, and there was no violation. */
         HELD,
-        /** Something is wrong: a client saw what cannot be, or an invariant is broken. */
+        /** A client observed an impossible result, or an invariant was violated. */
         CONTRADICTION,
-        /** A step did not come about, or a check was given up: the run proves nothing. */
+        /** A step did not happen, or a check was aborted: the run proves nothing. */
         DID_NOT_HAPPEN
     }
 

@@ -1,24 +1,24 @@
 package io.kadmos.simulation;
 
 /**
- * When values with a time to live may and must be gone. The expiry is set by one clock and judged by others, so it is
- * as uncertain as those clocks of a run ever were apart that their nodes may trust (protocol.md G6).
+ * The interval in which a value with a TTL may expire. One clock sets the expiry time and other clocks evaluate it, so
+ * the uncertainty equals the largest skew in the run between clocks that their nodes may trust (protocol.md G6).
  *
- * @param spreadNanos how far apart two such clocks may have been at any two moments of the run
- * @param certainFrom from this moment on every node can tell the time, and shows no client a value that has ended
+ * @param spreadNanos the largest possible difference between two such clocks at any two moments of the run
+ * @param certainFrom the time from which every node has a trusted clock and returns no expired value
  */
 record ExpiryWindow(long spreadNanos, long certainFrom) {
 
-    /** All clocks are right. */
+    /** The window when all clocks are correct. */
     static final ExpiryWindow EXACT = new ExpiryWindow(0, 0);
 
-    /** Before this moment a value is there. */
+    /** The time before which the value must not expire. */
     long earliestEnd(Attempt writer) {
         long ttl = ttlNanos(writer);
         return ttl == Attempt.NEVER ? Attempt.NEVER : writer.calledAt() + ttl - spreadNanos;
     }
 
-    /** After this moment a value is gone. */
+    /** The time after which the value must have expired. */
     long latestEnd(Attempt writer) {
         long ttl = ttlNanos(writer);
         boolean unbounded = ttl == Attempt.NEVER || writer.endedAt() == Attempt.NEVER;

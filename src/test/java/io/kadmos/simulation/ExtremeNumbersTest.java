@@ -45,8 +45,8 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Mutation.Effect;
 
 /**
- * Every number of every question is tried at the ends of its range, against a node that the question fits: no handler
- * or task throws, none runs for long, and the node still answers.
+ * Sets every numeric field of every request to the limits of its range, and sends the request to a node to which it
+ * applies. No handler or task may throw or run for long, and the node must still respond.
  */
 class ExtremeNumbersTest {
 
@@ -61,7 +61,7 @@ class ExtremeNumbersTest {
 
     private final Scenario three = new Scenario(1, 3);
     private final Insider insider = new Insider(three.world());
-    /** How many questions were sent; each has a ballot and a request id of its own. */
+    /** The number of requests sent; each has its own ballot and request ID. */
     private long tried;
     private final List<Member> members = three.cluster().machines().stream().map(Machine::member).toList();
 
@@ -97,7 +97,7 @@ class ExtremeNumbersTest {
         assertThat(tried).isGreaterThan(300);
     }
 
-    /** Clients write and read the key, whatever comes of it, and a member drains, so that slots change. */
+    /** Clients write and read the key, ignoring the outcomes, and a member drains so that slots are reconfigured. */
     private void useWhatItTook() {
         for (Machine machine : three.cluster().machines()) {
             machine.node().ifPresent(node -> {

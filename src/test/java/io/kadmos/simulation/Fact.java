@@ -2,19 +2,19 @@ package io.kadmos.simulation;
 
 import java.util.function.Predicate;
 
-/** Something that may hold in a {@link ScriptedScenario}, and the sentence that says it. */
+/** A condition that may hold in a {@link ScriptedScenario}, with a sentence that describes it. */
 record Fact(String sentence, Predicate<ScriptedScenario> holds) {
 
     boolean isTrueIn(ScriptedScenario story) {
         return holds.test(story);
     }
 
-    /** Both hold. */
+    /** The conjunction of both conditions. */
     Fact and(Fact other) {
         return new Fact(sentence + " and " + other.sentence, holds.and(other.holds));
     }
 
-    /** It does not hold. */
+    /** The negation of this condition. */
     Fact not() {
         return new Fact("not: " + sentence, holds.negate());
     }

@@ -10,7 +10,7 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.storage.DurableRows;
 
-/** The facts for which a story waits: how machines are doing, and what lies on disks about the story's key. */
+/** The conditions that scripted scenarios wait for: machine states, and what disks store for the scenario's key. */
 final class Facts {
 
     private Facts() {}
@@ -34,7 +34,7 @@ final class Facts {
         });
     }
 
-    /** A machine has left for good, and every slot is at home on those that remain. */
+    /** A machine has left permanently, and every slot is settled on the remaining machines. */
     static Fact hasLeft(int machine) {
         return new Fact("node-" + machine + " has left", story -> story.machine(machine).hasDeparted())
                 .and(isSettled());
@@ -44,13 +44,13 @@ final class Facts {
         return new Fact("every slot is at home", story -> story.cluster().isSettled());
     }
 
-    /** The other disks know enough of a machine's disk to notice that it is put back to its snapshot. */
+    /** The other disks know enough about a machine's disk to detect a rollback to its snapshot. */
     static Fact mayRollBack(int machine) {
         return new Fact("the disk of node-" + machine + " may be put back",
                 story -> story.cluster().mayRollBack(story.machine(machine)));
     }
 
-    /** A disk knows of this epoch of the key's slot, and none of a later one. */
+    /** This is the latest epoch of the key's slot that is known to any disk. */
     static Fact hasBegun(int epoch) {
         return new Fact("epoch " + epoch + " is the newest",
                 story -> story.cluster().configurations(story.slot()).getFirst().epoch() == epoch);
@@ -65,13 +65,13 @@ final class Facts {
         return machines.stream().map(machine -> isActive(machine, epoch)).reduce(Fact::and).orElseThrow();
     }
 
-    /** A machine has accepted who the next members are, and does not know yet that this is decided. */
+    /** A machine has accepted a decree, and does not yet know that the decree is chosen. */
     static Fact hasAccepted(int machine) {
         return new Fact("node-" + machine + " has accepted the next members",
                 story -> state(story, machine).map(SlotState::accepted).isPresent());
     }
 
-    /** A machine has accepted that a newcomer is among the next members, and does not know yet that this is decided. */
+    /** A machine has accepted a decree that includes the joining replica, and does not yet know that it is chosen. */
     static Fact hasAccepted(int machine, int newcomer) {
         return new Fact("node-" + machine + " has accepted node-" + newcomer + " as a next member",
                 story -> state(story, machine).map(SlotState::accepted)

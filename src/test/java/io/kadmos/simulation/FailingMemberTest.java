@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.record.Slot;
 
-/** A member that serves too little loses its slots to nodes that serve, and one that only restarts keeps them. */
+/** Tests that a member with too much downtime loses its slots, and that a member that only restarts keeps them. */
 class FailingMemberTest {
 
     private static final Duration REPLACE_AFTER = SimulatedNodes.SLOTS.replaceAfter();
@@ -18,7 +18,7 @@ class FailingMemberTest {
     private final Scenario scenario = new Scenario(SimulationOptions.calm(3, 5).withSpares(0, 3));
     private final Machine failing = scenario.machine(1);
 
-    /** Every start of the member is heard by the others, so it is never silent for long. */
+    /** The other nodes notice every start of the member, so it is never unresponsive for long. */
     @ParameterizedTest
     @CsvSource({"300, 6000", "3000, 6000", "800, 1500", "6000, 14000"})
     void aMemberThatCrashesAgainAndAgainIsReplaced(int upMillis, int downMillis) {

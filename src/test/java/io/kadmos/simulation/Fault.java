@@ -1,6 +1,6 @@
 package io.kadmos.simulation;
 
-/** What may go wrong in a run; each seed switches on some of it. */
+/** The faults that can be injected into a run; each seed enables a subset. */
 enum Fault {
     /** Datagrams are lost. */
     LOSS,
@@ -14,9 +14,9 @@ enum Fault {
     PARTITIONS,
     /** Processes crash, and what was not synced is lost. */
     CRASHES,
-    /** Processes end when asked to. */
+    /** Processes shut down gracefully. */
     SHUTDOWNS,
-    /** Processes stop for a while without noticing. */
+    /** Processes are paused for a while without noticing. */
     PAUSES,
     /** Clocks step by seconds. */
     CLOCK_STEPS,
@@ -26,36 +26,36 @@ enum Fault {
     SLOW_SYNCS,
     /** Some reads of rows fail. */
     READ_ERRORS,
-    /** Stored rows lose a bit. */
+    /** A bit flips in stored rows. */
     BIT_ROT,
-    /** Disks say that they are full. */
+    /** Disks report that they are full. */
     FULL_DISKS,
-    /** Processes come back at another address, maybe one that another had. */
+    /** Processes restart at a different address, possibly one that another process had. */
     NEW_ADDRESSES,
     /** Machines join. */
     JOINS,
-    /** Machines drain and leave for good. */
+    /** Machines drain and leave permanently. */
     DRAINS,
     /** Machines lose everything on their disks. */
     DISK_LOSSES,
-    /** Disks are put back to an earlier state. */
+    /** Disks are rolled back to an earlier state. */
     ROLLBACKS,
-    /** Copies of running nodes' disks are started beside them. */
+    /** Copies of the disks of running nodes are started while the originals run. */
     DISK_COPIES,
-    /** Some starts are of the next release, which speaks a newer version of the wire. */
+    /** Some processes start as the next release, which uses a newer wire protocol version. */
     TWO_VERSIONS,
-    /** Disks finish nothing for a while, and fail nothing. */
+    /** Disks hang for a while: operations neither complete nor fail. */
     HUNG_DISKS,
-    /** Clocks jump by hours or years, one or all of them, now and then just before a start. */
+    /** One clock or all clocks jump by hours or years, sometimes just before a start. */
     CLOCK_JUMPS,
-    /** Processes crash soon after each start, again and again. */
+    /** Processes repeatedly crash soon after they start. */
     CRASH_LOOPS,
-    /** Machines are gone for good, and an operator says so. */
+    /** Machines are permanently lost, and an operator force-removes them. */
     GIVE_UPS,
-    /** A part of a disk stays unreadable. */
+    /** Part of a disk has persistent read errors. */
     WORN_DISKS,
-    /** What a node knows beside its rows has lost a bit when it starts. */
+    /** At startup, a bit has flipped in a disk entry that is not a record. */
     SPOILED_STARTS,
-    /** All that is sent to a process shares a link of little bandwidth, which drops what its queue does not hold. */
+    /** All traffic to a process shares a low-bandwidth link, which drops datagrams when its queue is full. */
     NARROW_LINKS
 }

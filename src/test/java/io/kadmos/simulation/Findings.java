@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 
-/** What a run found to be wrong. The first finding ends the run, since the rest follows from it. */
+/** The violations found in a run. The first finding ends the run, because later ones are its consequences. */
 final class Findings {
 
     private static final int ENOUGH = 50;
@@ -26,7 +26,7 @@ final class Findings {
         }
     }
 
-    /** A node threw something. However much else is wrong, this is kept. */
+    /** Records that a node threw an exception. This is kept regardless of the number of other findings. */
     void bug(String what) {
         if (bugs.size() < ENOUGH) {
             bugs.add(what);
@@ -34,12 +34,12 @@ final class Findings {
         add(what);
     }
 
-    /** What nodes threw. */
+    /** The exceptions that nodes threw. */
     List<String> bugs() {
         return List.copyOf(bugs);
     }
 
-    /** Something is wrong with a key, whose timeline tells more. */
+    /** Records a violation for a key, whose timeline has the details. */
     void add(Key concerned, String what) {
         if (key == null) {
             key = concerned;
@@ -55,7 +55,7 @@ final class Findings {
         return List.copyOf(found);
     }
 
-    /** The first key that something is wrong with. */
+    /** The first key with a violation. */
     @Nullable Key key() {
         return key;
     }

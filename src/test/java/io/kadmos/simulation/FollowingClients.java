@@ -34,9 +34,9 @@ import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.History.Ongoing;
 
 /**
- * Clients that follow the keys of others, each through one node after the other, and list them once at the beginning.
- * What they are told is what some read could have found, and in the end each must know the last state of every key from
- * it (protocol.md R22).
+ * Subscribers that watch the keys of other clients, each through one node after another, and list the keys once at the
+ * start. Every change event must be a state that some read could have returned. At the end, each subscriber must know
+ * the latest state of every key (protocol.md R22).
  */
 final class FollowingClients {
 
@@ -74,12 +74,12 @@ final class FollowingClients {
         });
     }
 
-    /** From now on no client leaves its node of its own accord. */
+    /** From now on, no subscriber disconnects voluntarily. */
     void heal() {
         isHealed = true;
     }
 
-    /** What clients believe of keys and is not so; empty if all know the last state of all keys. */
+    /** Describes the subscribers' incorrect key states; empty if all know the latest state of all keys. */
     List<String> mistakes(Collection<Key> keys) {
         return clients.stream().flatMap(client -> keys.stream().flatMap(key -> client.mistake(key).stream())).toList();
     }
@@ -90,12 +90,14 @@ final class FollowingClients {
                 .filter(header -> !header.tombstone()).findFirst().map(header -> header.version());
     }
 
-    /** One client, and what it knows. */
+    /** One subscriber and its view of the keys. */
     private final class Client {
 
         private final int number;
         private final Map<Key, Version> known = new HashMap<>();
-        /** For each key, a read from the beginning until one of its changes is told: it finds what is told then. */
+        /**
+         * For each key, a read that lasts from the start until a change event arrives, and returns that event's state.
+         */
         private final Map<Key, Ongoing> reads = new HashMap<>();
         private long position = Following.NOW;
         private boolean hasListed;
@@ -152,7 +154,7 @@ final class FollowingClients {
         }
     }
 
-    /** One connection of a client. */
+    /** One connection of a subscriber. */
     private final class Stream implements Follower {
 
         private final Client client;
@@ -175,7 +177,7 @@ final class FollowingClients {
             }
         }
 
-        /** Notes from where to go on, and leaves now and then. */
+        /** Saves the resume position, and occasionally disconnects. */
         private void beat() {
             if (isOver) {
                 return;
@@ -229,7 +231,7 @@ final class FollowingClients {
             client.hasListed = true;
         }
 
-        /** Now and then a client is too slow. */
+        /** Occasionally simulates a slow subscriber. */
         @Override
         public boolean isReady() {
             return isReady;

@@ -12,7 +12,7 @@ import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.simulation.ScriptedScenario.Writing;
 
-/** Stories of clients that follow keys while those who could tell them forget. */
+/** Scripted scenarios in which clients watch keys while the nodes that could report a change forget it. */
 final class FollowingStories {
 
     private static final Duration SHORT = Duration.ofSeconds(1);
@@ -22,8 +22,8 @@ final class FollowingStories {
     private FollowingStories() {}
 
     /**
-     * A gateway sleeps between the two phases of a write, while a client follows through another one, and leaves. When
-     * it comes again, it must hear of the write.
+     * A gateway is paused between the two phases of a write, while a client subscribes through another gateway and
+     * disconnects. When the client reconnects, it must receive the write.
      */
     static Ending acceptedLate(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
@@ -31,7 +31,7 @@ final class FollowingStories {
             Following following = follow(story, 0, Following.NOW, first);
             story.slowNetwork(SLOW);
             Writing writing = story.beginPut(1, "late");
-            story.pass(SLOW.dividedBy(10)); // PREPARE is on its way
+            story.pass(SLOW.dividedBy(10)); // PREPARE is in flight
             story.freeze(1);
             story.fastNetwork();
             story.pass(Duration.ofSeconds(15));
@@ -50,8 +50,8 @@ final class FollowingStories {
     }
 
     /**
-     * One member alone accepts a write, tells a gateway whose client follows the key, and is cut off. The others choose
-     * another value, so that write never was.
+     * Only one member accepts a write, reports it to a gateway whose client watches the key, and is partitioned. The
+     * other members choose a different value, so the first write never took effect.
      */
     static Ending toldByOneMember(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
@@ -61,7 +61,7 @@ final class FollowingStories {
             follow(story, story.nearest().getLast(), Following.NOW, follower);
             story.slowNetwork(SLOW.dividedBy(10));
             story.beginPut(through, "accepted by one");
-            story.pass(Duration.ofMillis(1)); // PREPARE is on its way
+            story.pass(Duration.ofMillis(1)); // PREPARE is in flight
             story.cut((from, to) -> from == through && to != alone);
             story.within(LONG, Facts.onlyHold(List.of(alone)));
             story.fastNetwork();
@@ -83,7 +83,7 @@ final class FollowingStories {
         return following;
     }
 
-    /** A gateway is cut off for a few seconds. All members of a key accept a write meanwhile, and start anew. */
+    /** A gateway is partitioned for a few seconds. Meanwhile, all members of a key accept a write and restart. */
     static Ending forgottenByAllMembers(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
             int through = story.nearest().getLast();

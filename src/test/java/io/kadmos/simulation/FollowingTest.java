@@ -21,7 +21,7 @@ import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Written;
 
-/** What a follower of keys hears: the last state of each, soon, whatever happens to nodes meanwhile. */
+/** Tests that a subscriber promptly receives the latest state of each key, whatever happens to the nodes. */
 class FollowingTest {
 
     private static final Followed USERS = new Followed.Many(KeyRanges.of(KeyRange.of("users/", ""), List.of("")));
@@ -58,7 +58,7 @@ class FollowingTest {
         assertThat(follower.told()).containsExactly("put lock");
     }
 
-    /** An identity round would outbid the write, and move the whole value once more. */
+    /** An identity round would preempt the write and transfer the whole value again. */
     @Test
     void leavesTheWriteOfALargeValueItsTime() {
         Key key = Key.of("users/photo");
@@ -182,7 +182,7 @@ class FollowingTest {
         assertThat(follower.end()).contains(End.TOO_OLD);
     }
 
-    /** Its log is empty behind a start, and no reading tells for how long. */
+    /** The member's log is empty after a restart, and no HLC timestamp shows how long the gap is. */
     @Test
     void hearsWhatALoneMemberForgotWhileItsClockStandsStill() {
         Scenario two = new Scenario(SimulationOptions.calm(13, 2).withSpares(0, 1));
@@ -197,7 +197,7 @@ class FollowingTest {
         assertThat(follower.told()).contains("put " + key);
     }
 
-    /** The tombstones are gone, so it is told that it comes too late, or the deletes. */
+    /** The tombstones are purged, so the subscriber must either learn that its position expired or get the deletes. */
     @Test
     void missesNoDeleteWhileClocksStandStill() {
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of("users/0").id());
@@ -216,7 +216,7 @@ class FollowingTest {
         cluster.until(() -> follower.end().isPresent() || follower.told().size() >= keys.size());
     }
 
-    /** Each start of a node begins behind the promises of the one before, and all others adopt its reading. */
+    /** Each restart puts a node's HLC after its earlier promises, and all other nodes adopt its timestamp. */
     private static void haveClocksStandStill(Scenario cluster, int starts) {
         int others = cluster.cluster().machines().size() - 1;
         for (int i = 0; i < starts; i++) {

@@ -1,6 +1,6 @@
 package io.kadmos.simulation;
 
-/** Something is wrong: the scenario goes no further. */
+/** Thrown to stop a scenario when a violation is found. */
 final class FoundError extends AssertionError {
 
     FoundError(Findings findings) {

@@ -13,12 +13,17 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
 
-/** The work of a request has a bound that holds for any number of nodes, that of a repair for any number of keys. */
+/**
+ * Tests that the cost of a request is bounded for any number of nodes, and the cost of a repair for any number of keys.
+ */
 class GrowthTest {
 
     private static final int KEYS = 2_000;
 
-    /** A read asks two members; a write asks two and then three. A gateway that is a member saves the way to itself. */
+    /**
+     * A read contacts two members; a write contacts two and then three. A gateway that is a member sends no datagram to
+     * itself.
+     */
     @ParameterizedTest
     @ValueSource(ints = {3, 5, 9, 25})
     void aRequestGoesToTheMembersOfItsSlotAndNowhereElse(int size) {
@@ -50,7 +55,7 @@ class GrowthTest {
         assertThat(away.disk().reads() - before).isLessThan(5);
     }
 
-    /** For one request, if they come one after the other; without what idle nodes say in as much time. */
+    /** Datagrams per sequential request, excluding what idle nodes send in the same time. */
     private static double datagrams(Scenario nodes, IntConsumer request) {
         long before = nodes.network().carried();
         long beganNanos = nodes.world().scheduler().nowNanos();

@@ -12,7 +12,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
 
-/** A disk that neither finishes nor fails, or stays unreadable in part: its node says so, and others take over. */
+/** Tests a disk that hangs or has persistent read errors: its node reports the problem, and other nodes take over. */
 class HangingDiskTest {
 
     private static final String KEY = "greeting";
@@ -35,7 +35,7 @@ class HangingDiskTest {
         assertThat(slotsOfTheHanging()).as("a short trouble moves no slot").isPositive();
     }
 
-    /** An operator who is told that all copies are there empties the next disk. */
+    /** An operator who sees that all copies are present will empty the next disk. */
     @Test
     void noNodeCountsItAsACopy() {
         Scenario three = new Scenario(SimulationOptions.calm(3, 3));

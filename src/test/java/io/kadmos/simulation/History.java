@@ -48,7 +48,7 @@ final class History {
             return calledAt;
         }
 
-        /** Takes note that the gateway can tell the time. */
+        /** Records that the gateway has a trusted clock. */
         void knowsTime() {
             knewTime = true;
         }
@@ -57,7 +57,7 @@ final class History {
             return ended;
         }
 
-        /** Takes the first outcome; a client that has given up does not hear the second. */
+        /** Records only the first outcome; a client that has stopped waiting does not receive the second. */
         boolean end(Attempt.Outcome outcome) {
             if (ended) {
                 return false;
@@ -71,7 +71,7 @@ final class History {
         }
     }
 
-    /** The number of the next attempt, which its value names. */
+    /** The number of the next attempt, which its value carries. */
     int nextNumber() {
         return begun++;
     }
@@ -84,7 +84,7 @@ final class History {
         count(reason.toString());
     }
 
-    /** How many attempts ended in which way. */
+    /** The number of attempts for each kind of outcome. */
     Map<String, Integer> counts() {
         return counts;
     }

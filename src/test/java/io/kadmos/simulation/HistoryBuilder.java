@@ -10,7 +10,7 @@ import io.kadmos.simulation.Attempt.Action;
 import io.kadmos.simulation.Attempt.Condition;
 import io.kadmos.simulation.Attempt.Outcome;
 
-/** Writes histories of one key by hand. Attempt n has the version n; times are whatever the test counts in. */
+/** Builds histories of one key for tests. Attempt n has version n; times are in arbitrary units. */
 final class HistoryBuilder {
 
     private final List<Attempt> attempts = new ArrayList<>();
@@ -23,12 +23,12 @@ final class HistoryBuilder {
         return new OpId(0, number);
     }
 
-    /** A put that was acknowledged as the first of its key. */
+    /** An acknowledged put that created its key. */
     HistoryBuilder created(int number, long from, long until) {
         return put(number, from, until, new Condition.None(), new Outcome.Written(version(number), true));
     }
 
-    /** A put that was acknowledged as the replacement of another value. */
+    /** An acknowledged put that replaced another value. */
     HistoryBuilder replaced(int number, long from, long until) {
         return put(number, from, until, new Condition.None(), new Outcome.Written(version(number), false));
     }

@@ -22,7 +22,7 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
-/** Clients write one key through all gateways, each as fast as it can: the gateways take turns (protocol.md R23). */
+/** Tests that gateways take turns when clients write one key through all of them at full speed (protocol.md R23). */
 class HotKeyTest {
 
     private static final Key KEY = Key.of("hot");
@@ -50,7 +50,7 @@ class HotKeyTest {
         assertThat(others).allMatch(PreconditionFailed.class::isInstance);
     }
 
-    /** A round with a large value takes longer than members keep a turn for it. */
+    /** A round with a large value takes longer than the members reserve a turn for it. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void gatewaysThatWriteLargeValuesDoNotOutbidEachOtherForEver(long seed) {
@@ -64,7 +64,7 @@ class HotKeyTest {
         assertThat(others).hasSize(7).allMatch(Written.class::isInstance);
     }
 
-    /** What a client does again and again. */
+    /** The operation that a client repeats. */
     private interface Client {
 
         void act(Scenario scenario, int gateway);

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.storage.DurableRows;
 
 /**
- * The initiator decides how the cluster begins, and loses its disk before any other node has heard of it. It forms the
- * cluster once more; then the first offer arrives at a member that has agreed to the second forming, but does not know
- * its end.
+ * A scripted scenario in which the bootstrap coordinator decides on the bootstrap record, and loses its disk before any
+ * other node receives the record. The coordinator bootstraps the cluster again. The first offer then reaches a member
+ * that has agreed to the second bootstrap but does not know its result.
  */
 final class InitiatorStory {
 
@@ -35,7 +35,7 @@ final class InitiatorStory {
         late = bySmallestId.get(2);
     }
 
-    /** An offer of the first forming arrives when the second is under way. */
+    /** An offer from the first bootstrap arrives during the second. */
     static Ending lateOffer(long seed) {
         return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, MACHINES),
                 story -> new InitiatorStory(story).tellOfALateOffer());

@@ -16,7 +16,7 @@ import io.kadmos.dht.message.MessageCodec;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 
-/** A process that has the cluster's secret, is no node, and says what no node would say. */
+/** A process that has the cluster secret but is not a node, and sends messages that no node would send. */
 final class Insider {
 
     private static final Endpoint ADDRESS = Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000);
@@ -38,7 +38,7 @@ final class Insider {
         channel.start((from, message, addressing) -> responded(message));
     }
 
-    /** Pings a machine, with a clock reading that need not be one. */
+    /** Pings a machine with an arbitrary, possibly invalid HLC timestamp. */
     void ping(Machine to, long reading) {
         byte[] ping = new MessageCodec().encode(new Envelope(++requests, 1_000, 0, new Request.Ping(0)));
         ByteBuffer.wrap(ping).putLong(READING_OFFSET, reading);
@@ -50,7 +50,7 @@ final class Insider {
         channel.send(new Contact(Cluster.idOf(to.identity()), to.endpoint()), message);
     }
 
-    /** Whether a machine answers a ping within a second. */
+    /** Whether a machine responds to a ping within a second. */
     boolean isAnsweredBy(Machine machine) {
         ping(machine, 0);
         world.scheduler().runUntil(world.scheduler().nowNanos() + Duration.ofSeconds(1).toNanos());

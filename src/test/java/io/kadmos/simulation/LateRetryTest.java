@@ -22,7 +22,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
 
-/** A client comes back to its writes when 20 others have followed them: it is told how they ended (protocol.md G7). */
+/** Tests that a client that retries its writes after 20 later writes gets the original outcomes (protocol.md G7). */
 class LateRetryTest {
 
     private static final String KEY = "greeting";
@@ -66,7 +66,7 @@ class LateRetryTest {
         allAreRecognised();
     }
 
-    /** By the new time the write seems old enough to be forgotten. */
+    /** By the new time, the write appears old enough to be forgotten. */
     @Test
     void afterAllClocksWereSet() {
         write(three.keyed(new Effect.Put(Scenario.body("at the old time"), null), Conditions.NONE));
@@ -90,7 +90,7 @@ class LateRetryTest {
         allAreRecognised();
     }
 
-    /** The receipts are many enough for a new epoch, which drops them when it has lasted for a while. */
+    /** There are enough idempotency records to trigger a new epoch, which purges them after a while. */
     @Test
     void untilTheReceiptsAreForgotten() {
         three.until(() -> epoch() == 2);

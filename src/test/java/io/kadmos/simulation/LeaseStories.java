@@ -18,18 +18,18 @@ import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Written;
 
-/** Stories of values with a time to live, and of clocks that would have them end too early or never. */
+/** Scripted scenarios of values with a TTL, and of clocks that would expire them too early or never. */
 final class LeaseStories {
 
     private static final Duration HOURS = Duration.ofHours(2);
     private static final Duration SECONDS = Duration.ofSeconds(20);
-    /** By then each member of a slot has had its turn to sweep, and each node has heard what time it is. */
+    /** After this time, each member of a slot has had its turn to sweep, and each node has learned the cluster time. */
     private static final Duration SWEPT = Duration.ofSeconds(100);
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private LeaseStories() {}
 
-    /** One clock of three steps by three hours, and no client asks its node for anything. */
+    /** One of three clocks steps by three hours, and no client sends a request to its node. */
     static Ending sweptByAWrongClock(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.lease(story.nearest().getLast(), "held", HOURS);
@@ -39,7 +39,7 @@ final class LeaseStories {
         });
     }
 
-    /** A node whose clock is three hours behind is asked for a lease of a minute. */
+    /** A node whose clock is three hours behind receives a write with a TTL of one minute. */
     static Ending leasedByAWrongClock(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             story.machine(0).clock().step(Duration.ofHours(-3));
@@ -50,12 +50,12 @@ final class LeaseStories {
         });
     }
 
-    /** All clocks of a cluster are set three hours ahead at one time. */
+    /** All clocks of a cluster are set three hours ahead at the same moment. */
     static Ending allClocksStep(long seed) {
         return clocksStep(SimulationOptions.calm(seed, 3), List.of(0, 1, 2), Duration.ofHours(3));
     }
 
-    /** Clocks step while their nodes run; before they step and behind it, leases end when their time is over. */
+    /** Clocks step while their nodes run; leases expire on time both before and after the step. */
     static Ending clocksStep(SimulationOptions options, List<Integer> stepping, Duration by) {
         int machines = options.machines();
         return ScriptedScenario.run(options, story -> {
@@ -69,7 +69,7 @@ final class LeaseStories {
         });
     }
 
-    /** A node starts with a clock that is off, and is asked for the key as soon as it takes requests. */
+    /** A node starts with a wrong clock, and receives requests for the key as soon as it is serving. */
     static Ending startsWithAWrongClock(int machines, Duration by) {
         return ScriptedScenario.run(SimulationOptions.calm(1, machines), story -> {
             story.lease(machines - 1, "held", HOURS);
@@ -85,7 +85,7 @@ final class LeaseStories {
         });
     }
 
-    /** Two of five nodes start with one wrong time, and hear each other before they hear the others. */
+    /** Two of five nodes start with the same wrong time, and reach each other before they reach the other nodes. */
     static Ending twoStartWithOneWrongTime(Duration by) {
         return ScriptedScenario.run(SimulationOptions.calm(1, 5), story -> {
             story.lease(4, "held", HOURS);
@@ -104,7 +104,7 @@ final class LeaseStories {
         });
     }
 
-    /** A lease of seconds is there at first and gone in the end, through whichever node a client asks. */
+    /** Asserts that a lease of a few seconds exists at first and then expires, through every node. */
     private static void endsInTime(ScriptedScenario story, int machines) {
         story.lease(machines - 1, "short", SECONDS);
         story.pass(SECONDS.dividedBy(2));
@@ -113,7 +113,7 @@ final class LeaseStories {
         all(machines).forEach(machine -> story.mustRead(machine, "nothing"));
     }
 
-    /** No read, listing or write that wants nothing to be there ends or hides a lease that has hours to live. */
+    /** Asserts that no read, listing or create-only write expires or hides a lease that has hours left. */
     private static void mustNotTake(ScriptedScenario story, int through) {
         story.mayOnlyRead(through, "held");
         mustNotHide(story, through);

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever clocks show, a value stays until its time to live is over, and then it goes (protocol.md G6). */
+/** Tests that a value exists until its TTL passes and then expires, whatever the clocks show (protocol.md G6). */
 class LeaseStoryTest {
 
     private static final int YEARS = 24 * 3_650;

@@ -6,13 +6,13 @@ import io.kadmos.simulation.Attempt.Action;
 import io.kadmos.simulation.Attempt.Outcome;
 
 /**
- * Looks for an order of all attempts on one key in which each of them takes effect between its call and its end, as the
- * {@link RegisterModel} would have it: the search of Wing and Gong (1993) with the memory of Lowe (2017). Attempts of
- * unknown outcome may take effect at any time after their call, or never.
+ * Searches for an order of all attempts on one key in which each takes effect between its call and its end, as the
+ * {@link RegisterModel} specifies. This is the algorithm of Wing and Gong (1993) with the memoization of Lowe (2017).
+ * An attempt with an unknown outcome may take effect at any time after its call, or never.
  */
 public final class LinearizabilityChecker {
 
-    /** The most attempts on one key: beyond it the search is too likely to exceed its budget. */
+    /** The maximum number of attempts on one key; with more, the search is too likely to exceed its budget. */
     public static final int MAX_ATTEMPTS = 300;
 
     private final ExpiryWindow window;
@@ -26,14 +26,14 @@ public final class LinearizabilityChecker {
         this.window = window;
     }
 
-    /** What the search came to. */
+    /** The result of the search. */
     public sealed interface Verdict {
 
         record Linearizable() implements Verdict {}
 
         record Violated(String why) implements Verdict {}
 
-        /** Too many steps; counts as a failure, since a check that gives up proves nothing. */
+        /** The search took too many steps. This counts as a failure, because an aborted check proves nothing. */
         record TooHard(String why) implements Verdict {}
     }
 
@@ -42,7 +42,7 @@ public final class LinearizabilityChecker {
         return check(attempts, Traces.none());
     }
 
-    /** Checks the attempts on one key, knowing what the disks saw of it. */
+    /** Checks the attempts on one key, using the writes that were observed on the disks. */
     Verdict check(List<Attempt> attempts, Traces traces) {
         List<Attempt> relevant = attempts.stream().filter(LinearizabilityChecker::matters)
                 .filter(traces::mayHaveHappened).toList();

@@ -160,18 +160,18 @@ class LinearizabilityCheckerTest {
         return new HistoryBuilder();
     }
 
-    /** Another try of the operation of attempt 1. */
+    /** A retry of the operation of attempt 1. */
     private static Attempt retry(int number, long from, long until, Outcome outcome) {
         return new Attempt(number, from, until, new Action.Put(op(1), new Condition.None(), Attempt.NEVER), outcome);
     }
 
-    /** Another try of the delete of attempt 1. */
+    /** A retry of the delete of attempt 1. */
     private static Attempt deletedAgain(int number, long from, long until, Version version, boolean nothingThere) {
         return new Attempt(number, from, until, new Action.Delete(op(1), new Condition.None()),
                 new Outcome.Written(version, nothingThere));
     }
 
-    /** A try of a delete, acknowledged without a word about what was there. */
+    /** A delete attempt whose acknowledgement does not say whether a value existed. */
     private static Attempt removed(int number, int op, long from, long until) {
         return new Attempt(number, from, until, new Action.Delete(op(op), new Condition.None()), new Outcome.Removed());
     }

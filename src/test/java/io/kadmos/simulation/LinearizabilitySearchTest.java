@@ -18,8 +18,8 @@ import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.LinearizabilityChecker.Verdict;
 
 /**
- * Compares the search with one that simply tries every order, on many small random histories. Values do not end in
- * them: the search knows better than the simple one that time passes only once.
+ * Compares the search with a brute-force search on many small random histories. Values do not expire in these
+ * histories, because the brute-force search does not fully model that time only moves forward.
  */
 class LinearizabilitySearchTest {
 

@@ -25,13 +25,12 @@ import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.History.Ongoing;
 
 /**
- * Clients that list the keys of others through whatever node they come to. What a page tells about a key, present or
- * not, must be what a read of the key could have told at that time (protocol.md R21): so it goes into the history as
- * one.
+ * Clients that list the keys of other clients through arbitrary nodes. Whether a page includes a key must match what a
+ * read of the key could have returned at that time (protocol.md R21), so the result is added to the history as a read.
  */
 final class ListingClients {
 
-    /** For each key; with its other attempts it stays below {@link LinearizabilityChecker#MAX_ATTEMPTS}. */
+    /** The limit per key; with its other attempts, a key stays below {@link LinearizabilityChecker#MAX_ATTEMPTS}. */
     private static final int MOST_TOLD = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final long LONGEST_THOUGHT_NANOS = 500_000_000L;
@@ -130,7 +129,7 @@ final class ListingClients {
                 && (page.next() == null || key.compareTo(Key.of(page.next())) <= 0);
     }
 
-    /** A page has keys of clients in their order, each once, and no more than were asked for. */
+    /** Checks that a page contains client keys in order, without duplicates, and no more than the limit. */
     private void check(KeyRange range, int limit, RangePage page) {
         List<String> names = page.entries().stream().map(Entry::name).toList();
         List<String> expected = keys.stream().map(Key::text).filter(names::contains).toList();

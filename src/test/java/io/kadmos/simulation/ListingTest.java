@@ -22,7 +22,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Written;
 
-/** What a listing of keys promises: every key that was acknowledged before, whichever node is away. */
+/** Tests that a listing includes every previously acknowledged key, whichever node is unavailable. */
 class ListingTest {
 
     private static final String KEY = "greeting";

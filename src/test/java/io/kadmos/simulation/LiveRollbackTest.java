@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A disk is rolled back under a running process, as when a VM is restored with its memory (protocol.md B9). */
+/** Tests a disk rollback under a running process, as when a VM is restored with its memory (protocol.md B9). */
 class LiveRollbackTest {
 
     private static final Duration SETTLE = Duration.ofSeconds(10);

@@ -16,12 +16,12 @@ import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.Member;
 
 /**
- * One machine: a disk and a clock that stay, and a process that comes and goes. Only one process runs at a time; what
- * an earlier one left behind is what is on the disk.
+ * A simulated machine: a persistent disk and clock, and a process that starts and stops. Only one process runs at a
+ * time, and only the disk contents survive from one process to the next.
  */
 final class Machine {
 
-    /** What a machine is called, and where it is. */
+    /** The index and name of a machine. */
     record Identity(int index, String name) {}
 
     private static final double MAX_DRIFT = 500e-6;
@@ -36,9 +36,9 @@ final class Machine {
     private final SimulatedClock clock;
     private final SimulatedDisk disk;
     private final RandomGenerator random;
-    /** The disk that the machine has or, once its own was put back to an earlier state, will have instead. */
+    /** The ID of the machine's disk or, after a rollback, of the disk that will replace it. */
     private DiskId diskId;
-    /** What the disk calls itself. */
+    /** The ID that the disk itself reports. */
     private DiskId label;
     private Endpoint endpoint;
     private boolean departed;
@@ -60,15 +60,15 @@ final class Machine {
                 watch.writes());
     }
 
-    /** What watches the disks of all machines. */
+    /** The observers of all machines' disks. */
     record Watch(DamageLedger ledger, Consumer<RowWrite> writes) {}
 
-    /** A node and its one thread. */
+    /** A node and its single thread. */
     private static final class RunningProcess {
 
         private final SimulatedLoop loop;
         private final Node node;
-        /** What clients learn when the process is gone. */
+        /** Callbacks that notify clients when the process exits. */
         private final List<Runnable> connections = new ArrayList<>();
         private boolean started;
         private @Nullable Readiness readiness;
@@ -81,7 +81,7 @@ final class Machine {
             this.node = node;
         }
 
-        /** Whether the node has known the time since its start, as far as it was asked. */
+        /** Whether the node has had a trusted clock, or reported clock skew, at any check since its start. */
         private boolean hasKnownTime() {
             loop.inspect(() -> {
                 var _ = node.time().thenAccept(time -> hasKnownTime |= time.instant().isPresent());
@@ -100,22 +100,22 @@ final class Machine {
         return identity.index();
     }
 
-    /** The machine's node with the disk that it has now. */
+    /** The machine's node with its current disk. */
     Member member() {
         return new Member(Cluster.idOf(identity), diskId);
     }
 
-    /** Whether it does not take part: not yet, or no longer. */
+    /** Whether the machine is outside the cluster: it has not joined yet, or has left. */
     boolean hasDeparted() {
         return departed;
     }
 
-    /** Does not take part from here on. */
+    /** Marks the machine as outside the cluster. */
     void depart() {
         departed = true;
     }
 
-    /** The process is gone, and everything on the disk; a new disk is in its place. */
+    /** Kills the process and replaces the disk with an empty one. */
     void loseDisk(DiskId replacement) {
         crash();
         disk.wipe();
@@ -124,8 +124,8 @@ final class Machine {
     }
 
     /**
-     * The process is gone, and something on the disk is damaged that is no row. The next start tells whether that is
-     * the loss of the disk.
+     * Kills the process and corrupts a disk entry that is not a row. The next start determines whether the disk is lost
+     * as a result.
      */
     void spoilDisk(DiskId replacement) {
         crash();
@@ -147,8 +147,8 @@ final class Machine {
     }
 
     /**
-     * The process is gone, and the disk is as it was at some earlier time. That is the loss of the disk, for nothing on
-     * it can be believed any more; it is replaced as soon as the node says so.
+     * Kills the process and rolls the disk back to an earlier state. This amounts to losing the disk, because none of
+     * its contents can be trusted; the disk is replaced as soon as the node reports the rollback.
      */
     void rollBack(DiskId replacement) {
         crash();
@@ -173,22 +173,22 @@ final class Machine {
         });
     }
 
-    /** Whether the running node said, when it was last asked, that its disk cannot be believed. */
+    /** Whether the running node reported a rollback at the last readiness check. */
     boolean saysRolledBack() {
         return says(Readiness.Reason.ROLLED_BACK);
     }
 
-    /** Whether the running node gave this reason when it was last asked. */
+    /** Whether the running node reported this reason at the last readiness check. */
     boolean says(Readiness.Reason reason) {
         return isServing() && process != null && process.readiness != null && process.readiness.reason() == reason;
     }
 
-    /** The disk that a process finds. */
+    /** The disk ID that a process finds at startup. */
     DiskId label() {
         return label;
     }
 
-    /** Whether the disk was put back to an earlier state and not replaced yet. */
+    /** Whether the disk was rolled back and has not been replaced yet. */
     boolean isRolledBack() {
         return !label.equals(diskId);
     }
@@ -202,8 +202,8 @@ final class Machine {
     }
 
     /**
-     * The time of day steps. A node that has known no time since its start has none to keep: what the clock shows now
-     * is all that it can tell the others (protocol.md G6), as if it started with it.
+     * Steps the wall clock. A node that has had no trusted clock since its start has no earlier time to keep: it can
+     * report only the new time to its peers (protocol.md G6), as if it had started with that time.
      */
     void stepClock(Duration by) {
         RunningProcess running = process;
@@ -218,7 +218,7 @@ final class Machine {
         return disk;
     }
 
-    /** Starts a process at an address, which may be another than before. */
+    /** Starts a process at an address, which may differ from the previous one. */
     void boot(Endpoint at) {
         endpoint = at;
         departed = false;
@@ -238,7 +238,7 @@ final class Machine {
         });
     }
 
-    /** The process is gone, and with it what was not on the disk. */
+    /** Kills the process, losing everything that is not durable. */
     void crash() {
         if (process != null) {
             end(process);
@@ -246,7 +246,7 @@ final class Machine {
         }
     }
 
-    /** Asks the process to end, and runs a callback when it has ended in order. */
+    /** Asks the process to shut down, and runs the callback after a graceful exit. */
     void terminate(Runnable ended) {
         RunningProcess ending = process;
         if (ending == null || ending.closing) {
@@ -263,7 +263,7 @@ final class Machine {
         });
     }
 
-    /** A process that was asked to end does so within a bound, not counting the time in which it was stopped. */
+    /** Checks that a process exits within a time limit after a shutdown request, excluding time spent paused. */
     private void expectEnd(RunningProcess ending) {
         long awakeSince = Math.max(awakeSinceNanos, world.scheduler().nowNanos());
         world.scheduler().after(awakeSince + LONGEST_CLOSE_NANOS - world.scheduler().nowNanos(), () -> {
@@ -275,7 +275,7 @@ final class Machine {
         });
     }
 
-    /** Stops the process for a while, without its noticing. */
+    /** Pauses the process for a while without its noticing. */
     void freeze(Duration duration) {
         if (process != null) {
             process.loop.freeze(duration.toNanos());
@@ -298,12 +298,12 @@ final class Machine {
         return process != null;
     }
 
-    /** Whether a process runs that takes requests. */
+    /** Whether a process is running and accepts requests. */
     boolean isServing() {
         return process != null && process.started && !process.closing;
     }
 
-    /** Asks the running node whether it is ready; {@link #isReady} tells the answer. */
+    /** Checks the readiness of the running node; {@link #isReady} returns the result. */
     void askReadiness() {
         RunningProcess asked = process;
         if (asked != null && asked.started) {
@@ -311,17 +311,17 @@ final class Machine {
         }
     }
 
-    /** Whether the running node said that it is ready when it was last asked. */
+    /** Whether the running node was ready at the last readiness check. */
     boolean isReady() {
         return isServing() && process != null && process.readiness != null && process.readiness.isReady();
     }
 
-    /** Whether the running node said that its clock is wrong, with this advice, when it was last asked. */
+    /** Whether the running node reported a wrong clock, with this advice, at the last readiness check. */
     boolean advisesAboutItsClock(String advice) {
         return says(Readiness.Reason.CLOCK_SKEW) && toString().contains(advice);
     }
 
-    /** What the running node said of its readiness when it was last asked. */
+    /** The result of the running node's last readiness check. */
     @Override
     public String toString() {
         return identity.name() + ": " + (process == null ? "down" : process.readiness);
@@ -332,7 +332,7 @@ final class Machine {
         return Optional.ofNullable(process).map(running -> running.node);
     }
 
-    /** Drains the running node, and tells when it may be stopped. */
+    /** Drains the running node, and runs the callback when the node may be stopped. */
     void drain(Runnable drained) {
         RunningProcess leaving = process;
         if (leaving != null && !leaving.draining) {
@@ -359,17 +359,17 @@ final class Machine {
         });
     }
 
-    /** Whether the running node drains. */
+    /** Whether the running node is draining. */
     boolean isDraining() {
         return process != null && process.draining;
     }
 
-    /** Since when the process has not been stopped; in the future while it is. */
+    /** When the process last resumed from a pause; in the future while it is paused. */
     long awakeSinceNanos() {
         return awakeSinceNanos;
     }
 
-    /** Runs a callback of a client when the running process is gone. */
+    /** Registers a client callback that runs when the running process exits. */
     void connect(Runnable broken) {
         if (process != null) {
             process.connections.add(broken);

@@ -22,15 +22,15 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 
-/** Slots get other members: what the nodes tell of it, which slots come first, and what becomes of a failure. */
+/** Tests reconfiguration: the events that nodes report, the order of slots, and the handling of failures. */
 class MemberChangeTest {
 
-    /** Until every node has heard from every other one that it takes part. */
+    /** Long enough for every node to learn that every other node is active. */
     private static final Duration UNTIL_ACQUAINTED = Duration.ofSeconds(12);
     private static final Duration TICK = SimulatedNodes.SLOTS.tick();
     private static final int COPIES = 3;
 
-    /** Whoever seems to be joining is not counted on, and may be replaced. */
+    /** A node that appears to be joining is not relied on, and may be replaced. */
     @ParameterizedTest
     @ValueSource(longs = {1, 7, 20, 26, 35, 37})
     void allNodesSoonKnowThatAllTakePart(long seed) {
@@ -73,7 +73,7 @@ class MemberChangeTest {
         assertThat(told(scenario)).as("a slot has a tombstone").containsExactly(ChangeReason.TOMBSTONES);
     }
 
-    /** All members forget that one of them proposed a newcomer, but not that they have accepted it. */
+    /** All members forget that one of them proposed a joining replica, but not that they accepted the proposal. */
     @Test
     void whatAProposerLeftOpenIsFinished() {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 3).withSpares(1, COPIES).withSlotBits(1));
@@ -105,7 +105,7 @@ class MemberChangeTest {
         scenario.until(scenario.cluster()::isSettled);
     }
 
-    /** The one that is replaced later is not asked to agree. */
+    /** The member that is replaced second is not asked to vote. */
     @Test
     void twoOfFiveMembersThatAreLostAreReplacedOneAfterTheOther() {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 5).withSpares(2, 5));
@@ -117,7 +117,9 @@ class MemberChangeTest {
         scenario.until(scenario.cluster()::isSettled);
     }
 
-    /** Two nodes drain, and those that take over have slow disks: the nodes may not live until all is done. */
+    /**
+     * Two nodes drain, and their replacements have slow disks; the draining nodes may be stopped before they finish.
+     */
     @Test
     void slotsThatWouldLoseTheirMajorityComeFirst() {
         Scenario scenario = acquainted(SimulationOptions.calm(4, 6).withSlotBits(6));
@@ -135,7 +137,7 @@ class MemberChangeTest {
                 .hasSizeLessThan(safe.size() * 2 / 3);
     }
 
-    /** No timer of a change stays behind. */
+    /** A reconfiguration must not leak timers. */
     @Test
     void aNodeIsNoBusierAfterManyChangesThanBefore() {
         Scenario scenario = acquainted(SimulationOptions.calm(1, 1).withSpares(1, 1));
@@ -164,7 +166,7 @@ class MemberChangeTest {
         return scenario;
     }
 
-    /** Why slots got other members since this was asked last. */
+    /** The reasons for the reconfigurations since the last call. */
     private static Set<ChangeReason> told(Scenario scenario) {
         List<MemberChange> changes = scenario.world().changes();
         Set<ChangeReason> reasons = changes.stream().filter(change -> change.end().decided() > 0)

@@ -9,10 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The long search for seeds that catch each mutant, which no build runs by itself:
- * {@code ./mvnw test -Dtest=MutantHunt -Dsimulation.mutants=100000} begins at a seed of the clock;
- * {@code -Dsimulation.mutant=SEAL_IGNORED} searches for one mutant only, {@code -Dsimulation.shape=ORDINARY} in other
- * runs than those of its own shape.
+ * A long search for seeds that catch each mutant; no build runs it automatically. {@code ./mvnw test -Dtest=MutantHunt
+ * -Dsimulation.mutants=100000} starts at a seed derived from the clock. {@code -Dsimulation.mutant=SEAL_IGNORED}
+ * searches for one mutant only, and {@code -Dsimulation.shape=ORDINARY} uses a different shape than the mutant's own.
  */
 class MutantHunt {
 

@@ -21,9 +21,9 @@ import java.lang.reflect.AccessFlag;
 import io.kadmos.simulation.Mutant.Target;
 
 /**
- * Loads all of our classes anew, with some methods broken: each target calls the static method of the same name in the
- * mutant's class. That method takes the receiver as its first argument, and in it a call of the target means the
- * original. So production code needs no hooks, and the mutants are ordinary code in the package of what they break.
+ * Reloads all project classes with some methods replaced: each target calls the static method of the same name in the
+ * mutant's class. That method takes the receiver as its first argument, and its calls to the target invoke the
+ * original. Production code therefore needs no hooks, and mutants are ordinary code in the package of their target.
  */
 final class MutantLoader extends ClassLoader {
 
@@ -81,7 +81,7 @@ final class MutantLoader extends ClassLoader {
         return classFile.transformClass(classFile.parse(bytes), transform);
     }
 
-    /** Keeps the target under another name and puts a call of the mutant in its place. */
+    /** Renames the target, and replaces it with a call to the mutant. */
     private void redirect(ClassBuilder builder, ClassElement element, Target target) {
         if (!(element instanceof MethodModel method) || !method.methodName().equalsString(target.method())) {
             builder.with(element);
@@ -112,7 +112,7 @@ final class MutantLoader extends ClassLoader {
         code.return_(TypeKind.from(type.returnType()));
     }
 
-    /** In the mutant's class a call of the target means the original. */
+    /** Makes calls to the target from the mutant's class invoke the original. */
     private static CodeTransform meanOriginal(Target target) {
         ClassDesc owner = ClassDesc.of(target.type());
         return (code, element) -> {

@@ -1,6 +1,6 @@
 package io.kadmos.simulation;
 
-/** What is called in the classes of a {@link MutantLoader}: it answers in a type that both class loaders share. */
+/** The entry point into the classes of a {@link MutantLoader}. It returns a type that both class loaders share. */
 public final class MutantRun {
 
     private MutantRun() {}

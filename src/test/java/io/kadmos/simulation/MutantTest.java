@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each mutant is caught within a few seeds, and the protocol as it is holds in the seed that caught it. */
+/** Tests that each mutant is caught within a few seeds, and that the unmodified protocol passes the same seed. */
 @Tag("seeds")
 class MutantTest {
 
-    /** What a seed means changes with every change of the code: the search goes on for a while behind the known one. */
+    /** Every code change alters what a seed does, so the search continues for this many seeds after the known one. */
     private static final long SEARCH = 400;
 
-    /** A seed that catches a mutant, or is not far before one. */
+    /** A seed that catches a mutant, or is shortly before such a seed. */
     private static long seed(Mutant mutant) {
         return switch (mutant) {
             case READ_WITHOUT_IDENTITY_ROUND -> 34;
@@ -63,7 +63,7 @@ class MutantTest {
                 .as("mutants without a row in protocol.md §12.2").isEmpty();
     }
 
-    /** A story that does not come to its end without the mutant proves nothing, and fails. */
+    /** A scenario that does not complete without the mutant proves nothing, and fails the test. */
     @ParameterizedTest
     @EnumSource(Mutant.class)
     void isCaughtAndTheProtocolAsItIsHolds(Mutant mutant) throws Throwable {

@@ -10,13 +10,13 @@ import io.kadmos.simulation.Attempt.Action;
 import io.kadmos.simulation.Attempt.Condition;
 import io.kadmos.simulation.Attempt.Outcome;
 
-/** The attempts whose values some client saw, or referred to, by content or by version. */
+/** The attempts whose values some client observed or referred to, by content or by version. */
 final class NamedWriters {
 
     private final Map<Version, Integer> writers;
     private final Map<Integer, Version> versions;
     private final Set<Integer> named = new HashSet<>();
-    /** Whether a version was named whose writer is not known: any attempt of unknown version may be its writer. */
+    /** Whether a version with an unknown writer was referenced; any attempt of unknown version may have written it. */
     private boolean isAnyPossible;
 
     NamedWriters(List<Attempt> history, Map<Version, Integer> writers, Map<Integer, Version> versions) {

@@ -10,9 +10,9 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Slot;
 
 /**
- * A key, and all machines by their distance from its slot.
+ * A key, and all machines ordered by their distance from its slot.
  *
- * @param nearest the machines, present or to come, the nearest first
+ * @param nearest the present and future machines, nearest first
  */
 record Neighbourhood(String key, List<Integer> nearest) {
 
@@ -23,8 +23,8 @@ record Neighbourhood(String key, List<Integer> nearest) {
     }
 
     /**
-     * The first key for which some machines are near in this order. If machines come later, one of them is to be among
-     * the members of the key's slot.
+     * Finds the first key for which the given machines have this order of distance. If machines join later, one of them
+     * must become a member of the key's slot.
      */
     static Neighbourhood of(SimulationOptions options, List<Integer> leastOrder) {
         int machines = options.machines();

@@ -13,24 +13,24 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
 
-/** Makes things go wrong, as the options of the seed say, until it is told to end; then it repairs what it did. */
+/** Injects the faults that the seed's options enable until it is stopped, and then heals them. */
 final class Nemesis {
 
-    /** A process may be back before another node has noticed; the longest absence is a thousand times as long. */
+    /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
     private static final long SHORTEST_ABSENCE_NANOS = 4_000_000L;
-    /** Some ten years. */
+    /** About ten years. */
     private static final double MOST_HOURS = 100_000;
 
     /** Long enough for the node to notice. */
     private static final long LONGEST_HANG_NANOS = 15_000_000_000L;
 
-    /** A mebibyte passes the narrowest link in about the time that a client waits. */
+    /** On the slowest link, 1 MiB takes about as long as a client's timeout. */
     private static final double LEAST_MEGABITS = 5;
     private static final double MOST_MEGABITS = 200;
 
     private static final int MOST_CRASHES_OF_A_LOOP = 12;
     private static final long LONGEST_LIFE_NANOS = 3_000_000_000L;
-    /** The others have noticed by then. */
+    /** Long enough for the other nodes to notice the loss. */
     private static final long UNTIL_GIVEN_UP_NANOS = 8_000_000_000L;
 
     private final World world;
@@ -49,7 +49,7 @@ final class Nemesis {
         this.copies = new DiskCopies(world, cluster, what -> inject(Fault.DISK_COPIES, what));
     }
 
-    /** How often each fault happened; one that was drawn when the cluster could not have survived it does not count. */
+    /** How often each fault was injected, excluding faults skipped because the cluster could not have survived them. */
     Map<Fault, Integer> injected() {
         return injected;
     }
@@ -64,7 +64,7 @@ final class Nemesis {
         wait(this::strike);
     }
 
-    /** Ends every trouble: the network is calm, disks are good, clocks right, and all machines are up and awake. */
+    /** Heals all faults: the network and disks are healthy, clocks are correct, and no machine is down or paused. */
     void heal() {
         active = false;
         world.timeline().add("healed");
@@ -96,8 +96,8 @@ final class Nemesis {
 
     private void strike() {
         List<Fault> faults = new ArrayList<>(options.faults());
-        faults.remove(Fault.TWO_VERSIONS); // every restart may change the release, whatever it comes from
-        faults.remove(Fault.NARROW_LINKS); // they are narrow from the beginning
+        faults.remove(Fault.TWO_VERSIONS); // every restart may change the release, whatever caused the restart
+        faults.remove(Fault.NARROW_LINKS); // links are narrow from the start of the run
         if (faults.isEmpty() || copies.isOneRunning()) {
             return;
         }
@@ -206,7 +206,7 @@ final class Nemesis {
         }
     }
 
-    /** A machine drains to leave for good; it goes when its node says that it has handed over everything. */
+    /** Drains a machine, which leaves permanently once its node reports that it has handed over everything. */
     private void drain(Machine victim) {
         if (cluster.present().size() > 2 && victim.isServing()) {
             inject(Fault.DRAINS, "node-" + victim.index() + " drains");
@@ -220,7 +220,7 @@ final class Nemesis {
         }
     }
 
-    /** Loses one disk of a slot at most until that slot is whole again: the protocol promises to survive no more. */
+    /** Loses at most one disk per slot until the slot is fully replicated again; the protocol tolerates no more. */
     private void loseDisk(Machine victim) {
         if (cluster.mayLoseDisk()) {
             inject(Fault.DISK_LOSSES, "node-" + victim.index() + " loses its disk");
@@ -229,7 +229,7 @@ final class Nemesis {
         }
     }
 
-    /** A node that does not believe its disk any more does not start, and gets another one: that is one lost disk. */
+    /** A node that no longer trusts its disk does not start, and gets a new disk. This counts as one lost disk. */
     private void spoil(Machine victim) {
         if (cluster.mayLoseDisk()) {
             inject(Fault.SPOILED_STARTS, "node-" + victim.index() + " crashes, and its disk has lost a bit");
@@ -239,8 +239,8 @@ final class Nemesis {
     }
 
     /**
-     * The process crashes so many times, each time soon after it has started. Like every fault, a crash does not happen
-     * while a copy of a disk has not noticed that it is one ({@link DiskCopies#start}).
+     * Crashes the process the given number of times, each time soon after it starts. Like every fault, a crash is not
+     * injected while a disk copy has not yet detected that it is a copy ({@link DiskCopies#start}).
      */
     private void crashAgain(Machine victim, int times) {
         if (!active || times == 0 || victim.hasDeparted()) {
@@ -255,8 +255,8 @@ final class Nemesis {
     }
 
     /**
-     * Destroys a machine; when the others have noticed, an operator has it replaced, through whichever node. In every
-     * other run the operator reaches for a recovery, which must lose no more than a give-up does.
+     * Destroys a machine. Once the other nodes have noticed, an operator force-removes it through an arbitrary node. In
+     * every second run the operator uses a recovery instead, which must lose no more than a force-removal.
      */
     private void giveUp(Machine victim) {
         if (cluster.present().size() > 2 && cluster.mayLoseDisk()) {
@@ -286,7 +286,7 @@ final class Nemesis {
         });
     }
 
-    /** Takes a snapshot, and puts it back when enough other disks know that the disk went on. */
+    /** Takes a snapshot, and rolls back to it once enough other disks know of later writes. */
     private void rollBack(Machine victim) {
         if (victim.disk().snapshotChanges().isEmpty()) {
             world.timeline().add("a snapshot of node-" + victim.index() + "'s disk is taken");
@@ -298,7 +298,7 @@ final class Nemesis {
         }
     }
 
-    /** A stopped process is not stopped for longer: no attempt may take longer than its retries are recognised. */
+    /** Does not extend an existing pause: no attempt may outlast its deduplication window. */
     private void pause(Machine victim) {
         long millis = (long) (100 * Math.pow(300, random.nextDouble()));
         if (victim.isFrozen()) {
@@ -313,7 +313,7 @@ final class Nemesis {
         victim.stepClock(by);
     }
 
-    /** All clocks jump together, or that of one machine, whose process may have to start with it. */
+    /** Makes all clocks jump together, or the clock of one machine, whose process may have to start with that time. */
     private void jump(Machine victim) {
         long hours = (long) Math.pow(MOST_HOURS, random.nextDouble());
         Duration by = Duration.ofHours(random.nextBoolean() ? hours : -hours).plusMillis(random.nextLong(3_600_000));
@@ -336,7 +336,7 @@ final class Nemesis {
         world.scheduler().after(random.nextLong(LONGEST_HANG_NANOS), () -> victim.disk().hang(false));
     }
 
-    /** One disk at a time: of two members that cannot be listed, a third one cannot take over. */
+    /** Affects one disk at a time: a third member cannot transfer the state from two members that cannot be listed. */
     private void wear(Machine victim) {
         List<RowName> records = victim.disk().durable().keySet().stream().filter(RowName::isRecord).toList();
         if (!records.isEmpty()) {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How the network treats datagrams for a while. Rates are shares of 1.
+ * The temporary behaviour of the network. Rates are fractions between 0 and 1.
  *
- * @param latency the mean of the ordinary delay
- * @param slowRate how many datagrams take up to a second
- * @param flipRate how many arrive with one bit flipped
+ * @param latency the mean of the normal delay
+ * @param slowRate the fraction of datagrams that take up to a second
+ * @param flipRate the fraction of datagrams that arrive with one bit flipped
  */
 record NetworkWeather(Duration latency, double slowRate, double lossRate, double duplicateRate, double flipRate) {
 
@@ -17,7 +17,7 @@ record NetworkWeather(Duration latency, double slowRate, double lossRate, double
 
     private static final long LONGEST_DELAY_NANOS = 1_000_000_000L;
 
-    /** How long one datagram is on its way: exponential, with a least time and a tail. */
+    /** The delay of one datagram: exponentially distributed, with a minimum and a long tail. */
     long delayNanos(RandomGenerator random) {
         long mean = latency.toNanos();
         long nanos = mean / 4 + (long) (-Math.log(1 - random.nextDouble()) * mean);

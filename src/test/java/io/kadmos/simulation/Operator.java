@@ -12,7 +12,9 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.storage.DurableRows;
 
-/** Does, after healing, what the protocol promises in no other way (protocol.md §12.4). */
+/**
+ * Performs, after healing, the manual steps for cases that the protocol does not resolve itself (protocol.md §12.4).
+ */
 final class Operator {
 
     private final World world;
@@ -26,8 +28,8 @@ final class Operator {
     }
 
     /**
-     * The machines whose nodes ask for an empty directory: their disks count as put back, because the others have seen
-     * later edits of a copy; or they have promised to wait for a time that is far ahead.
+     * The machines whose nodes request an empty data directory. Either their disks count as rolled back, because other
+     * nodes saw later writes from a copy, or their promises are far in the future.
      */
     List<Machine> askingForNewDisks() {
         Instant now = SimulatedClock.BEGINNING.plusNanos(world.scheduler().nowNanos());
@@ -39,8 +41,8 @@ final class Operator {
     }
 
     /**
-     * Starts the nodes again that ask for it: they have followed a clock that was far ahead, but promised nothing by
-     * it. Returns whether there was one.
+     * Restarts the nodes that request a restart: they followed a clock that was far ahead, but made no promise with it.
+     * Returns whether there was such a node.
      */
     boolean restartThoseLedAstray() {
         List<Machine> asking = cluster.present().stream()
@@ -54,7 +56,7 @@ final class Operator {
         return !asking.isEmpty();
     }
 
-    /** The machines that have promised so far ahead of most others that they can vote for none of their ballots. */
+    /** The machines whose promises are so far ahead of most other machines that they reject all ballots from those. */
     List<Machine> farAhead() {
         if (!options.has(Fault.CLOCK_JUMPS)) {
             return List.of();
@@ -73,14 +75,14 @@ final class Operator {
         return fact == null ? 0 : DurableRows.readNumber(fact);
     }
 
-    /** The greatest clock reading in a machine's promises about the members of slots. */
+    /** The highest HLC timestamp in a machine's reconfiguration promises. */
     private long greatestDecree(Machine machine) {
         return IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
                 .flatMap(slot -> cluster.state(machine, slot).stream()).map(SlotState::promised)
                 .filter(Objects::nonNull).mapToLong(Ballot::hlc).max().orElse(0);
     }
 
-    /** Empties the directory of a node and starts it again. */
+    /** Empties a node's data directory and restarts the node. */
     void replaceDisk(Machine machine) {
         world.timeline().add("an operator replaces the disk of node-" + machine.index());
         machine.loseDisk(cluster.newDisk());

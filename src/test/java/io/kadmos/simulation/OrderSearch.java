@@ -17,9 +17,14 @@ import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.LinearizabilityChecker.Verdict;
 
 /**
- * One search for an order of attempts. Four things keep it short: an attempt that can be no write comes as soon as it
- * changes nothing, since no order gets worse by that; writes of unknown outcome come only if what follows needs them;
- * of those that are alike only the first is tried; and what the disks tell about the order of writes is tried first.
+ * One search for a linearization of attempts. Four optimizations keep it short:
+ *
+ * <ul>
+ * <li>An attempt that cannot be a write is placed as soon as it changes nothing, which never rules out an order.
+ * <li>A write with an unknown outcome is placed only if a later attempt needs it.
+ * <li>Of several equivalent writes with unknown outcomes, only the first is tried.
+ * <li>The write order observed on the disks is tried first.
+ * </ul>
  */
 final class OrderSearch {
 
@@ -30,7 +35,7 @@ final class OrderSearch {
 
     private final RegisterModel model;
     private final Entry head;
-    /** For each attempt the one before it that is as good, and has to be taken first. */
+    /** For each attempt, the preceding equivalent attempt, which must be placed first. */
     private final int[] alike;
     private final Comparator<Entry> likeliestFirst;
     private final BitSet taken = new BitSet();
@@ -52,7 +57,7 @@ final class OrderSearch {
 
     private record Seen(BitSet taken, RegisterState state) {}
 
-    /** One step of the order: what may come here, how far that was tried, and what was taken. */
+    /** One position in the order: its candidates, how many of them were tried, and the one that was placed. */
     private static final class Step {
 
         private final RegisterState before;
@@ -86,7 +91,7 @@ final class OrderSearch {
         return new Verdict.Linearizable();
     }
 
-    /** Lets the attempt be the next in the order, if it can be. */
+    /** Places the attempt next in the order, if possible. */
     private void tryToTake(Step step, Entry call) {
         RegisterState after = model.step(state, call.attempt);
         boolean isIdle = !call.attempt.isCertain() && state.equals(after);
@@ -105,7 +110,7 @@ final class OrderSearch {
         stack.push(new Step(state, choices()));
     }
 
-    /** Gives up the newest step, and what the one before it took. */
+    /** Backtracks: discards the newest step, and undoes the choice of the step before it. */
     private void takeBack() {
         stack.pop();
         Step step = stack.peek();
@@ -120,7 +125,7 @@ final class OrderSearch {
         call.putBack();
     }
 
-    /** Whether a write of unknown outcome just before this attempt served no purpose. */
+    /** Whether a write with an unknown outcome, placed just before this attempt, was unnecessary. */
     private boolean wouldBeTheSameWithoutTheLast(Entry call, RegisterState after) {
         for (Step step : stack) {
             if (step.taken != null) {
@@ -130,7 +135,7 @@ final class OrderSearch {
         return false;
     }
 
-    /** What may come next: one attempt that is no write and changes nothing, if there is one, else all in turn. */
+    /** The next candidates: one attempt that is not a write and changes nothing, if there is one; otherwise all. */
     private List<Entry> choices() {
         List<Entry> choices = new ArrayList<>();
         for (Entry at = head.next; at != null && at.end != null; at = at.next) {
@@ -146,8 +151,8 @@ final class OrderSearch {
     }
 
     /**
-     * Whether it is no write wherever it comes. A write that changes nothing here, as a DELETE of nothing, may have to
-     * come later, where it removes something.
+     * Whether the attempt writes nothing at any position. A write that changes nothing here, such as a DELETE of an
+     * absent key, may have to be placed later, where it removes a value.
      */
     private static boolean isNoWrite(Attempt attempt) {
         return switch (attempt.outcome()) {
@@ -156,7 +161,7 @@ final class OrderSearch {
         };
     }
 
-    /** The end that was reached first with its attempt not taken yet. */
+    /** Records the first end that was reached before its attempt was placed. */
     private void rememberWhereItStuck() {
         if (stack.size() < deepest) {
             return;
@@ -205,12 +210,12 @@ final class OrderSearch {
         return head;
     }
 
-    /** The call or the end of an attempt, in a list by time from which calls and their ends are taken together. */
+    /** The call or the end of an attempt, in a time-ordered list from which a call and its end are removed together. */
     private static final class Entry {
 
         private final Attempt attempt;
         private final int index;
-        /** Only a call has one. */
+        /** The matching end; set only on a call. */
         private final @Nullable Entry end;
         private @Nullable Entry previous;
         private @Nullable Entry next;

@@ -19,16 +19,16 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.routing.KademliaSettings;
 
 /**
- * Very many nodes that found each other as nodes do: each joins through the same three seeds, looks itself up and
- * refreshes its buckets. Everything follows from the seed.
+ * A large simulated Kademlia overlay, built as in production: each node joins through the same three seed nodes, looks
+ * up its own ID and refreshes its buckets. The random seed determines everything.
  */
 final class Overlay {
 
     /**
-     * As shipped, but with a ping a minute instead of a second, because a second's pings of thousands of nodes take
-     * longer than a second to simulate. It makes lookups harder: dead contacts stay in the tables for minutes. For the
-     * same reason no node is greeted again just to learn its state, no node is asked for a formation, which there is
-     * not, and no path is probed.
+     * The default settings, but with one ping a minute instead of one a second, because one second of pings among
+     * thousands of nodes takes longer than a second to simulate. This makes lookups harder: dead contacts stay in the
+     * routing tables for minutes. For the same reason, no handshake is repeated just to learn a node's state, no node
+     * is asked for the bootstrap record (there is none), and no path is probed.
      */
     private static final MembershipSettings SETTINGS = new MembershipSettings(
             MembershipSettings.DEFAULT.callTimeout(), Duration.ofMinutes(1),
@@ -42,9 +42,9 @@ final class Overlay {
     private final SplittableRandom random;
     private final Scheduler scheduler;
     private final OverlayNetwork network;
-    /** The seeds come first; they stay. */
+    /** The seed nodes come first and are never removed. */
     private final List<OverlayNode> nodes = new ArrayList<>();
-    /** Asked for membership only, never iterated. */
+    /** Used only for membership tests, never iterated. */
     private final Set<Id> silent = new HashSet<>();
     private int joined;
 
@@ -58,7 +58,7 @@ final class Overlay {
         return nodes.size();
     }
 
-    /** A new node comes. */
+    /** Adds a new node. */
     void join() {
         byte[] address = {10, (byte) (joined >> 16), (byte) (joined >> 8), (byte) joined};
         String name = "node-" + joined;
@@ -75,12 +75,12 @@ final class Overlay {
         joined++;
     }
 
-    /** A node crashes. */
+    /** Crashes one node. */
     void crashOne() {
         nodes.remove(random.nextInt(SEEDS, nodes.size())).crash();
     }
 
-    /** Some nodes, one at least, neither receive nor send anything any more. */
+    /** Makes a fraction of the nodes, at least one, stop sending and receiving. */
     void silence(double share) {
         while (silent.size() < Math.max(1, share * nodes.size())) {
             OverlayNode node = randomNode();
@@ -89,7 +89,7 @@ final class Overlay {
         }
     }
 
-    /** No node is silent any more. */
+    /** Makes all silent nodes responsive again. */
     void endSilence() {
         silent.clear();
         network.endSilence();
@@ -99,7 +99,7 @@ final class Overlay {
         scheduler.runUntil(scheduler.nowNanos() + span.toNanos());
     }
 
-    /** Looks up a random point from a random node that is not silent. */
+    /** Looks up a random ID from a random node that is not silent. */
     void lookUp(Consumer<OverlayLookup> done) {
         Id target = Id.ZERO.randomWithPrefix(0, random);
         OverlayNode asker = randomNode();
@@ -112,7 +112,7 @@ final class Overlay {
         return nodes.stream().mapToInt(node -> node.table().size()).average().orElse(0);
     }
 
-    /** The share of the contacts in the buckets of nodes that are not silent which is silent or gone. */
+    /** The fraction of silent or crashed contacts in the buckets of the nodes that are not silent. */
     double deadShare() {
         Set<Id> living = new HashSet<>();
         nodes.stream().map(OverlayNode::id).filter(id -> !silent.contains(id)).forEach(living::add);
@@ -121,7 +121,7 @@ final class Overlay {
                 .mapToInt(contact -> living.contains(contact.id()) ? 0 : 1).average().orElse(0);
     }
 
-    /** A hash over everything that happened. */
+    /** A hash of all events so far. */
     long traceHash() {
         return scheduler.traceHash();
     }
@@ -131,7 +131,7 @@ final class Overlay {
         return silent.contains(node.id()) ? randomNode() : node;
     }
 
-    /** Compares with the k closest of all nodes that live at this moment, whether or not any node knows them. */
+    /** Compares the result with the k closest nodes that are alive now, whether or not any node knows them. */
     private double shareFound(LookupResult result, Id target, Id asker) {
         List<Id> closest = nodes.stream().map(OverlayNode::id)
                 .filter(id -> !silent.contains(id) && !id.equals(asker))

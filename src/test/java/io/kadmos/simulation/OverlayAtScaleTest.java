@@ -16,19 +16,19 @@ import org.junit.jupiter.api.TestFactory;
 import io.kadmos.simulation.OverlayRow.Circumstance;
 
 /**
- * Lookups among few and very many nodes: how far they go, what they find, how long they take. Prints a table and checks
- * it against the goals; {@code -Doverlay.nodes=16,256,4096,10000} chooses the sizes.
+ * Measures the hops, accuracy and duration of lookups in small and very large overlays. Prints a table and checks it
+ * against the targets; {@code -Doverlay.nodes=16,256,4096,10000} selects the sizes.
  */
 @Tag("seeds")
 class OverlayAtScaleTest {
 
     private static final long SEED = 42;
-    /** A local network: 0.4 ms one way in the mean, but one datagram in 200 takes up to a second more. */
+    /** A local network: the mean one-way delay is 0.4 ms, but one datagram in 200 takes up to a second longer. */
     private static final NetworkWeather WEATHER = new NetworkWeather(Duration.ofNanos(300_000), 0.005, 0, 0, 0);
     private static final Duration BETWEEN_JOINS = Duration.ofMillis(10);
     private static final Duration SETTLING = Duration.ofMinutes(1);
     private static final Duration RECOVERY = Duration.ofSeconds(30);
-    /** As long as a lookup may wait for a silent node, many times in a row. */
+    /** Long enough for a lookup to wait for a silent node many times in a row. */
     private static final Duration LAST_LOOKUPS = Duration.ofSeconds(5);
 
     private static final int LOOKUPS = 1_000;

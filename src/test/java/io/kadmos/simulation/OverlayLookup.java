@@ -3,8 +3,8 @@ package io.kadmos.simulation;
 import java.time.Duration;
 
 /**
- * What one lookup came to.
+ * The result of one lookup.
  *
- * @param shareFound of the true k closest living nodes
+ * @param shareFound the fraction of the true k closest live nodes that the lookup found
  */
 record OverlayLookup(int hops, int questions, Duration elapsed, double shareFound) {}

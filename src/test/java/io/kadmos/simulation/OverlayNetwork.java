@@ -21,8 +21,8 @@ import io.kadmos.dht.rpc.RequestHandler;
 import io.kadmos.dht.rpc.RoundTrips;
 
 /**
- * Calls between thousands of nodes, as messages that are never encoded or sealed: that is what makes so many possible.
- * A request is sent again when the real client would do so, by the real estimators of round trips.
+ * Simulates RPCs between thousands of nodes. Messages are never encoded or encrypted, which makes that scale possible.
+ * Requests are retransmitted when the real client would retransmit them, using the real RTT estimators.
  */
 final class OverlayNetwork {
 
@@ -32,7 +32,7 @@ final class OverlayNetwork {
     private final RandomGenerator random;
     private final NetworkWeather weather;
     private final Map<Endpoint, Plug> plugs = new HashMap<>();
-    /** Neither send nor receive anything. Asked for membership only, never iterated. */
+    /** Endpoints that neither send nor receive. Used only for membership tests, never iterated. */
     private final Set<Endpoint> silent = new HashSet<>();
 
     OverlayNetwork(Scheduler scheduler, RandomGenerator random, NetworkWeather weather) {
@@ -68,7 +68,7 @@ final class OverlayNetwork {
         });
     }
 
-    /** Where a node is connected. */
+    /** A node's connection to the network. */
     final class Plug {
 
         private final Contact owner;
@@ -107,7 +107,7 @@ final class OverlayNetwork {
         }
     }
 
-    /** One open request. */
+    /** One pending request. */
     private final class Call {
 
         private final Plug caller;

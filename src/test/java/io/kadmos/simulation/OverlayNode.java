@@ -22,7 +22,7 @@ import io.kadmos.dht.routing.RoutingTable;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.platform.MemoryDisk;
 
-/** The membership of one node, with all that belongs to it: joining, the routing table, its upkeep, lookups. */
+/** The membership layer of one node: joining, the routing table and its maintenance, and lookups. */
 final class OverlayNode {
 
     private final Contact contact;

@@ -5,9 +5,10 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * All lookups of one overlay under one circumstance, a row of the table.
+ * One row of the result table: all lookups of one overlay under one condition.
  *
- * @param deadShare of the contacts in the buckets, when the lookups began or when they ended, whichever was more
+ * @param deadShare the fraction of dead contacts in the buckets at the start or the end of the lookups, whichever is
+ *     higher
  */
 record OverlayRow(Circumstance circumstance, int nodes, double contacts, double deadShare,
         List<OverlayLookup> lookups) {
@@ -43,7 +44,7 @@ record OverlayRow(Circumstance circumstance, int nodes, double contacts, double 
         return percentile(lookup -> lookup.elapsed().toNanos() / NANOS_PER_MILLI, share);
     }
 
-    /** Of the true k closest, over all lookups. */
+    /** The fraction of the true k closest nodes that were found, over all lookups. */
     double shareFound() {
         return lookups.stream().mapToDouble(OverlayLookup::shareFound).average().orElse(0);
     }
@@ -55,7 +56,7 @@ record OverlayRow(Circumstance circumstance, int nodes, double contacts, double 
                 percentile(OverlayLookup::questions, 0.5), 100 * shareFound(), millis(0.5), millis(0.99));
     }
 
-    /** The least value that this share of the lookups does not exceed. */
+    /** The smallest value that this fraction of the lookups does not exceed. */
     private double percentile(ToDoubleFunction<OverlayLookup> value, double share) {
         double[] sorted = lookups.stream().mapToDouble(value).sorted().toArray();
         return sorted[(int) Math.ceil(share * sorted.length) - 1];

@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A set of directed links between machines that carry nothing. */
+/** A set of directed links between machines that drop all traffic. */
 @FunctionalInterface
 interface Partition {
 
-    /** Whether nothing from one machine reaches another. */
+    /** Whether all traffic from one machine to another is dropped. */
     boolean cuts(int from, int to);
 
-    /** The ways in which networks fall apart. */
+    /** The kinds of network partition. */
     enum Shape {
         HALVES, ONE_ISOLATED, BRIDGE, ONE_WAY, RING, FLAPPING
     }
 
-    /** A partition of this shape among so many machines. */
+    /** Generates a partition of this shape for the given number of machines. */
     static Partition draw(Shape shape, int machines, Scheduler scheduler, RandomGenerator random) {
         List<Integer> order = shuffled(machines, random);
         int half = 1 + random.nextInt(Math.max(1, machines - 1));

@@ -26,7 +26,7 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
-/** A member that is gone costs an operation moments, never its whole deadline. */
+/** Tests that an unavailable member delays an operation only briefly, never until its deadline. */
 class PromptnessTest {
 
     private static final Duration MOMENTS = Duration.ofMillis(400);
@@ -73,7 +73,7 @@ class PromptnessTest {
         assertThat(timeOfGet(scenario, 1)).isLessThan(MOMENTS.multipliedBy(2));
     }
 
-    /** Nobody suspects the member yet. The gateway knows by now that answers come soon, its own ones too. */
+    /** The member is not suspect yet. The gateway has learned by now that responses are fast, including its own. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void aGatewayThatWasSlowWhenItStartedAsksAnotherMemberSoonOnceItIsQuick(int silent) {
@@ -86,7 +86,7 @@ class PromptnessTest {
         assertThat(timeOfPut(scenario, 1)).isLessThan(SOON);
     }
 
-    /** There are far fewer permits, of either kind, than reads here. */
+    /** This test starts far more reads than there are permits of either kind. */
     @ParameterizedTest
     @ValueSource(ints = {100, 5_000})
     void readsOfASlotWithoutAQuorumHoldUpNoOthers(int valueBytes) {
@@ -115,7 +115,7 @@ class PromptnessTest {
                 Call.within(Scenario.TIMEOUT))).limit(100).toList();
     }
 
-    /** Long before anybody suspects the member. */
+    /** The test runs long before the member becomes suspect. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void onlyTheFirstOperationsWaitForAMemberThatFellSilent(int silent) {
@@ -159,7 +159,7 @@ class PromptnessTest {
         return Duration.ofNanos(scenario.world().scheduler().nowNanos() - begin);
     }
 
-    /** A node joins, and another one leaves, while a client writes: goal of a slot's pause is 100 ms. */
+    /** One node joins and another leaves while a client writes. The target for a slot's pause is 100 ms. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aSlotPausesShortlyWhenItsMembersChange(long seed) {
@@ -175,7 +175,7 @@ class PromptnessTest {
         assertThat(pauses.get(pauses.size() * 99 / 100)).isLessThanOrEqualTo(Duration.ofMillis(100));
     }
 
-    /** A member that still takes over refuses, so a write needs the disk of its gateway, however slow that is. */
+    /** A member rejects requests during its state transfer, so a write needs its gateway's disk, however slow. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aRoundWaitsForASlowDiskWhileANewcomerRefuses(long seed) {

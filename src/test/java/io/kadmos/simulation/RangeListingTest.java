@@ -20,7 +20,7 @@ import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Found;
 
-/** What a listing of a range promises: the keys that are there all the time, in their order, and no others. */
+/** Tests that a range listing returns, in order, the keys that exist throughout the listing, and no absent keys. */
 class RangeListingTest {
 
     private static final KeyRange ALL = KeyRange.of("", "");
@@ -119,7 +119,7 @@ class RangeListingTest {
         assertThat(names(list(1, folded, 10))).containsExactly("c/x/", "c/y");
     }
 
-    /** The name alone would stand for all that is in the folder. */
+    /** As a continuation point, the name alone would skip everything in the folder. */
     @Test
     void aPageNeverEndsBehindADeletedKeyThatIsNamedLikeItsFolder() {
         cluster.put(0, "a", "x");

@@ -15,7 +15,7 @@ import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.RangePage.Found;
 
-/** A follower that keeps what it hears. */
+/** A subscriber that records the events it receives. */
 public final class RecordingFollower implements Follower {
 
     private final List<KeyChange> changes = new ArrayList<>();
@@ -29,7 +29,7 @@ public final class RecordingFollower implements Follower {
         isLive = true;
     }
 
-    /** From now on it takes changes, or none. */
+    /** Sets whether the subscriber accepts change events. */
     public void takeChanges(boolean takes) {
         isReady = takes;
     }
@@ -58,18 +58,18 @@ public final class RecordingFollower implements Follower {
         return end;
     }
 
-    /** All changes, as "put a", in the order in which they were told. */
+    /** All change events, formatted like "put a", in the order received. */
     public List<String> told() {
         return changes.stream().map(change -> change.kind().name().toLowerCase(Locale.ROOT) + " "
                 + change.key().text()).toList();
     }
 
-    /** The versions of all values that were told, in the order in which they were. */
+    /** The versions of all received values, in the order received. */
     public List<Version> versions() {
         return changes.stream().map(KeyChange::value).filter(Objects::nonNull).map(Found::version).toList();
     }
 
-    /** The value that a key has as far as this follower has heard; null if it has heard of none. */
+    /** The latest value of a key that this subscriber has received; null if there is none. */
     @Nullable Found value(Key key) {
         KeyChange change = last.get(key);
         return change == null ? null : change.value();

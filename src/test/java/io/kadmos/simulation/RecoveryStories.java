@@ -11,7 +11,7 @@ import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
 import io.kadmos.dht.record.RecoveryOutcome;
 
-/** Stories of slots of which most disks are lost, and of an operator who has them begin anew with the rest. */
+/** Scripted scenarios in which most disks of a slot are lost, and an operator recovers the slot from the survivors. */
 final class RecoveryStories {
 
     private static final int MACHINES = 6;
@@ -19,7 +19,7 @@ final class RecoveryStories {
 
     private RecoveryStories() {}
 
-    /** Of those that accepted a write only one survives; most survivors have never heard of it. */
+    /** Only one of the members that accepted a write survives; most survivors never received the write. */
     static Ending keptByOneSurvivor(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES).withSpares(0, MACHINES), story -> {
             int holder = 3;

@@ -28,11 +28,11 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.Written;
 
-/** More disks are lost than any protocol survives, and an operator recovers what is left. */
+/** Tests recovery by an operator after more disks are lost than any protocol can tolerate. */
 class RecoveryTest {
 
     private static final int KEYS = 60;
-    /** Until the other nodes suspect the nodes that are gone. */
+    /** Long enough for the lost nodes to become suspect. */
     private static final Duration UNTIL_SUSPECT = Duration.ofSeconds(15);
 
     @Test
@@ -71,7 +71,7 @@ class RecoveryTest {
         assertThat(text(scenario.get(3, begun))).isEqualTo("anew");
     }
 
-    /** Of the members that accepted a write, all disks but one are lost; most survivors have never heard of it. */
+    /** Of the members that accepted a write, all but one lose their disks; most survivors never received the write. */
     @ParameterizedTest
     @ValueSource(ints = {6, 7})
     void whatOnlyOneOfManySurvivorsHasIsThereAgain(int copies) {
@@ -241,7 +241,9 @@ class RecoveryTest {
         return (Report) outcome;
     }
 
-    /** Whether a disk knows of a later epoch of every slot: before that, a slot whose lost members stay is at home. */
+    /**
+     * Whether a disk knows a later epoch of every slot. Until then, a slot that keeps its lost members looks settled.
+     */
     private static boolean hasBegunAnew(Scenario scenario) {
         return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new)
                 .allMatch(slot -> scenario.cluster().configurations(slot).getFirst().epoch() > Formation.EPOCH);

@@ -18,10 +18,10 @@ import io.kadmos.simulation.RegisterState.Creation;
 import io.kadmos.simulation.RegisterState.Remembered;
 
 /**
- * What one register does when it does one thing after the other. Where clocks leave it open whether a value has ended,
- * both answers are right: from the earliest moment at which any clock of the run can have read its expiry, to the
- * latest one. A write that is tried again is recognised, however many others came between (protocol.md G7): no run
- * lasts longer than receipts are kept.
+ * The sequential specification of one register. Where clock skew leaves open whether a value has expired, both results
+ * are valid: from the earliest to the latest moment at which a clock of the run can reach the expiry time. A retried
+ * write is recognised after any number of other writes (protocol.md G7), because no run lasts longer than idempotency
+ * records are kept.
  */
 final class RegisterModel {
 
@@ -43,8 +43,8 @@ final class RegisterModel {
     }
 
     /**
-     * A write of unknown outcome whose value no client ever saw: it is as good as any other of the same kind, so only
-     * how many of a kind took effect matters. Empty for all others.
+     * The kind of a write with an unknown outcome whose value no client observed. Writes of the same kind are
+     * interchangeable, so only the number that took effect matters. Empty for all other attempts.
      */
     Optional<Kind> kind(Attempt attempt) {
         boolean traceless = !attempt.isCertain() && attempt.op().filter(retried::contains).isEmpty();
@@ -57,12 +57,12 @@ final class RegisterModel {
         };
     }
 
-    /** What can be told about a write whose value no client saw. */
+    /** The observable properties of a write whose value no client observed. */
     record Kind(boolean deletes, Condition condition) {}
 
     /**
-     * Whether a retry finds an earlier attempt matters only if some attempt of the operation has an outcome, or two of
-     * them may have been applied visibly.
+     * Finds the operations whose retries matter. Whether a retry finds an earlier attempt matters only if some attempt
+     * of the operation has an outcome, or if two attempts may have been applied visibly.
      */
     private void findRetried(List<Attempt> history) {
         Set<OpId> ops = new HashSet<>();
@@ -78,12 +78,12 @@ final class RegisterModel {
         twice.stream().filter(known::contains).forEach(retried::add);
     }
 
-    /** Two values under one version, or one value under two. */
+    /** Describes each version with two values, and each value with two versions. */
     List<String> contradictions() {
         return contradictions;
     }
 
-    /** The state after an attempt that found this state and ended as it did; null if it cannot have found it. */
+    /** The state after an attempt that started in this state; null if its outcome is impossible in this state. */
     @Nullable RegisterState step(RegisterState state, Attempt attempt) {
         return switch (attempt.action()) {
             case Action.Get() -> read(state, attempt);
@@ -206,7 +206,7 @@ final class RegisterModel {
         };
     }
 
-    /** Whether a version can be the one of an attempt; not every version is known. */
+    /** Whether a version can belong to an attempt; not every version is known. */
     private boolean isVersionOf(Version version, int writer) {
         Integer known = writers.get(version);
         return known == null ? !versions.containsKey(writer) : known == writer;

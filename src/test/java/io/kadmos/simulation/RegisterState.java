@@ -8,17 +8,17 @@ import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
 
 /**
- * What a register holds, as clients can tell: whose value it is, and which writes it still recognises when they are
- * tried again.
+ * The state of a register as clients can observe it: which attempt wrote its value, and which writes it still
+ * recognises on a retry.
  *
- * @param writer the number of the attempt whose value is there, or {@link #ABSENT}
- * @param remembered only of operations that were tried more than once, since no attempt asks for the others
+ * @param writer the number of the attempt that wrote the current value, or {@link #ABSENT}
+ * @param remembered only operations that were retried, because no attempt asks for the others
  */
 record RegisterState(int writer, List<Remembered> remembered) {
 
     static final int ABSENT = -1;
     static final RegisterState EMPTY = new RegisterState(ABSENT, List.of());
-    /** Whether a write found the key empty; after an uncertain expiry that is not known. */
+    /** Whether a write found the key absent; this is unknown after an uncertain expiry. */
     enum Creation {
         CREATED, REPLACED, EITHER;
 
@@ -28,9 +28,9 @@ record RegisterState(int writer, List<Remembered> remembered) {
     }
 
     /**
-     * A write that is recognised when it is tried again.
+     * A write that is recognised on a retry.
      *
-     * @param version the one it set, if a client was told
+     * @param version the version that the write set, if a client received it
      */
     record Remembered(OpId op, int attempt, Optional<Version> version, Creation creation) {}
 
@@ -47,17 +47,17 @@ record RegisterState(int writer, List<Remembered> remembered) {
         return Optional.empty();
     }
 
-    /** The value has ended; that is not a write. */
+    /** The state after the value expires; expiry is not a write. */
     RegisterState expired() {
         return new RegisterState(ABSENT, remembered);
     }
 
-    /** One more write, which need not be remembered. */
+    /** The state after a write that need not be remembered. */
     RegisterState written(int newWriter) {
         return new RegisterState(newWriter, remembered);
     }
 
-    /** One more write, which may be tried again. */
+    /** The state after a write that may be retried. */
     RegisterState written(int newWriter, Remembered newest) {
         List<Remembered> all = new ArrayList<>(remembered);
         all.add(newest);

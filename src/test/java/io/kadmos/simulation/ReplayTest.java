@@ -12,13 +12,13 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.runtime.Transport;
 
-/** Whoever recorded the traffic of nodes and repeats it after they have started anew gets little (protocol.md W15). */
+/** Tests that replaying recorded traffic after the nodes have restarted gains an attacker little (protocol.md W15). */
 class ReplayTest {
 
     private static final int KEYS = 30;
-    /** Far more than a question for it has. */
+    /** Far larger than a request for the value. */
     private static final int VALUE_BYTES = 30_000;
-    /** What a stranger repeats: questions and acknowledgements, the cheapest that there is. */
+    /** The attacker replays only requests and acknowledgements, which are the cheapest datagrams. */
     private static final int MAX_QUESTION_BYTES = 400;
     private static final int NO_MACHINE = -1;
     private static final Endpoint ADDRESS = Endpoint.of(new byte[]{10, 9, 9, 8}, 4_000);
@@ -54,7 +54,7 @@ class ReplayTest {
         assertThat(five.world().findings().isEmpty()).isTrue();
     }
 
-    /** Each datagram comes from the same address, and for the most part the answers go there. */
+    /** Every datagram comes from the same address, and most responses go to that address. */
     private void replay() {
         SimulatedLoop loop = new SimulatedLoop(five.world().scheduler(),
                 new SimulatedClock(five.world().scheduler(), 1, Duration.ZERO), thrown -> {

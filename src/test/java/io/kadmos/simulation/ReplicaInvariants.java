@@ -16,9 +16,9 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.storage.DurableRows;
 
 /**
- * What must hold of the replicas' disks at every moment: the accepted ballot of a replica that is more than a cache
- * never falls, a ballot and a version of a key mean one value everywhere, and what a client was told is durable on a
- * quorum.
+ * Invariants of the replicas' disks that must always hold: the accepted ballot of a replica that is not just a cache
+ * never decreases, a ballot or version of a key identifies the same value everywhere, and every result returned to a
+ * client is durable on a quorum.
  */
 final class ReplicaInvariants implements Consumer<RowWrite> {
 
@@ -33,10 +33,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
 
     private record Written(Key key, Version version) {}
 
-    /**
-     * The readable copies of a row that would be there after a crash, and how many of them must hold what was
-     * acknowledged.
-     */
+    /** The readable copies of a row that would survive a crash, and how many must hold an acknowledged write. */
     record Durable(List<StoredRecord> copies, int needed) {
 
         private long count(Predicate<StoredRecord> holds) {
@@ -44,7 +41,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
         }
     }
 
-    /** Invariants of replicas, and a way to tell whether what a replica writes is more than a cache. */
+    /** Creates the invariants; {@code hasSay} determines whether a written row is more than a cached copy. */
     ReplicaInvariants(Findings findings, Predicate<RowWrite> hasSay) {
         this.findings = findings;
         this.hasSay = hasSay;
@@ -78,7 +75,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
         }
     }
 
-    /** What the disks saw of a key. */
+    /** The writes of a key that were observed on the disks. */
     Traces traces(Key key) {
         return traces.computeIfAbsent(key, _ -> Traces.complete());
     }
@@ -102,7 +99,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
                 || row.header().history().newest().stream().anyMatch(each -> each.version().equals(version));
     }
 
-    /** Whether a row holds a write or something that came after it. */
+    /** Whether a row holds the write or a later one. */
     private static boolean hasSeen(StoredRecord row, OpId op, Version version) {
         return row.header().version().equals(version) || row.header().history().find(op).isPresent()
                 || isBeyondMemory(row, version);

@@ -11,7 +11,7 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
-/** Fencing tokens in a cluster that has imported a backup of another cluster (protocol.md R24). */
+/** Tests fencing tokens in a cluster that has imported a backup of another cluster (protocol.md R24). */
 class RestoredFencesTest {
 
     private static final String KEY = "locks/report";

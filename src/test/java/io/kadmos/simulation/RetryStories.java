@@ -14,7 +14,7 @@ import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 
-/** Stories of gateways that try a write again when much has happened since, or write under numbers that were used. */
+/** Scripted scenarios in which a gateway retries a write after many other events, or reuses ballots and versions. */
 final class RetryStories {
 
     private static final Duration SLOW_SYNC = Duration.ofMillis(100);
@@ -22,7 +22,7 @@ final class RetryStories {
 
     private RetryStories() {}
 
-    /** A gateway learns nothing of its write until the key has been deleted and forgotten. */
+    /** A gateway gets no response to its write until the key has been deleted and its tombstone purged. */
     static Ending lateRetry(long seed) {
         int replica = 0;
         int newcomer = 1;
@@ -52,7 +52,7 @@ final class RetryStories {
                 });
     }
 
-    /** A write that the replica has accepted, and what keeps the gateway from hearing of it. */
+    /** A write that the replica has accepted, and the partition that keeps the response from the gateway. */
     private record Unheard(ScriptedScenario.Writing writing, Partition silence) {}
 
     private static Unheard beginUnheard(ScriptedScenario story, int gateway, int replica) {
@@ -67,7 +67,7 @@ final class RetryStories {
         return new Unheard(writing, silence);
     }
 
-    /** A gateway learns nothing of its write until so many others followed it that the record has forgotten it. */
+    /** A gateway gets no response to its write until later writes have pushed it out of the write history. */
     static Ending retryBehindOthers(long seed) {
         int replica = 0;
         int gateway = 1;
@@ -85,8 +85,8 @@ final class RetryStories {
     }
 
     /**
-     * A gateway hears late that its write succeeded. Meanwhile another write has followed, and a client comes to the
-     * gateway that refers to that one.
+     * A gateway learns late that its write succeeded. Meanwhile a second write has followed, and the gateway receives a
+     * third write that is conditional on the second.
      */
     static Ending seenBeforeItCame(long seed) {
         int replica = 0;
@@ -106,7 +106,7 @@ final class RetryStories {
                 });
     }
 
-    /** A node is started again, and its clock shows the very moment of an earlier write. */
+    /** A node restarts with its clock set to the exact time of an earlier write. */
     static Ending clockSetBack(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 1), story -> {
             Instant moment = story.wallTime(0);

@@ -11,16 +11,17 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 
 /**
- * Two gateways write one key at one time, each under a condition that only one of them can meet, and the replica that
- * promised to both forgets its promise in between. The first gateway is stopped while its promises are under way; the
- * proposals of the second are lost until the first has gone on, and sent again then.
+ * A scripted scenario in which two gateways write one key concurrently, under conditions that only one of them can
+ * meet, and the replica that promised to both forgets its promise in between. The first gateway is paused while its
+ * promises are in flight. The proposals of the second are dropped until the first has resumed, and are then
+ * retransmitted.
  */
 final class RivalStory {
 
     private static final Duration SLOW_DATAGRAMS = Duration.ofMillis(40);
-    /** No datagram and its answer are faster than this; and by then a gateway has passed over a member that is late. */
+    /** No round trip is faster than this, and after this time a gateway has skipped a slow member. */
     private static final Duration QUESTION = Duration.ofMillis(18);
-    /** Until the third replica has confirmed the disk of the one that was restarted. */
+    /** Long enough for the third replica to verify the disk of the restarted replica. */
     private static final Duration UNTIL_BELIEVED = Duration.ofMillis(600);
 
     private final ScriptedScenario story;
@@ -29,7 +30,7 @@ final class RivalStory {
     private final int third;
     private final int first;
 
-    /** The nearest three machines keep the key; the first gateway is the fourth. */
+    /** The nearest three machines replicate the key; the first gateway is the fourth. */
     private RivalStory(ScriptedScenario story) {
         this.story = story;
         promiser = story.nearest().get(0);
@@ -49,7 +50,7 @@ final class RivalStory {
         });
     }
 
-    /** The promise is forgotten because the row is damaged, after it has left the memory. */
+    /** The promise is forgotten because the row is corrupted after its eviction from memory. */
     static Ending forgottenWithADamagedRow(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 4).withSpares(0, 3).withTinyCache(), story -> {
             RivalStory rivals = new RivalStory(story);

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes of two adjacent releases form one cluster, and any of them becomes the other while clients read and write. */
+/** Tests a cluster of two adjacent releases in which nodes upgrade and downgrade while clients read and write. */
 @Tag("seeds")
 final class RollingUpgradeTest {
 

@@ -2,18 +2,18 @@ package io.kadmos.simulation;
 
 import java.util.Arrays;
 
-/** A key of a disk, compared by its bytes as a disk compares them. */
+/** A disk key, compared bytewise as on a disk. */
 record RowName(@SuppressWarnings("ArrayRecordComponent") byte[] bytes) implements Comparable<RowName> {
 
     private static final byte ROWS = 'r';
     private static final byte SLOT_STATES = 'c';
 
-    /** Whether it names a record, not a fact, a digest or an expiry. */
+    /** Whether this is the key of a record, rather than of metadata, a digest or an expiry entry. */
     boolean isRecord() {
         return bytes.length > 0 && bytes[0] == ROWS;
     }
 
-    /** Whether it names the state of a slot. */
+    /** Whether this is the key of a slot state. */
     boolean isSlotState() {
         return bytes.length > 0 && bytes[0] == SLOT_STATES;
     }

@@ -18,7 +18,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 
-/** A calm cluster, for stories that are told step by step; time passes only while a step waits. */
+/** A fault-free cluster for step-by-step tests. Simulated time passes only while a step waits. */
 final class Scenario {
 
     static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -48,7 +48,7 @@ final class Scenario {
         this.cluster = new Cluster(world, options);
     }
 
-    /** Machines that have not been booted yet. */
+    /** Creates a scenario whose machines have not been booted yet. */
     static Scenario beforeForming(SimulationOptions options) {
         return new Scenario(new World(options.seed()), options);
     }
@@ -80,14 +80,14 @@ final class Scenario {
         });
     }
 
-    /** Cuts a machine off from all others. */
+    /** Partitions a machine from all others. */
     Partition isolate(int machine) {
         Partition partition = (from, to) -> from == machine || to == machine;
         world.network().cut(partition);
         return partition;
     }
 
-    /** From now on looks so often whether a step has ended, so that next to no time passes between two of them. */
+    /** From now on, polls for the end of a step so often that almost no time passes between steps. */
     void hurry() {
         tickNanos = TICK_NANOS / 200;
     }
@@ -109,17 +109,17 @@ final class Scenario {
                 Call.within(TIMEOUT)));
     }
 
-    /** An unconditional write under an id of its own. */
+    /** An unconditional write with a new operation ID. */
     Mutation mutation(Effect change) {
         return mutation(change, Conditions.NONE);
     }
 
-    /** A write under an id of its own. */
+    /** A write with a new operation ID. */
     Mutation mutation(Effect change, Conditions conditions) {
         return new Mutation(new OpId(0, ++ops), conditions, change);
     }
 
-    /** A write that its client may try again, minutes later and through any gateway. */
+    /** An idempotent write, which its client may retry minutes later through any gateway. */
     Mutation keyed(Effect change, Conditions conditions) {
         return new Mutation(new OpId(1, ++ops), conditions, change);
     }

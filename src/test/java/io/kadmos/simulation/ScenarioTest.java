@@ -26,7 +26,7 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
 
-/** Stories about clusters, each about one promise. */
+/** Step-by-step cluster tests, each for one guarantee. */
 class ScenarioTest {
 
     private static final String KEY = "greeting";
@@ -135,7 +135,7 @@ class ScenarioTest {
         three.until(() -> copies(KEY).getFirst().isPresent());
     }
 
-    /** The damaged copy refuses at once, while the value is still on its way from another member. */
+    /** The corrupt copy fails immediately, while the value is still in flight from another member. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aLargeValueIsReadWhileADamagedCopyCannotBeMended(int nth) {
@@ -158,7 +158,7 @@ class ScenarioTest {
         }
     }
 
-    /** After a clock was an hour ahead, no clock reaches the ballots of a while later by itself for an hour. */
+    /** After a clock was an hour ahead, no clock reaches the subsequent ballots by itself for an hour. */
     @Test
     void aCopyThatWasDamagedAgainWhileItWasMendedCatchesUp() {
         Scenario forgetful = new Scenario(SimulationOptions.calm(3, 3).withTinyCache());
@@ -193,7 +193,9 @@ class ScenarioTest {
         assertThat(valueOf(three.get(1, KEY))).isEqualTo("new");
     }
 
-    /** What a node writes before it knows must not bring the number of edits to where others saw it. */
+    /**
+     * Writes made before the rollback is detected must not raise the write sequence number to the peers' watermarks.
+     */
     @Test
     void aDiskThatWasPutBackIsNoticedAfterManyStartsAlone() {
         three.machine(1).disk().takeSnapshot();

@@ -4,8 +4,8 @@ import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
 
 /**
- * Virtual time: a queue of events by time, with a random tie-break between events of one moment. It keeps a hash over
- * everything that happened, so that two runs of one seed can be compared.
+ * Virtual time: a time-ordered event queue that breaks ties randomly. It keeps a hash of all events, so that two runs
+ * of one seed can be compared.
  */
 final class Scheduler {
 
@@ -20,7 +20,7 @@ final class Scheduler {
         this.random = random;
     }
 
-    /** An event to come, which its owner may cancel. */
+    /** A scheduled event, which its owner may cancel. */
     static final class Event implements Comparable<Event> {
 
         private final long atNanos;
@@ -73,7 +73,7 @@ final class Scheduler {
         return event;
     }
 
-    /** Runs all events that are due until a moment, and moves the time there. */
+    /** Runs all events that are due by the given time, and advances to that time. */
     void runUntil(long untilNanos) {
         for (Event next = queue.peek(); next != null && next.atNanos <= untilNanos; next = queue.peek()) {
             queue.remove();
@@ -87,13 +87,13 @@ final class Scheduler {
         nowNanos = untilNanos;
     }
 
-    /** Adds a fact to the trace. */
+    /** Adds a value to the trace hash. */
     void note(long fact) {
         long mixed = (traceHash ^ fact) * 0x9e3779b97f4a7c15L;
         traceHash = mixed ^ (mixed >>> 32);
     }
 
-    /** A hash over everything that happened so far, in its order. */
+    /** A hash of all events so far, in order. */
     long traceHash() {
         return traceHash;
     }

@@ -24,22 +24,22 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 
 /**
- * The language of stories: what happens to a calm cluster and one key, step by step. Time passes only while a step
- * waits. A step that does not come about ends the story, for what follows it would prove nothing; so does anything that
- * the invariants find to be wrong. At its end a story says what a client may see.
+ * A DSL that describes, step by step, what happens to an otherwise fault-free cluster and one key. Time passes only
+ * while a step waits. A step that does not happen ends the scenario, because the remaining steps would prove nothing;
+ * an invariant violation ends it too. A scenario finishes by asserting what a client may observe.
  */
 final class ScriptedScenario {
 
-    /** What a patient client gives its gateway: longer than tombstones are kept. */
+    /** A long client timeout, which exceeds the time for which tombstones are kept. */
     static final Duration LONG = Duration.ofSeconds(90);
-    /** How long after a slot has begun a new epoch the tombstones of the epoch before are gone. */
+    /** The time from the start of a new epoch until the tombstones of the previous epoch are purged. */
     static final Duration UNTIL_FORGOTTEN = SimulatedNodes.SLOTS.forgetAfter().plusSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(5);
 
     private final Scenario scenario;
     private final Neighbourhood neighbourhood;
 
-    /** A process with the cluster's secret that is no node. */
+    /** A process that has the cluster secret but is not a node. */
     Insider insider() {
         return new Insider(scenario.world());
     }
@@ -49,22 +49,22 @@ final class ScriptedScenario {
         this.neighbourhood = neighbourhood;
     }
 
-    /** A cluster that is ready, and a key for which some of the machines are near in this order. */
+    /** Creates a ready cluster, and picks a key for which the given machines have this order of distance. */
     ScriptedScenario(SimulationOptions options, List<Integer> leastOrder) {
         this(new Scenario(options), Neighbourhood.of(options, leastOrder));
     }
 
-    /** Tells a story of a cluster that is ready. */
+    /** Runs a scenario on a ready cluster. */
     static Ending run(SimulationOptions options, Consumer<ScriptedScenario> tale) {
         return run(options, List.of(), tale);
     }
 
-    /** Tells a story of a cluster that is ready, and of a key for which some machines are near in this order. */
+    /** Runs a scenario on a ready cluster, with a key for which the given machines have this order of distance. */
     static Ending run(SimulationOptions options, List<Integer> leastOrder, Consumer<ScriptedScenario> tale) {
         return ending(() -> new ScriptedScenario(options, leastOrder), tale);
     }
 
-    /** Tells a story of machines that have not been booted yet. */
+    /** Runs a scenario on machines that have not been booted yet. */
     static Ending runFromBootstrap(SimulationOptions options, Consumer<ScriptedScenario> tale) {
         return ending(() -> new ScriptedScenario(Scenario.beforeForming(options), Neighbourhood.of(options, List.of())),
                 tale);
@@ -83,7 +83,7 @@ final class ScriptedScenario {
         }
     }
 
-    /** The machines, present or to come, the nearest to the key first. */
+    /** The present and future machines, nearest to the key first. */
     List<Integer> nearest() {
         return neighbourhood.nearest();
     }
@@ -129,13 +129,13 @@ final class ScriptedScenario {
         }
     }
 
-    /** A process ends and another one begins, which knows nothing of what the first had in memory. */
+    /** Restarts a process, which loses its in-memory state. */
     void restart(int machine) {
         crash(machine);
         boot(machine);
     }
 
-    /** A node hands everything over, and its machine leaves for good when it has. */
+    /** Drains a node; its machine then leaves permanently. */
     void drain(int machine) {
         Machine leaver = machine(machine);
         leaver.drain(() -> {
@@ -160,12 +160,12 @@ final class ScriptedScenario {
         machine(machine).disk().health(DiskHealth.GOOD);
     }
 
-    /** The process is gone, and a new disk is in the place of the old one. */
+    /** Kills the process and replaces its disk with an empty one. */
     void loseDisk(int machine) {
         machine(machine).loseDisk(cluster().newDisk());
     }
 
-    /** A copy of a disk is started beside another machine, while the original goes on. */
+    /** Starts a copy of a disk next to another machine, while the original keeps running. */
     Machine startCopy(int original, int beside) {
         Machine copy = cluster().copy(machine(original), beside);
         copy.boot(copy.endpoint());
@@ -176,12 +176,12 @@ final class ScriptedScenario {
         machine(machine).disk().takeSnapshot();
     }
 
-    /** The process is gone, and the disk is as it was when the snapshot was taken. */
+    /** Kills the process and rolls its disk back to the snapshot. */
     void rollBack(int machine) {
         machine(machine).rollBack(cluster().newDisk());
     }
 
-    /** The row of the key, which is the only one on the disk, is damaged. */
+    /** Corrupts the row of the key, which is the only row on the disk. */
     void damage(int machine) {
         machine(machine).disk().rot();
         expect(Facts.isDamaged(machine));
@@ -208,51 +208,51 @@ final class ScriptedScenario {
         scenario.network().weather(new NetworkWeather(latency, 0, 0, 0, 0));
     }
 
-    /** Datagrams are fast again; links that are cut stay cut. */
+    /** Restores normal latency; partitions remain. */
     void fastNetwork() {
         scenario.network().weather(NetworkWeather.CALM);
     }
 
-    /** Datagrams are fast again, and no link is cut. */
+    /** Restores normal latency and heals all partitions. */
     void calm() {
         scenario.network().calm();
     }
 
-    /** A client writes the key and is told that the write is applied, and under which version. */
+    /** Writes the key, expects an acknowledgement and returns the version. */
     Version put(int through, String value) {
         return put(through, key(), value);
     }
 
-    /** A client writes any key and is told that the write is applied, and under which version. */
+    /** Writes the given key, expects an acknowledgement and returns the version. */
     Version put(int through, String key, String value) {
         return acknowledged("the put of " + value + " to " + key + " through node-" + through,
                 scenario.put(through, key, value));
     }
 
-    /** A client writes the key for a while and is told that the write is applied. */
+    /** Writes the key with a TTL and expects an acknowledgement. */
     void lease(int through, String value, Duration timeToLive) {
         if (!tryLease(through, value, timeToLive)) {
             throw new DidNotHappenError("the lease of " + value + " through node-" + through + " is acknowledged");
         }
     }
 
-    /** A client writes the key for a while; says whether it is told that the write is applied. */
+    /** Writes the key with a TTL and returns whether the write was acknowledged. */
     boolean tryLease(int through, String value, Duration timeToLive) {
         Mutation lease = scenario.mutation(new Effect.Put(Scenario.body(value), timeToLive));
         return scenario.write(through, key(), lease) instanceof Written;
     }
 
-    /** A client deletes the key and is told that the delete is applied. */
+    /** Deletes the key and expects an acknowledgement. */
     void delete(int through) {
         delete(through, key());
     }
 
-    /** A client deletes any key and is told that the delete is applied. */
+    /** Deletes the given key and expects an acknowledgement. */
     void delete(int through, String key) {
         var _ = acknowledged("the delete of " + key + " through node-" + through, scenario.delete(through, key));
     }
 
-    /** A client writes the key and must be told within a bound that the write is applied, and when it was. */
+    /** Writes the key, asserts that the write is acknowledged within the time limit, and returns its version. */
     Version mustPut(int through, String value, Duration bound) {
         Writing writing = beginPut(through, value, Conditions.NONE, bound);
         if (reply(writing.outcome()) instanceof Written written) {
@@ -271,18 +271,18 @@ final class ScriptedScenario {
         throw new DidNotHappenError(write + " is acknowledged: " + outcome);
     }
 
-    /** A patient client begins to write the key. */
+    /** Starts a write of the key with a long timeout. */
     Writing beginPut(int through, String value) {
         return beginPut(through, value, Conditions.NONE, LONG);
     }
 
-    /** A client begins to write the key under conditions, and waits for so long. */
+    /** Starts a conditional write of the key with the given timeout. */
     Writing beginPut(int through, String value, Conditions conditions, Duration timeout) {
         return new Writing("the put of " + value, node(through).write(Key.of(key()),
                 scenario.mutation(new Effect.Put(Scenario.body(value), null), conditions), Call.within(timeout)));
     }
 
-    /** A write that is under way. */
+    /** A write in progress. */
     record Writing(String write, CompletableFuture<WriteOutcome> outcome) {
 
         Fact isAnswered() {
@@ -294,27 +294,27 @@ final class ScriptedScenario {
         }
     }
 
-    /** Waits until a client has an answer, whatever it is. */
+    /** Waits for the outcome of an operation, whether it succeeds or not. */
     <T> T reply(CompletableFuture<T> operation) {
         return scenario.join(operation);
     }
 
-    /** A client begins to read the key. */
+    /** Starts a read of the key. */
     CompletableFuture<ReadOutcome> beginGet(int through) {
         return node(through).get(Key.of(key()), Consistency.LINEARIZABLE, Call.within(Scenario.TIMEOUT));
     }
 
-    /** A client reads any key, whatever it finds. */
+    /** Reads the given key and ignores the result. */
     void get(int through, String key) {
         scenario.get(through, key);
     }
 
-    /** What a client reads of the key: the value, or "nothing", or why it has no answer. */
+    /** Reads the key and returns the value, "nothing", or the reason why the read failed. */
     String read(int through) {
         return text(reply(beginGet(through)));
     }
 
-    /** A client reads the key and finds this. */
+    /** Reads the key and expects this value. */
     void find(int through, String value) {
         String read = read(through);
         checkFindings();
@@ -332,7 +332,7 @@ final class ScriptedScenario {
         checkFindings();
     }
 
-    /** Something comes to hold within a bound. */
+    /** Expects a condition to become true within a time limit. */
     void within(Duration bound, Fact fact) {
         passUntil(fact, bound);
         if (!fact.isTrueIn(this)) {
@@ -340,7 +340,7 @@ final class ScriptedScenario {
         }
     }
 
-    /** Time passes until something comes to hold, but no longer than a bound: the story goes on either way. */
+    /** Advances time until a condition holds or the time limit is reached; the scenario continues either way. */
     void passUntil(Fact fact, Duration bound) {
         long end = scenario.world().scheduler().nowNanos() + bound.toNanos();
         while (!fact.isTrueIn(this) && scenario.world().scheduler().nowNanos() < end) {
@@ -348,19 +348,19 @@ final class ScriptedScenario {
         }
     }
 
-    /** Something holds now. */
+    /** Expects a condition to hold now. */
     void expect(Fact fact) {
         if (!fact.isTrueIn(this)) {
             throw new DidNotHappenError("by now: " + fact);
         }
     }
 
-    /** A client that reads the key finds this, or has no answer: any other answer is wrong. */
+    /** Asserts that a read of the key returns this value or fails; any other value is a violation. */
     void mayOnlyRead(int through, String expected) {
         mayOnlyAnswer(beginGet(through), expected);
     }
 
-    /** A read that is under way finds this, or has no answer: any other answer is wrong. */
+    /** Asserts that a read in progress returns this value or fails; any other value is a violation. */
     void mayOnlyAnswer(CompletableFuture<ReadOutcome> reading, String expected) {
         ReadOutcome outcome = reply(reading);
         if (outcome instanceof Read && !text(outcome).equals(expected)) {
@@ -369,7 +369,7 @@ final class ScriptedScenario {
         checkFindings();
     }
 
-    /** A client that reads the key finds this: any other answer is wrong, and so is none. */
+    /** Asserts that a read of the key returns this value; any other value or a failure is a violation. */
     void mustRead(int through, String expected) {
         String read = read(through);
         if (!read.equals(expected)) {
@@ -378,7 +378,7 @@ final class ScriptedScenario {
         checkFindings();
     }
 
-    /** Something is wrong. */
+    /** Reports a violation. */
     void contradict(String what) {
         scenario.world().findings().add(what);
         checkFindings();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.simulation.Ending.Result;
 
-/** The three ends of a story. */
+/** Tests the three possible results of a scripted scenario. */
 class ScriptedScenarioTest {
 
     private static final Fact NEVER = new Fact("never", _ -> false);

@@ -22,9 +22,10 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.Mutation.Effect;
 
 /**
- * Datagrams that are sealed with the right key and say anything: questions and answers of nodes with a number at the
- * end of its range or random bytes in them, and random questions of a process that is no node. Nothing throws, runs for
- * long, or keeps a node from answering. What the nodes agree on is another matter: they believe each other.
+ * Fuzzes nodes with correctly encrypted datagrams of arbitrary content: requests and responses of real nodes with an
+ * extreme number or random bytes in them, and random requests from a process that is not a node. Nothing may throw, run
+ * for long, or stop a node from responding. The test does not check what the nodes agree on, because nodes trust each
+ * other.
  *
  * <pre>
  * ./mvnw -Pfast test -Dtest=SealedFuzzTest -Dfuzz.datagrams=1000000
@@ -34,7 +35,7 @@ class SealedFuzzTest {
 
     private static final int DATAGRAMS = Integer.getInteger("fuzz.datagrams", 20_000);
     private static final long FIRST_SEED = Long.getLong("fuzz.seed", 1);
-    /** Then a cluster has been told so much nonsense that little happens in it. */
+    /** After this many datagrams, a cluster has received so much garbage that little happens in it. */
     private static final int DATAGRAMS_A_CLUSTER = 10_000;
     private static final int MACHINES = 4;
     private static final int KEYS = 50;
@@ -43,10 +44,10 @@ class SealedFuzzTest {
     private static final int STEPS_TO_A_DRAIN = 200;
     private static final double ALTERED = 0.5;
     private static final int SAID_ONE_IN = 2;
-    /** A frame with a whole message has its type behind that of the frame and the length (protocol.md §11). */
+    /** In a frame with a whole message, the message type follows the frame type and the length (protocol.md §11). */
     private static final byte WHOLE_MESSAGE = 1;
     private static final int TYPE_OFFSET = 3;
-    /** What stands behind them in a long message is more of the same, or a value. */
+    /** The rest of a longer message repeats the same fields, or is a value. */
     private static final int MOST_FIELDS_BYTES = 160;
     /** One, two, four and eight bytes. */
     private static final int WIDTHS = 4;
@@ -54,7 +55,7 @@ class SealedFuzzTest {
 
     private long altered;
     private long made;
-    /** How many messages of a type were altered: each of them at the next place, with the next number. */
+    /** The number of altered messages per type; each is altered at the next offset, with the next number. */
     private final Map<Byte, Integer> places = new HashMap<>();
 
     @Test
@@ -69,7 +70,7 @@ class SealedFuzzTest {
                 + (seed - FIRST_SEED) + " clusters: no bug, and every node answers");
     }
 
-    /** A cluster of its own, with clients, and with a machine that leaves. */
+    /** A separate cluster, with clients and one machine that leaves. */
     private final class Round {
 
         private final SplittableRandom random;
@@ -104,7 +105,7 @@ class SealedFuzzTest {
             return scenario.world().findings().bugs();
         }
 
-        /** A client writes or reads a key, whatever comes of it. */
+        /** A client writes or reads a key, ignoring the outcome. */
         private void ask() {
             Key key = Key.of("key-" + random.nextInt(KEYS));
             Call call = Call.within(Scenario.TIMEOUT);
@@ -118,7 +119,7 @@ class SealedFuzzTest {
             });
         }
 
-        /** The process that is no node asks something of each kind. */
+        /** Sends a random selection of altered requests from the process that is not a node. */
         private void say() {
             for (byte[] message : messages.encodedRequests()) {
                 if (random.nextInt(SAID_ONE_IN) == 0) {
@@ -137,7 +138,7 @@ class SealedFuzzTest {
             }
         }
 
-        /** Puts an extreme number at the next place of a message of this type, or anything anywhere. */
+        /** Writes an extreme number at the next offset for this message type, or random data at a random offset. */
         private void changeNext(ByteBuffer frames) {
             if (frames.get(0) != WHOLE_MESSAGE || random.nextInt(4) == 0) {
                 change(frames);

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.simulation.Simulation.Report;
 
-/** Runs many seeds, two at a time, until there are enough of them or the time is over or too many failed. */
+/** Runs many seeds, two at a time, until it reaches the requested count, the time limit or the failure limit. */
 final class SeedRuns {
 
     private static final int THREADS = 2;
@@ -28,44 +28,44 @@ final class SeedRuns {
     private long seeds;
     private long seconds;
 
-    /** Runs every seed in this way. */
+    /** Uses the given function to run each seed. */
     SeedRuns(LongFunction<Report> run) {
         this.run = run;
     }
 
-    /** Keeps the nodes quiet: thousands of them would log every join. */
+    /** Silences node logging, because thousands of nodes would log every join. */
     static void silenceNodes() {
         ((Logger) LoggerFactory.getLogger("io.kadmos.dht")).setLevel(Level.OFF);
     }
 
-    /** Runs these seeds, all of them. */
+    /** Runs all of these seeds. */
     SeedRuns of(List<Long> chosen) {
         return run(chosen.size(), index -> chosen.get((int) index), Long.MAX_VALUE);
     }
 
-    /** Runs seeds from this one on, at most so many and for so long. */
+    /** Runs seeds starting at {@code first}, up to the given count and time budget. */
     SeedRuns from(long first, long atMost, Duration budget) {
         return run(atMost, index -> first + index, budget.toNanos());
     }
 
-    /** What was found in each failed run. */
+    /** The findings of each failed run. */
     List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /** The runs in one line: how many, how fast, what happened in them. */
+    /** A one-line summary of the runs: their number, their speed and what happened in them. */
     @Override
     public String toString() {
         return "%d seeds in %d s, %.1f a second; %s".formatted(seeds, seconds, (double) seeds / Math.max(1, seconds),
                 totals);
     }
 
-    /** The one command that repeats a seed. */
+    /** The command that reproduces a seed. */
     static String command(long seed) {
         return "./mvnw test -Dtest=SimulationTest -Dsimulation.seed=" + seed;
     }
 
-    /** Everything about a failed run that helps to understand it. */
+    /** The diagnostic details of a failed run. */
     static String describe(Report report) {
         return "seed " + report.options().seed() + " failed: " + command(report.options().seed()) + "\n"
                 + report.options() + "\n" + String.join("\n", report.findings()) + "\n" + report.timeline();

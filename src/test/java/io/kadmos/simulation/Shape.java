@@ -10,7 +10,7 @@ import io.kadmos.dht.register.gateway.SentCases;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
 
-/** What the runs of seeds are like: anything, or what makes a certain mistake likely, or a story. */
+/** The kinds of run: fully random, biased towards a particular bug, or a scripted scenario. */
 enum Shape {
     /** Any faults. */
     ORDINARY(run(SimulationOptions::of)),
@@ -18,90 +18,90 @@ enum Shape {
     FIVE_COPIES(run(SimulationOptions::withFiveCopies)),
     /** Restarts only. */
     RESTARTING(run(SimulationOptions::restarting)),
-    /** Restarts only, of which most happen in a later epoch than the first. */
+    /** Restarts only, mostly in an epoch after the first. */
     JOINED_AND_RESTARTING(run(SimulationOptions::joinedAndRestarting)),
-    /** Machines come and go. */
+    /** Machines join and leave. */
     MOVING(run(SimulationOptions::moving)),
     /** A member comes back with an empty disk. */
     NEW_DISK(DiskStories::newDisk),
-    /** A member comes back with the disk of an earlier time. */
+    /** A member comes back with a rolled-back disk. */
     ROLLED_BACK(DiskStories::putBackToBeforeAWrite),
-    /** A member comes back with the disk of a time when it was alone. */
+    /** A member comes back with its disk rolled back to a time when it was the only member. */
     ALONE_ONCE(DiskStories::putBackToWhenItWasAlone),
     /** A copy of a running member's disk is started, too. */
     COPIED_WHILE_IT_RUNS(DiskStories::copiedWhileItRuns),
-    /** A copy of a member's disk takes its place while it is cut off. */
+    /** A copy of a member's disk replaces the member while it is partitioned. */
     REPLACED_BY_A_COPY(DiskStories::replacedByACopyWhileCutOff),
     /** Members forget a decision in a crash. */
     DECREE_LOST(ChangeStories::decreeLost),
-    /** Two members want to decide differently at one time. */
+    /** Two members propose different reconfigurations concurrently. */
     TWO_WILLS(ChangeStories::twoWills),
-    /** A newcomer has in its cache what was deleted. */
+    /** A joining replica has pre-copied a row that was later deleted. */
     WARM_UP_KEPT(ChangeStories::warmUpKept),
-    /** A member misses a delete when older ones are forgotten. */
+    /** A member misses a delete just as older tombstones are purged. */
     PRESENT_FORGOTTEN(ChangeStories::presentForgotten),
-    /** A member is gone when another one is about to be replaced, and so is the newcomer a little later. */
+    /** A member is lost just before another is replaced, and the joining replica is lost shortly afterwards. */
     GONE_BEFORE_A_CHANGE(ChangeStories::goneBeforeAChange),
-    /** Other members are proposed before most of the present ones have taken over. */
+    /** A reconfiguration is proposed before most current members have finished their state transfer. */
     CHANGE_BEFORE_THE_TAKEOVER(ChangeStories::changeBeforeTheTakeover),
-    /** The disk of a newcomer is lost when it has just been decided upon. */
+    /** The disk of a joining replica is lost just after the replica was chosen. */
     NEWCOMER_LOST(ChangeStories::newcomerLost),
-    /** A newcomer leaves before it hears that it was decided upon. */
+    /** A joining replica leaves before it learns that it was chosen. */
     NEWCOMER_GONE(ChangeStories::newcomerGone),
-    /** A newcomer drains while the only member, which has decided upon it, is down. */
+    /** A joining replica drains while the only member, which has chosen it, is down. */
     NEWCOMER_UNTOLD(ChangeStories::newcomerUntold),
-    /** Two members take each other for lost, and each of them sees a newcomer. */
+    /** Two members consider each other lost, and each sees a joining replica. */
     TWO_HALVES(ChangeStories::twoHalves),
-    /** Of those that accepted a write only one survives a disaster. */
+    /** Only one of the members that accepted a write survives a disaster. */
     KEPT_BY_ONE_SURVIVOR(RecoveryStories::keptByOneSurvivor),
-    /** A gateway tries again what was deleted. */
+    /** A gateway retries a write whose value was deleted. */
     LATE_RETRY(RetryStories::lateRetry),
-    /** A gateway tries again what many others wrote over. */
+    /** A gateway retries a write that many others have overwritten. */
     RETRY_BEHIND_OTHERS(RetryStories::retryBehindOthers),
-    /** A write refers to what followed the write before which it waits. */
+    /** A write is conditional on a successor of the write that it is queued behind. */
     SEEN_BEFORE_IT_CAME(RetryStories::seenBeforeItCame),
-    /** A gateway makes room in a record that only one member holds. */
+    /** A gateway evicts a write from the history of a record that only one member holds. */
     RECEIPT_OF_A_STRAGGLER(rare("a write that was never chosen has a receipt", ReceiptCases::receiptOfAStraggler)),
     /** A write is applied and forgotten between two rounds of its retry. */
     APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", ReceiptCases::appliedBetweenTwoRounds)),
-    /** The only member that has accepted a write is not among those that answer its next round. */
+    /** The only member that accepted a write is not among those that respond in its next round. */
     ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
-    /** A gateway is started again, and its clock is where it was before. */
+    /** A gateway restarts with its clock set back to an earlier time. */
     CLOCK_SET_BACK(RetryStories::clockSetBack),
-    /** A process with the secret claims that it is a thousand years later. */
+    /** A process with the cluster secret sends a timestamp a thousand years in the future. */
     READING_FROM_THE_FUTURE(ClockStories::readingFromTheFuture),
-    /** A node joins a cluster whose clocks were years ahead and have been set right. */
+    /** A node joins a cluster whose clocks were years ahead and have been corrected. */
     CLUSTER_SET_BACK(ClockStories::clusterSetBack),
-    /** A node is started again, and its clock is years ahead. */
+    /** A node restarts with a clock that is years ahead. */
     NODE_YEARS_AHEAD(ClockStories::nodeYearsAhead),
     /** A clock is hours ahead, and its node sweeps. */
     SWEPT_BY_A_WRONG_CLOCK(LeaseStories::sweptByAWrongClock),
-    /** A clock is hours behind, and its node is asked for a lease. */
+    /** A clock is hours behind, and its node receives a write with a TTL. */
     LEASED_BY_A_WRONG_CLOCK(LeaseStories::leasedByAWrongClock),
-    /** All clocks step by hours at one time. */
+    /** All clocks step by hours at the same moment. */
     ALL_CLOCKS_STEP(LeaseStories::allClocksStep),
     /** A promise is forgotten in a restart while two gateways write. */
     PROMISE_LOST_IN_A_RESTART(RivalStory::forgottenInARestart),
-    /** A promise is forgotten with a damaged row while two gateways write. */
+    /** A promise is lost with a corrupt row while two gateways write. */
     PROMISE_LOST_WITH_A_ROW(RivalStory::forgottenWithADamagedRow),
-    /** A client reads what only a few members hold of an older epoch. */
+    /** A client reads a record from an older epoch that only a few members hold. */
     STRAGGLER_READ(StragglerStory::readWhereItIs),
-    /** A majority of the new epoch denies what a few members hold of an older one. */
+    /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
     STRAGGLER_DENIED(StragglerStory::deniedWhereItIsNot),
-    /** One member hands over what another one lacks since an older epoch. */
+    /** One member hands over a record from an older epoch that another member lacks. */
     STRAGGLER_HANDED_OVER(Shape::stragglerHandedOver),
-    /** A record comes to a transfer that is over. */
+    /** A record arrives after its state transfer has finished. */
     STORED_LATE(rare("an old record takes the place of a newer one", StoredLate::replacesANewerOne)),
-    /** All who could tell a follower of a write have forgotten it. */
+    /** All members that could report a write to a subscriber have forgotten it. */
     FORGOTTEN_BY_ALL_MEMBERS(FollowingStories::forgottenByAllMembers),
-    /** A follower is told of a write by the only member that has accepted it. */
+    /** The only member that accepted a write reports it to a subscriber's gateway. */
     TOLD_BY_ONE_MEMBER(FollowingStories::toldByOneMember),
-    /** A write is accepted long after its ballot was drawn. */
+    /** A write is accepted long after its ballot was generated. */
     ACCEPTED_LATE(FollowingStories::acceptedLate),
-    /** The initiator loses its disk when it has decided. */
+    /** The bootstrap coordinator loses its disk after it has decided. */
     TWO_INITIATORS(InitiatorStory::lateOffer);
 
-    /** Immutable, which its type does not say. */
+    /** Immutable, although its type does not declare that. */
     @SuppressWarnings("ImmutableEnumChecker")
     private final LongFunction<Ending> endings;
 
@@ -113,7 +113,7 @@ enum Shape {
         return seed -> ending(new Simulation(options.apply(seed)).run().findings());
     }
 
-    /** A run of which only a check was given up, because it took too long, proves nothing. */
+    /** A run whose only finding is a check that was aborted for taking too long proves nothing. */
     private static Ending ending(List<String> findings) {
         String what = String.join("\n", findings);
         if (findings.isEmpty()) {
@@ -124,7 +124,9 @@ enum Shape {
                 : Ending.contradiction(what);
     }
 
-    /** A few classes alone, in a state to which a whole cluster comes only by a chain of rare faults. */
+    /**
+     * Tests a few classes in isolation, in a state that a whole cluster reaches only through a chain of rare faults.
+     */
     private static LongFunction<Ending> rare(String wrong, LongFunction<Optional<Boolean>> isWrong) {
         return seed -> isWrong.apply(seed).map(is -> is ? Ending.contradiction(wrong) : Ending.HELD)
                 .orElseGet(() -> Ending.didNotHappen("it comes to the question whether " + wrong));
@@ -140,7 +142,7 @@ enum Shape {
                 : Ending.contradiction("a row of epoch 1 survives epoch 2, of which a member does not have it");
     }
 
-    /** How the run of a seed ends. */
+    /** Runs a seed and returns the result. */
     Ending ending(long seed) {
         return endings.apply(seed);
     }

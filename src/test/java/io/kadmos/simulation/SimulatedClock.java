@@ -6,22 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The two clocks of one machine. Both run a little fast or slow; the time of day is wrong by an offset besides, which
- * steps. A node notices a step of more than {@link #NOTICED} while it runs, and does not trust that time of day. So
- * times to live are judged by the range of the other offsets, and by those with which nodes started.
+ * The monotonic clock and the wall clock of one machine. Both drift slightly; the wall clock also has an offset, which
+ * can step. A running node detects a step of more than {@link #NOTICED} and does not trust the new time. TTLs are
+ * therefore checked against the range of the other offsets, and against the offsets with which nodes started.
  */
 final class SimulatedClock {
 
-    /** The time of day at which every run begins. */
+    /** The wall clock time at which every run begins. */
     static final Instant BEGINNING = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** A longer step is noticed by a running node. */
+    /** A running node detects any step larger than this. */
     private static final Duration NOTICED = Duration.ofSeconds(10);
 
     private final Scheduler scheduler;
     private final double rate;
     private long offsetNanos;
-    /** Without the steps that a running node notices. */
+    /** The offset without the steps that a running node detects. */
     private long trustedNanos;
     private long leastOffsetNanos;
     private long greatestOffsetNanos;
@@ -37,7 +37,7 @@ final class SimulatedClock {
         this.greatestOffsetNanos = offsetNanos;
     }
 
-    /** Moves the time of day, in either direction. */
+    /** Steps the wall clock in either direction. */
     void step(Duration by) {
         offsetNanos += by.toNanos();
         if (by.abs().compareTo(NOTICED) > 0) {
@@ -53,7 +53,7 @@ final class SimulatedClock {
         trust(0);
     }
 
-    /** A node starts; this time of day is the only one that it knows. */
+    /** Records that a node starts; the current wall clock time is the only time that it knows. */
     void started() {
         starts.add(offsetNanos);
     }
@@ -63,18 +63,18 @@ final class SimulatedClock {
         return starts;
     }
 
-    /** Whether a node started when the time of day was about so much off. */
+    /** Whether a node started while the wall clock had approximately this offset. */
     boolean hasStartedAt(long offset) {
         return starts.stream().anyMatch(each -> Math.abs(each - offset) <= 2 * NOTICED.toNanos());
     }
 
-    /** Whether the time of day ever was about so much off. */
+    /** Whether the wall clock ever had approximately this offset. */
     boolean wasAt(long offset) {
         return hasStartedAt(offset)
                 || jumps.stream().anyMatch(each -> Math.abs(each - offset) <= 2 * NOTICED.toNanos());
     }
 
-    /** Whether the time of day ever stepped so far that a running node does not trust it any more. */
+    /** Whether the wall clock ever stepped so far that a running node no longer trusts it. */
     boolean hasJumped() {
         return !jumps.isEmpty();
     }
@@ -94,17 +94,17 @@ final class SimulatedClock {
         return (long) (scheduler.nowNanos() * rate);
     }
 
-    /** How much time passes in the run while this clock advances by so much. */
+    /** The simulated time that passes while this clock advances by the given duration. */
     long worldNanos(Duration local) {
         return (long) Math.ceil(local.toNanos() / rate);
     }
 
-    /** How far the time of day was behind at most, drift included; negative. */
+    /** The furthest that the wall clock has been behind, including drift; negative. */
     long leastErrorNanos() {
         return leastOffsetNanos + Math.min(0, elapsedNanos() - scheduler.nowNanos());
     }
 
-    /** How far the time of day was ahead at most, drift included. */
+    /** The furthest that the wall clock has been ahead, including drift. */
     long greatestErrorNanos() {
         return greatestOffsetNanos + Math.max(0, elapsedNanos() - scheduler.nowNanos());
     }

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.runtime.Disk;
 
 /**
- * The disk of one machine; it outlives the processes that use it. Reads see every batch at once, but a crash forgets
- * those that were not synced, all or from some batch on. Only records are ever damaged, and never too many copies of
- * one: facts that cannot be read refuse a start, which is another matter.
+ * The disk of one machine; it outlives the processes that use it. Reads see every batch immediately, but a crash loses
+ * the unsynced batches, either all of them or all from some batch on. Corruption affects only records, and never too
+ * many copies of one record. Unreadable node metadata prevents startup, and is a separate fault.
  */
 final class SimulatedDisk {
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
     private static final long LONGEST_READ_NANOS = 300_000;
-    /** A slow sync or a transfer lets more than these wait. */
+    /** A slow sync or a state transfer queues more batches than this. */
     private static final int QUEUED_BATCHES = 32;
 
     private final int machine;
@@ -41,7 +41,7 @@ final class SimulatedDisk {
     private boolean hanging;
     private @Nullable RowName worn;
     private @Nullable RowName spoiled;
-    /** What the disk would have finished while it hung. */
+    /** Completions that are delayed while the disk hangs. */
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
     private long reads;
@@ -51,7 +51,7 @@ final class SimulatedDisk {
     private @Nullable Snapshot snapshot;
     private @Nullable Session session;
 
-    /** All that was durable at a moment. */
+    /** Everything that was durable at one moment. */
     private record Snapshot(Map<RowName, byte[]> rows, long edits) {}
 
     private record Batch(List<Disk.Edit> edits, Runnable durable) {}
@@ -73,7 +73,7 @@ final class SimulatedDisk {
         return session;
     }
 
-    /** The process crashed: of the batches that were not synced the first few survive, a random number of them. */
+    /** Simulates a crash: a random prefix of the unsynced batches survives. */
     void crash() {
         for (int survivors = random.nextInt(unsynced.size() + 1); survivors > 0; survivors--) {
             makeDurable(unsynced.removeFirst());
@@ -84,7 +84,7 @@ final class SimulatedDisk {
         visible.putAll(durable);
     }
 
-    /** The process ended in order: everything it handed over is durable. */
+    /** Simulates a graceful exit: all submitted batches become durable. */
     void closed() {
         while (!unsynced.isEmpty()) {
             makeDurable(unsynced.removeFirst());
@@ -92,7 +92,7 @@ final class SimulatedDisk {
         session = null;
     }
 
-    /** Forgets everything. */
+    /** Erases the disk. */
     void wipe() {
         durable.clear();
         visible.clear();
@@ -103,24 +103,24 @@ final class SimulatedDisk {
         ledger.replaced(machine);
     }
 
-    /** Keeps what is durable, unless some of it is damaged. */
+    /** Takes a snapshot of the durable contents, unless some of them are corrupt. */
     void takeSnapshot() {
         if (ledger.isClean()) {
             snapshot = new Snapshot(new TreeMap<>(durable), durableEdits);
         }
     }
 
-    /** How many edits the snapshot has that is kept, if there is one. */
+    /** The write sequence number of the snapshot, if there is a snapshot. */
     OptionalLong snapshotChanges() {
         return snapshot == null ? OptionalLong.empty() : OptionalLong.of(snapshot.edits);
     }
 
-    /** The rows of the snapshot that is kept; none if there is none. */
+    /** The rows of the snapshot; empty if there is no snapshot. */
     Map<RowName, byte[]> snapshotRows() {
         return snapshot == null ? Map.of() : snapshot.rows;
     }
 
-    /** Puts back what was kept; no process may run. */
+    /** Restores the snapshot; no process may be running. */
     void rollBack() {
         Snapshot earlier = Objects.requireNonNull(snapshot);
         durable.clear();
@@ -131,14 +131,14 @@ final class SimulatedDisk {
         ledger.replaced(machine);
     }
 
-    /** Holds what is durable on another disk at this moment, as if it had been copied. */
+    /** Replaces the contents with a copy of what is currently durable on another disk. */
     void copy(SimulatedDisk other) {
         durable.putAll(other.durable);
         visible.putAll(other.durable);
         durableEdits = other.durableEdits;
     }
 
-    /** Says that it is above its high-water mark, or no longer. */
+    /** Sets whether the disk reports that it is above its high watermark. */
     void full(boolean isFull) {
         full = isFull;
     }
@@ -147,7 +147,7 @@ final class SimulatedDisk {
         health = changed;
     }
 
-    /** Finishes nothing that it has to do, and fails nothing, or goes on. What a cache holds is still read. */
+    /** Starts or ends a hang, during which operations neither complete nor fail. Cached reads still succeed. */
     void hang(boolean isHanging) {
         hanging = isHanging;
         if (!hanging) {
@@ -167,14 +167,14 @@ final class SimulatedDisk {
         });
     }
 
-    /** From now on no range can be read that has this row, or every range again if it is null. */
+    /** Makes every range that contains this row unreadable; null makes all ranges readable again. */
     void wear(@Nullable RowName row) {
         worn = row;
     }
 
     /**
-     * One entry that is no record reads with another bit until it is written again. Returns whether the disk has such
-     * an entry.
+     * Makes one entry that is not a record read with a flipped bit until it is rewritten. Returns whether the disk has
+     * such an entry.
      */
     boolean spoil() {
         List<RowName> others = durable.entrySet().stream()
@@ -184,7 +184,7 @@ final class SimulatedDisk {
         return spoiled != null;
     }
 
-    /** The spoiled entry may be empty in a snapshot that the disk was put back to. */
+    /** The corrupted entry may be empty in a snapshot to which the disk was rolled back. */
     private byte[] asRead(RowName name, byte[] value) {
         if (!name.equals(spoiled) || value.length == 0) {
             return value;
@@ -212,20 +212,20 @@ final class SimulatedDisk {
         return true;
     }
 
-    /** Flips one bit of a stored record, whatever that costs. */
+    /** Flips one bit of a stored record, even if the cluster cannot tolerate that. */
     void damage(RowName row) {
         byte[] rotten = Objects.requireNonNull(durable.get(row)).clone();
         rotten[rotten.length / 2] ^= 1;
         put(row, rotten);
     }
 
-    /** Writes a row as if a process had done so before; none may run. */
+    /** Writes a row as if an earlier process had written it; no process may be running. */
     void put(RowName row, byte[] value) {
         durable.put(row, value);
         visible.put(row, value);
     }
 
-    /** What would be there after a crash at this moment. */
+    /** The contents that would survive a crash at this moment. */
     NavigableMap<RowName, byte[]> durable() {
         return Collections.unmodifiableNavigableMap(durable);
     }
@@ -240,12 +240,12 @@ final class SimulatedDisk {
         return rangesRead;
     }
 
-    /** The most scans that the running process has waited for at one time: on a real disk, writes wait behind them. */
+    /** The peak number of concurrent scans by the running process. On a real disk, writes queue behind scans. */
     int mostOpenScans() {
         return mostOpenScans;
     }
 
-    /** What the running process reads. */
+    /** The contents that the running process can read. */
     NavigableMap<RowName, byte[]> visible() {
         return Collections.unmodifiableNavigableMap(visible);
     }
@@ -345,7 +345,7 @@ final class SimulatedDisk {
             return durableEdits;
         }
 
-        /** Half of the reads are answered from a cache, before the call returns. */
+        /** Half of the reads are served from a cache, before the call returns. */
         private <T> void answerSoon(T found, Consumer<T> reply) {
             if (random.nextBoolean()) {
                 reply.accept(found);
@@ -354,7 +354,7 @@ final class SimulatedDisk {
             }
         }
 
-        /** Group commit: whatever is there when a sync begins is durable when it ends. */
+        /** Group commit: every batch submitted before a sync begins is durable when the sync ends. */
         private void sync() {
             if (syncing || unsynced.isEmpty()) {
                 return;

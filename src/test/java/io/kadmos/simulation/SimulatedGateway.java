@@ -28,8 +28,9 @@ import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.History.Ongoing;
 
 /**
- * The way of clients into the nodes: calls them, checks what can be checked at once, and writes down how every attempt
- * ended. An attempt that has no outcome by its deadline is a finding, unless its process is stopped or dead.
+ * The entry point of simulated clients: calls the nodes, runs the checks that are possible immediately, and records the
+ * outcome of every attempt. An attempt without an outcome by its deadline is a finding, unless its process is paused or
+ * dead.
  */
 final class SimulatedGateway {
 
@@ -74,7 +75,7 @@ final class SimulatedGateway {
         }, done);
     }
 
-    /** Reads a key from one replica; the value may be old, but some attempt must have written it. */
+    /** Reads a key from one replica; the value may be stale, but some attempt must have written it. */
     void peek(Machine through, Key key, Duration timeout) {
         through.node().ifPresent(node -> {
             var _ = node.get(key, Consistency.LOCAL, Call.within(timeout)).whenComplete((outcome, thrown) -> {
@@ -87,7 +88,7 @@ final class SimulatedGateway {
         });
     }
 
-    /** Lists the slot of a key, which must be on the page if it was there all the time. */
+    /** Lists the slot of a key, which must be on the page if it existed throughout the listing. */
     void list(Machine through, Key key, BooleanSupplier isStillThere) {
         Slot slot = options.slots().slotOf(key.id());
         through.node().ifPresent(node -> {
@@ -129,14 +130,14 @@ final class SimulatedGateway {
         expect(through, attempt, timeout);
     }
 
-    /** No process listens there: nothing was sent. */
+    /** Records a refused connection: no process is listening, so nothing was sent. */
     private static void refused(Ongoing attempt, Consumer<Outcome> done) {
         Outcome never = new Outcome.NeverHappened();
         attempt.end(never);
         done.accept(never);
     }
 
-    /** The connection to the gateway is gone: the client never learns the outcome. */
+    /** Records a broken connection to the gateway: the client never learns the outcome. */
     private static void broken(Ongoing attempt, Consumer<Outcome> done) {
         Outcome unknown = new Outcome.Unknown(Optional.empty());
         if (attempt.end(unknown)) {

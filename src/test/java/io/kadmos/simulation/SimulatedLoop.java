@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * The one thread of one process. Tasks run in the order in which they were handed over, timers when they are due; while
- * the process is frozen everything waits, and once it is dead nothing of it ever runs.
+ * The single thread of one process. Tasks run in submission order, and timers run when they are due. While the process
+ * is frozen, everything waits; once it is killed, nothing runs again.
  */
 final class SimulatedLoop implements EventLoop {
 
@@ -31,7 +31,7 @@ final class SimulatedLoop implements EventLoop {
     private boolean isInspected;
     private long frozenUntilNanos;
 
-    /** A loop; what its tasks throw is a bug and is told. */
+    /** Creates a loop that reports every exception from its tasks as a bug. */
     SimulatedLoop(Scheduler scheduler, SimulatedClock clock, Consumer<Throwable> bugs) {
         this.scheduler = scheduler;
         this.clock = clock;
@@ -74,14 +74,14 @@ final class SimulatedLoop implements EventLoop {
         return Duration.ofNanos(clock.elapsedNanos() - bornNanos);
     }
 
-    /** Asks the process something that it answers at once, even while it is frozen: no time passes in the run. */
+    /** Runs a query on the process immediately, even while it is frozen; no simulated time passes. */
     void inspect(Runnable question) {
         isInspected = true;
         question.run();
         isInspected = false;
     }
 
-    /** Stops the thread for a while, as the kernel or a garbage collector may. */
+    /** Pauses the thread for a while, as the kernel or a garbage collector may. */
     void freeze(long nanos) {
         frozenUntilNanos = Math.max(frozenUntilNanos, scheduler.nowNanos() + nanos);
         scheduler.after(frozenUntilNanos - scheduler.nowNanos(), this::thaw);
@@ -93,7 +93,7 @@ final class SimulatedLoop implements EventLoop {
         thaw();
     }
 
-    /** Nothing of this loop runs any more. */
+    /** Stops this loop permanently. */
     void kill() {
         dead = true;
         tasks.clear();
@@ -104,7 +104,7 @@ final class SimulatedLoop implements EventLoop {
         return dead;
     }
 
-    /** Tasks that wait for their turn. */
+    /** The number of queued tasks. */
     int backlog() {
         return tasks.size();
     }
@@ -142,7 +142,7 @@ final class SimulatedLoop implements EventLoop {
         }
     }
 
-    /** Whatever a task throws is a finding, an error like a failed assertion included. */
+    /** Anything that a task throws is a finding, including errors such as a failed assertion. */
     private void run(Runnable task) {
         try {
             task.run();

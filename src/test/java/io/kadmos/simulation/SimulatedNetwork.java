@@ -15,16 +15,17 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
 
 /**
- * Carries sealed datagrams between the sockets of all machines, and loses, delays, repeats, reorders and alters them.
- * The process that holds an endpoint when a datagram arrives gets it, even if another one held it when it was sent.
+ * Carries encrypted datagrams between the sockets of all machines, and drops, delays, duplicates, reorders and corrupts
+ * them. A datagram is delivered to the process that holds the endpoint on arrival, even if another process held the
+ * endpoint when the datagram was sent.
  */
 final class SimulatedNetwork {
 
-    /** What an IPv6 network must carry without fragmenting, headers apart; more never passes. */
+    /** The payload that an IPv6 network must carry without fragmentation; larger datagrams are never delivered. */
     static final int MAX_DATAGRAM_BYTES = 1_200;
-    /** How many datagrams a kernel keeps for a process that does not read them. */
+    /** How many datagrams the kernel buffers for a process that does not read them. */
     private static final int SOCKET_BUFFER = 512;
-    /** 1 200 bytes at one gigabit a second. */
+    /** The time to send 1,200 bytes at 1 Gbit/s. */
     private static final long NANOS_PER_DATAGRAM = 10_000;
     private static final double EXTRA_LOSS_OF_DUPLICATES = 0.1;
 
@@ -50,7 +51,7 @@ final class SimulatedNetwork {
         return socket;
     }
 
-    /** Shows every datagram that is sent, and where, to what records the traffic. */
+    /** Registers a listener that receives every sent datagram and its destination. */
     void onSend(BiConsumer<Endpoint, byte[]> listener) {
         recorder = listener;
     }
@@ -59,13 +60,13 @@ final class SimulatedNetwork {
         weather = changed;
     }
 
-    /** From now on all that is sent to an endpoint passes one such link. */
+    /** From now on, routes all traffic to each endpoint through one link from the supplier. */
     void links(Supplier<Link> each) {
         links.clear();
         newLink = each;
     }
 
-    /** Cuts links until the partition is healed; several add up. */
+    /** Cuts links until the partition is healed; partitions are cumulative. */
     void cut(Partition partition) {
         partitions.add(partition);
     }
@@ -79,14 +80,14 @@ final class SimulatedNetwork {
         return partitions.isEmpty();
     }
 
-    /** Ends every partition and all bad weather, and makes all links wide. */
+    /** Heals all partitions and network faults, and removes all bandwidth limits. */
     void calm() {
         partitions.clear();
         links(Link::wide);
         weather = NetworkWeather.CALM;
     }
 
-    /** Datagrams that arrived. */
+    /** The number of datagrams delivered. */
     long carried() {
         return carried;
     }

@@ -24,19 +24,19 @@ import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Transport;
 import io.kadmos.dht.slot.SlotSettings;
 
-/** Assembles the shipped node over simulated ports, with intervals short enough for a run of a minute. */
+/** Assembles the production node on simulated ports, with intervals short enough for a one-minute run. */
 final class SimulatedNodes {
 
     private static final long LONGEST_RESOLUTION_NANOS = 50_000_000L;
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
     static final Duration SWEEP_INTERVAL = Duration.ofSeconds(3);
-    /** Few, so that reads also wait for a permit. */
+    /** Small, so that reads also have to wait for a permit. */
     private static final int VALUES_UNDER_WAY = 4;
     private static final MembershipSettings MEMBERSHIP = new MembershipSettings(Duration.ofSeconds(1),
             Duration.ofSeconds(1), 3, Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(2),
             Duration.ofSeconds(10), Duration.ofMillis(300), Duration.ofSeconds(1));
 
-    /** Tombstones outlive the longest pause of a client's gateway, as they outlive every retry in the real world. */
+    /** Tombstones outlive the longest pause of a client's gateway, just as they outlive every retry in production. */
     static final SlotSettings SLOTS = new SlotSettings(Duration.ofSeconds(1), Duration.ofSeconds(15),
             Duration.ofSeconds(30), Duration.ofSeconds(45), 1, Duration.ofSeconds(60));
 
@@ -61,7 +61,7 @@ final class SimulatedNodes {
         otherKeyrings.put(machine.index(), Keyring.of(secret));
     }
 
-    /** A node on a machine; nothing happens before it is started. */
+    /** Creates a node on a machine, without starting it. */
     Node node(Machine machine, SimulatedLoop loop, Transport transport, Disk disk) {
         NodePorts ports = new NodePorts(loop, transport, disk, found -> resolve(loop, found), random.split());
         NodeIdentity identity = new NodeIdentity(Cluster.NAME, machine.identity().name(), machine.label(),
@@ -79,7 +79,10 @@ final class SimulatedNodes {
                 SLOTS);
     }
 
-    /** Of this release or, if both are about, as often of the next: every start may be an upgrade, or its undoing. */
+    /**
+     * The settings of the current release or, if the run mixes releases, of the next release with equal probability.
+     * Every start may then be an upgrade or a downgrade.
+     */
     private ChannelSettings channel() {
         WireVersions next = new WireVersions(WireVersions.CURRENT.newest(), WireVersions.CURRENT.newest() + 1);
         boolean isNext = options.has(Fault.TWO_VERSIONS) && releases.nextBoolean();

@@ -14,8 +14,8 @@ import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.LinearizabilityChecker.Verdict;
 
 /**
- * One run: a safety phase in which clients work and things go wrong, then everything is healed, then a liveness phase
- * within which all must come right, then the judgement.
+ * One simulation run. In the safety phase, clients work while faults are injected. All faults are then healed, and the
+ * cluster must recover within the liveness phase. Finally, the results are checked.
  */
 final class Simulation {
 
@@ -23,7 +23,7 @@ final class Simulation {
     private static final Duration SAFETY_BOUND = Duration.ofSeconds(90);
     /** After healing, all nodes must be ready, all keys readable and all copies equal within this time. */
     static final Duration LIVENESS_BOUND = Duration.ofSeconds(60);
-    /** How a finding begins that says only that a check was given up. */
+    /** The prefix of a finding that only reports an aborted check. */
     static final String NOT_CHECKED = "not checked: ";
     private static final Duration STEP = Duration.ofMillis(500);
     private static final Duration TO_HEAR_THE_TIME = Duration.ofSeconds(4);
@@ -38,7 +38,7 @@ final class Simulation {
     private final CounterClients counters;
     private final ListingClients listings;
     private final FollowingClients followers;
-    /** When all nodes can tell the time, after healing. */
+    /** The time after healing from which all nodes have a trusted clock. */
     private long certainFrom = Attempt.NEVER;
 
     Simulation(SimulationOptions options) {
@@ -53,7 +53,7 @@ final class Simulation {
         this.followers = new FollowingClients(world, cluster, workload, options);
     }
 
-    /** What a run came to. */
+    /** The result of a run. */
     record Report(SimulationOptions options, List<String> findings, String timeline, long events, long datagrams,
             long traceHash, Map<String, Integer> outcomes, Map<Fault, Integer> faults, Duration virtualTime) {
 
@@ -62,7 +62,7 @@ final class Simulation {
         }
     }
 
-    /** Runs a seed with the options it decides on. */
+    /** Runs a seed with the options derived from it. */
     static Report run(long seed) {
         return new Simulation(SimulationOptions.of(seed)).run();
     }
@@ -97,7 +97,7 @@ final class Simulation {
         return judge();
     }
 
-    /** All nodes become ready, every key readable through every node, all copies equal. */
+    /** The liveness phase: all nodes must become ready, every key readable through every node, and all copies equal. */
     private void live() {
         long began = world.scheduler().nowNanos();
         boolean areReady = until(LIVENESS_BOUND, this::isEachReadyAndIdle);
@@ -162,7 +162,7 @@ final class Simulation {
         return outcome instanceof Outcome.Found || outcome instanceof Outcome.Nothing;
     }
 
-    /** Lets time pass until something holds; says whether it came to hold within a bound. */
+    /** Advances time until a condition holds, and returns whether it held within the time limit. */
     private boolean until(Duration bound, BooleanSupplier holds) {
         long end = world.scheduler().nowNanos() + bound.toNanos();
         while (world.scheduler().nowNanos() < end && world.findings().isEmpty()) {
@@ -191,7 +191,7 @@ final class Simulation {
         return copies(key).stream().distinct().count() <= 1;
     }
 
-    /** Damage that its node has not met yet, because the row is in memory, does not count. */
+    /** Ignores corruption that a node has not detected yet because the row is cached in memory. */
     private List<Optional<StoredRecord>> copies(Key key) {
         return cluster.members(key).stream().filter(Machine::isServing)
                 .filter(machine -> options.restartsAtTheEnd() || !cluster.isDamaged(machine, key))

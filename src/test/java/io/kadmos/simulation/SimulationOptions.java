@@ -12,17 +12,17 @@ import java.util.stream.Stream;
 import io.kadmos.dht.record.SlotSpace;
 
 /**
- * What a seed decides before anything happens; printed with every failure.
+ * The parameters of a run, derived from its seed before the run starts and printed with every failure.
  *
- * @param spares machines that may come later
+ * @param spares the number of machines that may join later
  * @param copies the replication factor
- * @param slots few of them in most runs, so that a start takes little time and repair little traffic
- * @param formsInPeace whether the cluster may form before anything goes wrong
+ * @param slots the slot space; small in most runs, so that startup is fast and repair causes little traffic
+ * @param formsInPeace whether the cluster may bootstrap before the first fault
  * @param bigValues whether values of 64 KiB and 1 MiB occur
- * @param trouble the mean time between two troubles
- * @param rowCacheBytes how much of its rows a node keeps in memory
- * @param restartsAtTheEnd whether healing begins with a crash of all machines: then no node has rows in memory that
- *     its disk has lost
+ * @param trouble the mean time between two faults
+ * @param rowCacheBytes the size of each node's row cache
+ * @param restartsAtTheEnd whether healing begins with a crash of all machines, after which no node caches rows that its
+ *     disk has lost
  */
 record SimulationOptions(long seed, int machines, int spares, int copies, SlotSpace slots, Set<Fault> faults,
         boolean formsInPeace, int clients, int attempts, boolean bigValues, Duration trouble, long rowCacheBytes,
@@ -34,7 +34,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     private static final int MAX_MACHINES = 9;
     private static final int MAX_COPIES = 7;
     private static final int MAX_SPARES = 3;
-    /** Holds a few rows only, so that rows come and go. */
+    /** Holds only a few rows, so that rows are evicted often. */
     private static final long TINY_CACHE = 4_000;
     private static final long LARGE_CACHE = 4L << 20;
 
@@ -70,7 +70,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
                 any.restartsAtTheEnd);
     }
 
-    /** A calm world, for scenarios that are told step by step. */
+    /** A fault-free cluster for step-by-step scenarios. */
     static SimulationOptions calm(long seed, int machines) {
         return new SimulationOptions(seed, machines, 0, Math.min(machines, USUAL_COPIES), FEW_SLOTS, Set.of(), true, 0,
                 0, false,
@@ -78,8 +78,8 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     }
 
     /**
-     * Whether rollbacks go back to before the first start. Not with a single initial member, which would form another
-     * cluster then (protocol.md §12.4).
+     * Whether rollbacks may return to before the first start. This is excluded with a single initial member, which
+     * would bootstrap a different cluster (protocol.md §12.4).
      */
     boolean snapshotsEmptyDisks() {
         return faults.contains(Fault.ROLLBACKS) && machines > 1 && seed % 3 == 0;
@@ -90,41 +90,41 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
         return seed % 4 == 1;
     }
 
-    /** The same world with nodes that keep next to no row in memory. */
+    /** These options with a row cache that holds almost nothing. */
     SimulationOptions withTinyCache() {
         return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
                 bigValues,
                 trouble, 1, restartsAtTheEnd);
     }
 
-    /** The same world with machines that may come later, and another number of copies. */
+    /** These options with machines that may join later, and a different replication factor. */
     SimulationOptions withSpares(int count, int copiesOfEach) {
         return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, formsInPeace, clients,
                 attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd);
     }
 
-    /** The same world with two to the power of so many slots. */
+    /** These options with 2^{@code bits} slots. */
     SimulationOptions withSlotBits(int bits) {
         return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, formsInPeace, clients,
                 attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd);
     }
 
-    /** Three machines that crash and come back all the time, while datagrams are late and lost. */
+    /** Three machines that crash and restart continually, while datagrams are delayed and lost. */
     static SimulationOptions restarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 0, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.SLOW_SYNCS), true, 8, 400, false,
                 Duration.ofMillis(100), LARGE_CACHE, false);
     }
 
-    /** The same, but for one that joins them soon: most slots are in a later epoch then. */
+    /** Like {@link #restarting}, but another machine joins early, so that most slots are in a later epoch. */
     static SimulationOptions joinedAndRestarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 1, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.SLOW_SYNCS, Fault.JOINS), true, 8,
                 600, false, Duration.ofMillis(100), LARGE_CACHE, false);
     }
 
-    /** Machines come and go all the time, while datagrams are late and lost and machines cut off. */
+    /** Machines join and leave continually, while datagrams are delayed and lost and machines are partitioned. */
     static SimulationOptions moving(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 2, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.PARTITIONS, Fault.JOINS, Fault.DRAINS), true, 8,
@@ -152,7 +152,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
         return membership(seed).nextInt(MAX_SPARES + 1);
     }
 
-    /** Whether machines come and go for good is drawn apart, so that seeds keep what else they meant. */
+    /** Whether machines join and leave permanently is chosen separately, so that seeds keep their other choices. */
     private static Set<Fault> faults(long seed, RandomGenerator random) {
         Set<Fault> faults = someFaults(random);
         RandomGenerator membership = membership(seed).split();
@@ -186,7 +186,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
             faults.add(Fault.NARROW_LINKS);
         }
         if (faults.contains(Fault.DISK_COPIES)) {
-            faults.remove(Fault.TWO_VERSIONS); // a copy that an older release runs hears nobody, and serves nothing
+            faults.remove(Fault.TWO_VERSIONS); // a copy on an older release hears no peer and serves nothing
         }
         return faults;
     }

@@ -17,11 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Whole clusters under every kind of fault, seed after seed. {@code -Dsimulation.seed=7} runs one seed only,
- * {@code -Dsimulation.seeds=10000} and {@code -Dsimulation.minutes=60} bound how many fresh ones are tried.
+ * Runs whole clusters under every kind of fault, for many seeds. {@code -Dsimulation.seed=7} runs a single seed;
+ * {@code -Dsimulation.seeds=10000} and {@code -Dsimulation.minutes=60} limit how many fresh seeds are tried.
  *
- * <p>A build takes its fresh seeds from the sources that decide what a run does: every change of them is tried with
- * others, and the same sources have the same result wherever they are built. A longer search begins at random.
+ * <p>
+ * A build derives its fresh seeds from the source files that determine a run. Every change to those files is therefore
+ * tested with different seeds, and the same sources give the same result wherever they are built. A longer search
+ * starts at a random seed.
  */
 @Tag("seeds")
 @Isolated("it keeps every core busy by itself")
@@ -86,7 +88,7 @@ class SimulationTest {
         return Long.getLong("simulation.seed") != null;
     }
 
-    /** A chosen seed is run once, by the test of fresh ones. */
+    /** An explicitly chosen seed runs only once, in the test of fresh seeds. */
     private static List<Long> chosenOr(List<Long> seeds) {
         return isChosen() ? List.of() : seeds;
     }

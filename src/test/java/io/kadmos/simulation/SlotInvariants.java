@@ -18,9 +18,9 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.storage.DurableRows;
 
 /**
- * What must hold of the slots' states at every moment: an epoch has one configuration, whichever disk tells of it;
- * epochs, promises and accepted proposals about the next members never fall; a sealed replica never serves that epoch
- * again; and no member serves an epoch while a quorum still serves the one before.
+ * Invariants of the slot states that must always hold: all disks agree on the configuration of an epoch; epochs,
+ * reconfiguration promises and accepted decrees never decrease; a sealed replica never serves that epoch again; and no
+ * member serves an epoch while a quorum still serves the previous one.
  */
 final class SlotInvariants implements Consumer<RowWrite> {
 
@@ -28,13 +28,13 @@ final class SlotInvariants implements Consumer<RowWrite> {
     private final States states;
     private final Map<SlotEpoch, List<Member>> configurations = new HashMap<>();
 
-    /** What lies on the disks. */
+    /** The slot states stored on the disks. */
     interface States {
 
-        /** The state with which a machine begins. */
+        /** The initial state of a slot on a machine. */
         SlotState first(int machine, Slot slot);
 
-        /** The durable state at a member's machine; none if the machine has another disk by now. */
+        /** The durable state on a member's machine; empty if the machine's disk has since been replaced. */
         Optional<SlotState> durable(Member member, Slot slot);
     }
 

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import io.kadmos.dht.register.Conditions;
 
 /**
- * One of five replicas accepted a write of which the others did not hear. Then a new epoch begins with the same
- * members, while the network falls apart so that two majorities, which share one replica, take over for themselves: one
- * of them comes to hold the straggler, the other knows nothing of it.
+ * A scripted scenario in which only one of five replicas accepts a write. A new epoch then begins with the same
+ * members, during a partition in which two majorities that share one replica run their state transfers separately. One
+ * majority ends up with the straggler, and the other never sees it.
  */
 final class StragglerStory {
 
@@ -22,11 +22,11 @@ final class StragglerStory {
     private static final Duration SLOW_DATAGRAMS = Duration.ofMillis(20);
 
     private final ScriptedScenario story;
-    /** The majority that comes to hold the straggler, without the bridge. */
+    /** The majority that ends up with the straggler, excluding the bridge. */
     private final List<Integer> with;
-    /** The majority that does not, without the bridge. */
+    /** The majority without the straggler, excluding the bridge. */
     private final List<Integer> without;
-    /** The replica that both majorities have. */
+    /** The replica that belongs to both majorities. */
     private final int bridge;
 
     private StragglerStory(ScriptedScenario story) {
@@ -41,7 +41,7 @@ final class StragglerStory {
                 story -> tale.accept(new StragglerStory(story)));
     }
 
-    /** The straggler is read through a replica that has it, and then must be there for the others, too. */
+    /** The straggler is read through a replica that has it, and must then be visible through the others too. */
     static Ending readWhereItIs(long seed) {
         return tell(seed, it -> {
             it.takesOver(Stream.concat(it.with.stream(), Stream.of(it.bridge)).toList());
@@ -50,7 +50,7 @@ final class StragglerStory {
         });
     }
 
-    /** A majority of the new epoch says that there is nothing: then there must be nothing for the others, too. */
+    /** A majority of the new epoch reports the key absent, so it must be absent through the other replicas too. */
     static Ending deniedWhereItIsNot(long seed) {
         return tell(seed, it -> {
             it.takesOver(it.with);
@@ -59,7 +59,7 @@ final class StragglerStory {
         });
     }
 
-    /** Comes to the second epoch, in which these replicas hold the straggler. */
+    /** Advances to the second epoch, in which these replicas hold the straggler. */
     private void takesOver(List<Integer> holders) {
         makeTwoTombstones();
         story.pass(SimulatedNodes.SLOTS.forgetAfter().minusSeconds(10));
@@ -81,7 +81,7 @@ final class StragglerStory {
         return with.contains(from) && without.contains(to);
     }
 
-    /** Tombstones are why the slot begins a new epoch after a while. */
+    /** Tombstones cause the slot to begin a new epoch after a while. */
     private void makeTwoTombstones() {
         story.otherKeys(2).forEach(other -> {
             story.put(bridge, other, "x");

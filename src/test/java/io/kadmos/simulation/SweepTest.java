@@ -16,7 +16,7 @@ import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Written;
 
-/** Values that have expired go soon, however many they are, though no client asks for them (protocol.md G5). */
+/** Tests that any number of expired values are removed promptly, although no client reads them (protocol.md G5). */
 class SweepTest {
 
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);
@@ -44,7 +44,7 @@ class SweepTest {
         assertThat(unburied(three, keys)).isZero();
     }
 
-    /** Nobody suspects a member whose clock is wrong, and it sweeps nothing. */
+    /** A member with a wrong clock does not become suspect, but sweeps nothing. */
     @Test
     void valuesThatWaitForAnotherMemberHoldUpNoOthers() {
         List<Key> keys = lease(three, 1_000);
@@ -69,7 +69,7 @@ class SweepTest {
                 .isZero();
     }
 
-    /** A sweep reads 16 pages here, and a follower has a node look four times a second. */
+    /** A sweep reads 16 pages here, and a subscriber makes a node check four times a second. */
     @Test
     void aFollowerDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
         lease(three, 1_000);

@@ -3,7 +3,7 @@ package io.kadmos.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What happened, line by line, as far as it helps to understand a failure. The oldest lines give way. */
+/** A bounded log of the events that help to diagnose a failure. The oldest lines are dropped first. */
 final class Timeline {
 
     private static final int MAX_LINES = 2_000;
@@ -28,7 +28,7 @@ final class Timeline {
         }
     }
 
-    /** Everything that went wrong on purpose, and the attempts on one key, by time. */
+    /** All injected faults and the attempts on one key, in time order. */
     String with(List<Attempt> attempts) {
         List<Line> all = new ArrayList<>(lines);
         attempts.forEach(attempt -> all.add(new Line(attempt.calledAt(), describe(attempt))));

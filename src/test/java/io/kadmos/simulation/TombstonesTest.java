@@ -17,7 +17,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.Read;
 
-/** Tombstones of an older epoch go, each member drops them in its own time, and repair brings none of them back. */
+/** Tests that each member purges the tombstones of an older epoch independently, and that repair restores none. */
 class TombstonesTest {
 
     private static final int MEMBERS = 3;
@@ -38,7 +38,7 @@ class TombstonesTest {
         assertThat(copiesOf(1)).isEqualTo(MEMBERS * KEYS);
     }
 
-    /** The member drops them later than the others, because it measures the time from its start. */
+    /** The member purges the tombstones later than the others, because it measures the time from its restart. */
     @ParameterizedTest
     @ValueSource(ints = {1, 15, 30, 44})
     void aRestartInTheWindowBringsNoneBack(int secondsBeforeTheRestart) {
@@ -55,7 +55,7 @@ class TombstonesTest {
         assertThat(keys).allSatisfy(key -> assertThat(three.get(2, key)).isEqualTo(new Read(Optional.empty())));
     }
 
-    /** A delete of the present epoch still reaches a member that missed it. */
+    /** A delete in the current epoch still reaches a member that missed it. */
     @Test
     void aTombstoneOfThePresentEpochIsRepaired() {
         three.put(0, keys.getFirst(), "again");
@@ -67,7 +67,7 @@ class TombstonesTest {
                 .filter(record -> record.header().tombstone()).isPresent());
     }
 
-    /** After a start the time of all slots comes at one moment. */
+    /** After a restart, all slots become due at the same moment. */
     @Test
     void slotsAreCollectedOneAfterTheOther() {
         IntStream.range(0, 200).forEach(i -> {
@@ -81,7 +81,7 @@ class TombstonesTest {
         three.cluster().bootAll();
 
         three.pass(FORGET_AFTER.minusSeconds(5));
-        three.isolate(2); // so that no other member has it scan
+        three.isolate(2); // so that no other member makes it scan
         three.pass(Duration.ofSeconds(30));
         assertThat(rowsOf(machine)).isLessThan(rows - 2 * KEYS);
         assertThat(machine.disk().mostOpenScans()).isLessThanOrEqualTo(3);
@@ -95,7 +95,7 @@ class TombstonesTest {
         return three.cluster().configurations(slot).getFirst().epoch();
     }
 
-    /** How many copies there are that were accepted in an epoch. */
+    /** The number of copies that were accepted in an epoch. */
     private long copiesOf(int epoch) {
         return copies().filter(record -> record.accepted().epoch() == epoch).count();
     }

@@ -10,12 +10,13 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 
 /**
- * What the disks tell about the writes of one key: whether a write ever reached one, under which version, and where in
- * the chain of writes. A write that reached no disk never happened; the rest only tells a search where to look first.
+ * The writes of one key as observed on the disks: whether a write ever reached a disk, with which version, and at which
+ * position in the chain. A write that reached no disk never happened; the other information only tells the search what
+ * to try first.
  */
 final class Traces {
 
-    /** A place behind all others. */
+    /** A position after all others. */
     static final long NO_PLACE = Long.MAX_VALUE;
 
     private final Map<OpId, Long> places = new HashMap<>();
@@ -26,17 +27,17 @@ final class Traces {
         this.complete = complete;
     }
 
-    /** The disks were not watched. */
+    /** Traces for a history in which the disks were not observed. */
     static Traces none() {
         return new Traces(false);
     }
 
-    /** Every record that is handed to a disk will be shown. */
+    /** Traces that will be given every record that is submitted to a disk. */
     static Traces complete() {
         return new Traces(true);
     }
 
-    /** A record is handed to a disk. */
+    /** Notes that a record was submitted to a disk. */
     void seen(StoredRecord record) {
         List<AppliedOp> newest = record.header().history().newest();
         if (!newest.isEmpty()) {
@@ -52,12 +53,12 @@ final class Traces {
         return !complete || attempt.isCertain() || places.containsKey(attempt.op().orElseThrow());
     }
 
-    /** Where a write seems to stand among the others of its key. */
+    /** The apparent position of a write among the writes of its key. */
     long place(Attempt attempt) {
         return attempt.op().map(op -> places.getOrDefault(op, NO_PLACE)).orElse(NO_PLACE);
     }
 
-    /** Whose value each version is. */
+    /** Maps each version to the attempt that wrote it. */
     Map<Version, Integer> writers() {
         return writers;
     }

@@ -9,13 +9,13 @@ import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 
 /**
- * Values that can be told apart, whatever their size: the content type names the attempt that wrote them. The bytes are
- * remembered, so that a value that comes back changed is noticed, be it in its content encoding only.
+ * Generates values that are distinguishable at any size: the content type identifies the attempt that wrote the value.
+ * The bytes are remembered, so that any change to a returned value is detected, even in its content encoding.
  */
 final class Values {
 
     private static final String TYPE = "application/attempt-";
-    /** Of every second value. Nothing decodes it. */
+    /** The content encoding of every second value. Nothing decodes it. */
     private static final String ENCODING = "gzip";
     /** Around this many bytes a value stops fitting into one datagram. */
     private static final int ONE_DATAGRAM = 1_000;
@@ -30,7 +30,7 @@ final class Values {
         this.big = big;
     }
 
-    /** A value of a random size for an attempt. */
+    /** Generates a value of random size for an attempt. */
     Body draw(int attempt) {
         byte[] bytes = new byte[size()];
         random.nextBytes(bytes);
@@ -46,7 +46,7 @@ final class Values {
         return genuine ? attempt : OptionalInt.empty();
     }
 
-    /** The attempt that a value says it is of. */
+    /** The attempt that a value's content type identifies. */
     static OptionalInt attemptOf(Body body) {
         String type = body.contentType();
         return type.startsWith(TYPE)

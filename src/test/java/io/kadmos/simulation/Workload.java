@@ -23,18 +23,18 @@ import io.kadmos.simulation.Attempt.Condition;
 import io.kadmos.simulation.Attempt.Outcome;
 
 /**
- * Clients that read and write a few hot and some cold keys through whatever node they come to, one request at a time,
- * and try again under the same id when they lost track of a write.
+ * Clients that read and write a few hot keys and some cold keys through arbitrary nodes, one request at a time. They
+ * retry a write with the same operation ID when its outcome is unknown.
  */
 final class Workload {
 
     private static final int HOT_KEYS = 2;
     private static final int COLD_KEYS = 12;
-    /** Leaves room for the reads at the end. */
+    /** Reserves attempts for the final reads. */
     private static final int MAX_ATTEMPTS_PER_KEY = LinearizabilityChecker.MAX_ATTEMPTS - 60;
     private static final long LONGEST_THOUGHT_NANOS = 150_000_000L;
     private static final int MAX_RETRIES = 3;
-    /** With the longest pause and the longest timeout on top it is less than tombstones are kept. */
+    /** This window plus the longest pause and the longest timeout is shorter than the time tombstones are kept. */
     private static final long RETRY_WINDOW_NANOS = 9_000_000_000L;
     private static final int LATE_RETRY_ONE_IN = 8;
     private static final int MAX_TTL_MILLIS = 8_000;
@@ -48,10 +48,10 @@ final class Workload {
     private final SimulatedGateway gateway;
     private final List<Key> keys = new ArrayList<>();
     private final Map<Key, Integer> attempts = new HashMap<>();
-    /** What clients have seen and may refer to in a condition. */
+    /** The versions that clients have seen and may use in a condition. */
     private final Map<Key, Version> lastSeen = new HashMap<>();
     private final Set<Key> written = new HashSet<>();
-    /** Keys that may hold no value any more: a delete has begun, or a write that expires. */
+    /** Keys that may no longer have a value, because a delete or a write with a TTL has begun. */
     private final Set<Key> ending = new HashSet<>();
     private final RandomGenerator lister;
     private final boolean isLister;
@@ -70,7 +70,7 @@ final class Workload {
             keys.add(Key.of("key-" + i + "-" + options.seed()));
         }
         this.left = options.attempts();
-        // Drawn apart, so that seeds keep what else they meant.
+        // A separate generator, so that seeds keep their other random choices.
         this.lister = new SplittableRandom(options.seed() ^ 0x6c697374L);
         this.isLister = lister.nextInt(4) == 0;
     }
@@ -88,7 +88,7 @@ final class Workload {
         return gateway;
     }
 
-    /** Lets every client begin. */
+    /** Starts all clients. */
     void start() {
         busyClients = options.clients();
         for (int client = 0; client < options.clients(); client++) {
@@ -96,12 +96,12 @@ final class Workload {
         }
     }
 
-    /** Whether every client has done its part. */
+    /** Whether all clients have finished. */
     boolean isDone() {
         return busyClients == 0;
     }
 
-    /** No client begins anything new. */
+    /** Stops clients from starting new operations. */
     void stop() {
         left = 0;
     }
@@ -136,7 +136,7 @@ final class Workload {
         }
     }
 
-    /** Lists the slot of a key: one that was there before, and that nothing may have ended, must be on the page. */
+    /** Lists the slot of a key. A key that existed before, and cannot have been removed, must be on the page. */
     private void lookForKey() {
         List<Machine> serving = cluster.machines().stream().filter(Machine::isServing).toList();
         List<Key> there = keys.stream().filter(written::contains).filter(key -> !ending.contains(key)).toList();
@@ -146,7 +146,7 @@ final class Workload {
         }
     }
 
-    /** What a write is about, the same for each of its retries. */
+    /** The parameters of a write, which are the same for all its retries. */
     private record Plan(Key key, OpId op, Condition condition, boolean deletes, @Nullable Duration ttl,
             long retriedUntil) {}
 
@@ -178,7 +178,7 @@ final class Workload {
         });
     }
 
-    /** A client that lost track tries again; now and then one whose answer got lost behind the gateway, too. */
+    /** A client retries after an unknown outcome, and occasionally as if the gateway's response had been lost. */
     private boolean triesAgain(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unknown _ -> random.nextInt(4) > 0;
@@ -187,7 +187,7 @@ final class Workload {
         };
     }
 
-    /** Now and then a client comes back to a write when many others have followed it, once. */
+    /** Occasionally retries a write once more, after many other writes have followed it. */
     private void comeBack(Plan plan, long left) {
         if (random.nextInt(LATE_RETRY_ONE_IN) == 0) {
             busyClients++;
@@ -215,7 +215,7 @@ final class Workload {
         return key;
     }
 
-    /** A machine that serves, if there is one; clients that come to a dead one come to another soon. */
+    /** Picks a serving machine, if there is one; a client that reaches a dead machine soon tries another. */
     private Machine drawMachine() {
         List<Machine> serving = cluster.machines().stream().filter(Machine::isServing).toList();
         List<Machine> all = serving.isEmpty() ? cluster.machines() : serving;

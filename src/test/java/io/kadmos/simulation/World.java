@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What everything in one run shares: the time, the network, one source of randomness from which every part is given an
- * independent one, and the findings.
+ * The state shared by all parts of one run: the time, the network, the findings, and one random generator from which
+ * each part gets an independent generator.
  */
 final class World {
 
@@ -46,12 +46,12 @@ final class World {
         return timeline;
     }
 
-    /** What the nodes told of changes of members that ended, in this order. */
+    /** The ended reconfigurations that nodes have reported, in order. */
     List<MemberChange> changes() {
         return changes;
     }
 
-    /** An unexpected exception is a finding, with the place where it was thrown. */
+    /** Records an unexpected exception as a finding, with the location where it was thrown. */
     void bug(String where, Throwable thrown) {
         StringBuilder text = new StringBuilder(where).append(" threw ").append(thrown);
         for (StackTraceElement frame : thrown.getStackTrace()) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.storage.DurableRows;
 
-/** A range that stays unreadable does not take the other keys of its slot with it (protocol.md C9). */
+/** Tests that persistent read errors in one range do not affect the other keys of the slot (protocol.md C9). */
 class WornSlotTest {
 
     @ParameterizedTest

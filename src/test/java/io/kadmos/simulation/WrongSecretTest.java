@@ -8,10 +8,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.node.Readiness;
 
-/** A node with the wrong secret starts next to a running cluster (protocol.md W1). */
+/** Tests a node that starts with the wrong cluster secret next to a running cluster (protocol.md W1). */
 class WrongSecretTest {
 
-    /** The bound is far below the interval at which the cluster contacts its seeds. */
+    /** The time limit is far below the interval at which the cluster contacts its seeds. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void theNewNodeNamesTheCauseAndTheClusterStaysReady(long seed) {
