@@ -10,6 +10,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.runtime.FakeLoop;
 
 /** Measures row storage on an in-memory disk, which isolates the overhead that a node adds to its disk. */
 @State(Scope.Thread)
@@ -27,7 +28,7 @@ public class RowsBenchmark {
     public RowsBenchmark() {
         NodeMetadata metadata = new NodeMetadata(disk);
         metadata.load(_ -> {});
-        PromiseCeiling ceiling = new PromiseCeiling(metadata, new ManualLoop());
+        PromiseCeiling ceiling = new PromiseCeiling(metadata, new FakeLoop());
         rows = new Rows(disk, ceiling, CACHE_BYTES, _ -> {});
         rows.start(_ -> {});
         ceiling.cover(RECORD.accepted().hlc(), () -> {});
