@@ -30,7 +30,7 @@ kadmos:
     sync: true
     high-watermark: 85%
   limits:
-    max-value-bytes: 1MB
+    max-value-bytes: auto
     max-key-bytes: 512
     heap-share: 100%
   http:

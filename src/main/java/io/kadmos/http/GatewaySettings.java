@@ -9,6 +9,7 @@ import java.util.Objects;
  * @param requestDeadline the maximum time from the last byte of a request body to the response
  * @param maxInFlight the maximum number of concurrent requests
  * @param requestsPerSecond the rate limit per client; 0 for no limit
+ * @param maxValueBytes the maximum size of a value in one record, at most 1 MiB; see {@link ValueLimit}
  */
 public record GatewaySettings(Duration requestDeadline, int maxInFlight, int requestsPerSecond, int maxValueBytes,
         int maxKeyBytes) {

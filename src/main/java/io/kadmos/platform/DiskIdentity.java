@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 import io.kadmos.dht.record.DiskId;
 
 /**
- * Identifies the owner of a data directory, in a human-readable text file. Format 1:
+ * Identifies the owner of a data directory, in a human-readable text file:
  *
  * <pre>
  * # Identity of a Kadmos data directory. Never edit or copy it: a copy would be the same disk twice.
@@ -22,10 +22,16 @@ import io.kadmos.dht.record.DiskId;
  *
  * The checksum covers the bytes of all lines before it. The parser refuses an unknown format before it reads anything
  * else, so that a later format may change everything but the first two lines.
+ *
+ * @param format {@link #FIRST_FORMAT}, or {@link #LARGE_VALUES_FORMAT}, which has the same lines
  */
-record DiskIdentity(String clusterName, String nodeName, DiskId disk) {
+record DiskIdentity(String clusterName, String nodeName, DiskId disk, int format) {
 
-    private static final int FORMAT = 1;
+    /** Every version opens a directory of this format. */
+    static final int FIRST_FORMAT = 1;
+    /** The database may hold large values and rows of format 2. Versions before 0.3.0 refuse the directory. */
+    static final int LARGE_VALUES_FORMAT = 2;
+
     private static final String COMMENT = "# Identity of a Kadmos data directory. Never edit or copy it: a copy would"
             + " be the same disk twice.";
     private static final List<String> FIELDS = List.of("format", "cluster", "node", "disk", "crc32c");
@@ -34,9 +40,9 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk) {
     static DiskIdentity parse(String text) {
         List<String> lines = Arrays.asList(text.split("\n", -1));
         String format = lines.size() < 2 ? "" : field(lines, 0);
-        if (!format.equals(String.valueOf(FORMAT))) {
-            throw new IllegalArgumentException("format " + format + " is unknown; this version reads format "
-                    + FORMAT);
+        if (!format.equals(String.valueOf(FIRST_FORMAT)) && !format.equals(String.valueOf(LARGE_VALUES_FORMAT))) {
+            throw new IllegalArgumentException("format " + format + " is unknown; this version reads formats "
+                    + FIRST_FORMAT + " and " + LARGE_VALUES_FORMAT);
         }
         if (lines.size() != FIELDS.size() + 2 || !lines.getLast().isEmpty()) {
             throw new IllegalArgumentException("unexpected number of lines: " + (lines.size() - 1));
@@ -45,12 +51,18 @@ record DiskIdentity(String clusterName, String nodeName, DiskId disk) {
         if (!field(lines, 4).equals(checksum(covered))) {
             throw new IllegalArgumentException("checksum mismatch");
         }
-        return new DiskIdentity(field(lines, 1), field(lines, 2), DiskId.parse(field(lines, 3)));
+        return new DiskIdentity(field(lines, 1), field(lines, 2), DiskId.parse(field(lines, 3)),
+                Integer.parseInt(format));
+    }
+
+    /** This identity in the format of a directory that may hold large values. */
+    DiskIdentity raised() {
+        return new DiskIdentity(clusterName, nodeName, disk, LARGE_VALUES_FORMAT);
     }
 
     /** The content of the file. */
     String text() {
-        String covered = String.join("\n", COMMENT, "format=" + FORMAT, "cluster=" + clusterName, "node=" + nodeName,
+        String covered = String.join("\n", COMMENT, "format=" + format, "cluster=" + clusterName, "node=" + nodeName,
                 "disk=" + disk.hex()) + "\n";
         return covered + "crc32c=" + checksum(covered) + "\n";
     }

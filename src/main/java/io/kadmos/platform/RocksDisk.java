@@ -60,6 +60,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     /** Values that were read and that the loop has not taken yet. */
     private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
     private final long queueBytes;
+    private Runnable raiseDirectoryFormat = () -> {};
     private long pendingBytes;
 
     private RocksDisk(EventLoop loop, RocksStore store, DiskWriter writer, Path database, Settings settings) {
@@ -92,6 +93,18 @@ public final class RocksDisk implements Disk, AutoCloseable {
     public static RocksDisk open(Path database, Settings settings, EventLoop loop, DiskListener listener) {
         RocksStore store = RocksStore.open(database, settings.sync(), settings.cacheBytes());
         return new RocksDisk(loop, store, DiskWriter.start(store, loop, listener), database, settings);
+    }
+
+    /** Like the other {@code open}, for a data directory, whose identity file {@link #raiseFormat} then updates. */
+    public static RocksDisk open(StorageDirectory directory, Settings settings, EventLoop loop, DiskListener listener) {
+        RocksDisk disk = open(directory.database(), settings, loop, listener);
+        disk.raiseDirectoryFormat = directory::raiseFormat;
+        return disk;
+    }
+
+    @Override
+    public void raiseFormat() {
+        writer.inOrder(raiseDirectoryFormat);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class StorageDirectory implements AutoCloseable {
     /** RocksDB's file that names its newest state; without it there is no database. */
     private static final String NEWEST_STATE = "CURRENT";
     private static final String IDENTITY = "identity";
-    /** The provisional identity of a disk whose database may not exist yet. No node has used it. */
+    /** An identity that is not in effect yet: that of a disk whose database may not exist, or a raised one. */
     private static final String DRAWN = "identity.new";
     private static final String DATABASE = "db";
     /** The entries allowed in an unused directory: the file system's own, and the lock file of a failed start. */
@@ -80,7 +80,7 @@ public final class StorageDirectory implements AutoCloseable {
     public DiskId claim(String clusterName, String nodeName, RandomGenerator random) {
         if (stored == null) {
             DiskIdentity drawn = new DiskIdentity(clusterName, nodeName,
-                    new DiskId(random.nextLong(), random.nextLong()));
+                    new DiskId(random.nextLong(), random.nextLong()), DiskIdentity.FIRST_FORMAT);
             write(drawn);
             return drawn.disk();
         }
@@ -99,9 +99,29 @@ public final class StorageDirectory implements AutoCloseable {
      * begins from scratch.
      */
     public void confirm() {
-        if (stored != null) {
-            return;
+        if (stored == null) {
+            publish();
         }
+    }
+
+    /**
+     * Atomically and durably raises the format in the identity file, so that versions before 0.3.0 refuse the directory
+     * before they open its database (protocol.md U3). Must be called after {@link #confirm}.
+     */
+    void raiseFormat() {
+        try {
+            DiskIdentity identity = read(path).orElseThrow();
+            if (!identity.equals(identity.raised())) {
+                write(identity.raised());
+                publish();
+                PrivateFiles.close(path, Stream.of(path.resolve(IDENTITY)));
+            }
+        } catch (IOException e) {
+            throw refusal(path, "cannot be used: " + describe(e));
+        }
+    }
+
+    private void publish() {
         try {
             Files.move(path.resolve(DRAWN), path.resolve(IDENTITY), StandardCopyOption.ATOMIC_MOVE);
             Directories.sync(path);

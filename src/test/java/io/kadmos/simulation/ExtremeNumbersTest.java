@@ -15,6 +15,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Envelope;
 import io.kadmos.dht.message.Introduction;
@@ -143,7 +144,7 @@ class ExtremeNumbersTest {
         return Stream.of(
                 new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
                         Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().formation().clusterId(),
-                        NodeState.ACTIVE, now() >>> 16, "x", 7, false)),
+                        NodeState.ACTIVE, now() >>> 16, "x", 7, false, Announcement.NONE)),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeForming(members.getFirst().disk(), three.cluster().names(), 3, 4),

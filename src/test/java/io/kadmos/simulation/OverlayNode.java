@@ -16,6 +16,7 @@ import io.kadmos.dht.membership.bootstrap.FormingPlan;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.routing.RoutingTable;
@@ -39,7 +40,7 @@ final class OverlayNode {
                 (to, request, call, done) -> plug.call(to, request, call.timeout(), done), plug::waitLimit, loop);
         MembershipContext around = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                 new NodeMetadata(new MemoryDisk(loop, Long.MAX_VALUE / 2)), random,
-                SimulatedNetwork.MAX_DATAGRAM_BYTES);
+                SimulatedNetwork.MAX_DATAGRAM_BYTES, NodeProfile.DEFAULT);
         this.membership = new Membership(self, new FormingPlan(List.of(), 3, SlotSpace.DEFAULT), settings,
                 KademliaSettings.DEFAULT, around, _ -> {});
         membership.registerHandlers(plug::on);

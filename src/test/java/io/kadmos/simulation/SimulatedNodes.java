@@ -18,6 +18,7 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;
 import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.runtime.Disk;
@@ -76,7 +77,7 @@ final class SimulatedNodes {
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
                 VALUES_UNDER_WAY);
         return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(), registers,
-                SLOTS);
+                SLOTS, NodeProfile.DEFAULT);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.kadmos.config.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,6 @@ import org.springframework.util.unit.DataSize;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Formation;
 
@@ -211,18 +211,25 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     /**
      * Size and memory limits.
      *
-     * @param maxValueBytes Maximum size of a value. Range: between 1B and 1MB. Reason: A value is sent in one message
-     *        and held in memory in full.
+     * @param maxValueBytes Maximum size of a value. With auto, the limit is 1GB in a cluster with large values
+     *        on, and 1MB otherwise. Large values are on in every cluster that was bootstrapped by 0.3.0 or later. In an
+     *        upgraded cluster, a value above 1MB on every node turns them on permanently, which rules out a downgrade.
+     *        Range: auto, or between 1B and 1GB.
      * @param maxKeyBytes Maximum length of a key in bytes. Range: between 1 and 512. Reason: Enough for long paths, yet
      *        small compared with a datagram.
      * @param heapShare Share of the Java heap that this node may use. Lower it if several nodes run in one process.
      *        Range: between 0% and 100%.
      */
-    public record Limits(DataSize maxValueBytes, int maxKeyBytes, Share heapShare) {
+    public record Limits(String maxValueBytes, int maxKeyBytes, Share heapShare) {
 
         public Limits {
-            Setting.range("kadmos.limits.max-value-bytes", maxValueBytes, Body.MAX_VALUE_BYTES);
+            var _ = Setting.sizeOrAuto("kadmos.limits.max-value-bytes", maxValueBytes, 1 << 30);
             Setting.range("kadmos.limits.max-key-bytes", maxKeyBytes, 1, Key.MAX_BYTES);
+        }
+
+        /** The configured maximum size of a value in bytes; empty for {@code auto}. */
+        public OptionalLong explicitValueBytes() {
+            return Setting.sizeOrAuto("kadmos.limits.max-value-bytes", maxValueBytes, 1 << 30);
         }
     }
 

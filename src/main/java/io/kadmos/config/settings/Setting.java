@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,21 @@ public final class Setting {
     /** Formats a limit, which is a whole number of mebibytes. */
     private static String format(DataSize limit) {
         return limit.toGigabytes() > 0 ? limit.toGigabytes() + "GB" : limit.toMegabytes() + "MB";
+    }
+
+    /** Parses a size of at most {@code maxBytes}; empty for the word {@code auto}. */
+    static OptionalLong sizeOrAuto(String key, String value, long maxBytes) {
+        if (value.strip().equalsIgnoreCase("auto")) {
+            return OptionalLong.empty();
+        }
+        DataSize size;
+        try {
+            size = DataSize.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw refusal(key, value, "a size such as 512B, 64KB or 1MB, or auto");
+        }
+        range(key, size, maxBytes);
+        return OptionalLong.of(size.toBytes());
     }
 
     static void seed(String value) {

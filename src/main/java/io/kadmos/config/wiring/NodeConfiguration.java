@@ -26,6 +26,9 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;
 import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.RegisterSettings;
@@ -34,6 +37,7 @@ import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.http.Admission;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.OperationListener;
+import io.kadmos.http.ValueLimit;
 import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.http.following.FollowListener;
@@ -54,8 +58,13 @@ class NodeConfiguration {
     @Bean
     GatewaySettings gatewaySettings(KadmosSettings settings) {
         return new GatewaySettings(settings.http().requestDeadline(), settings.http().maxInFlight(),
-                settings.http().requestsPerSecond(), (int) settings.limits().maxValueBytes().toBytes(),
+                settings.http().requestsPerSecond(), (int) Math.min(maxValueBytes(settings), Body.MAX_VALUE_BYTES),
                 settings.limits().maxKeyBytes());
+    }
+
+    @Bean
+    ValueLimit valueLimit(KadmosSettings settings, Node node) {
+        return new ValueLimit(maxValueBytes(settings), node::isOn);
     }
 
     @Bean
@@ -194,6 +203,15 @@ class NodeConfiguration {
                 new ChannelSettings(settings.peer().maxDatagramBytes(), shares.reassemblyBytes(),
                         shares.sendingBytes(), channel.largeMessageIdle(), channel.wireVersions()),
                 RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()),
-                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()));
+                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile(settings));
+    }
+
+    private static NodeProfile profile(KadmosSettings settings) {
+        boolean optsIn = settings.limits().explicitValueBytes().orElse(0) > Body.MAX_VALUE_BYTES;
+        return optsIn ? NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES) : NodeProfile.DEFAULT;
+    }
+
+    private static long maxValueBytes(KadmosSettings settings) {
+        return settings.limits().explicitValueBytes().orElse(ValueLimit.MAX_BYTES);
     }
 }

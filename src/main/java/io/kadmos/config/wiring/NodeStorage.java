@@ -65,7 +65,7 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
             String nodeName = nodeName(settings, directory.storedNodeName());
             DiskId diskId = directory.claim(settings.cluster().name(), nodeName, random);
             RocksLibrary.load(settings.node().dataDir());
-            RocksDisk disk = RocksDisk.open(directory.database(), new RocksDisk.Settings(settings.storage().sync(),
+            RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(settings.storage().sync(),
                     settings.storage().highWatermark().fraction(), shares.diskQueueBytes(),
                     shares.blockCacheBytes()), loop, listener);
             directory.confirm();

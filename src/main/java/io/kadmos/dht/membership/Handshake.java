@@ -48,6 +48,7 @@ final class Handshake {
     /** The set is never iterated, so its order does not matter. */
     private final Set<Contact> underWay = new HashSet<>();
     private final IdentityConflictResolver contests;
+    private final VersionCheck versions;
     private boolean hasGivenWay;
 
     Handshake(LocalNode self, Supplier<Introduction> introduction, AddressBook book, MembershipContext context,
@@ -59,6 +60,7 @@ final class Handshake {
         this.settings = settings;
         this.met = met;
         this.contests = new IdentityConflictResolver(book, context, introduction, settings, met, this::greet);
+        this.versions = new VersionCheck(book, context.metadata());
     }
 
     /** Yields to another process with this identity: starts no more handshakes, and responds with the state GONE. */
@@ -69,6 +71,11 @@ final class Handshake {
     /** Whether the process at this contact lost an identity conflict to another process with the same disk. */
     boolean hasLost(Contact contact) {
         return contests.hasLost(contact);
+    }
+
+    /** Whether the version of the process at this contact lacks a permanent feature that is on. */
+    boolean isTooOld(Contact contact) {
+        return versions.isRejected(contact);
     }
 
     /** Starts a handshake. An unidentified contact matches any node at that address. */
@@ -91,7 +98,7 @@ final class Handshake {
         context.caller().call(to, new Request.Hello(told), call, result -> {
             underWay.remove(to);
             responded(to, result);
-            if (result instanceof CallResult.Answered && told.state() != introduction.get().state()) {
+            if (result instanceof CallResult.Answered && differ(told, introduction.get())) {
                 greet(to); // the peer has not received the new state
             }
         });
@@ -113,10 +120,17 @@ final class Handshake {
         } else if (caller.id().equals(self.id())) {
             reply.accept(replyToSameName(theirs));
         } else if (!reportsOtherCluster(theirs)) {
-            greetedBy(new Contact(caller.id(), theirs.advertised()), theirs, reply);
+            versions.rejection(caller, theirs).ifPresentOrElse(rejection -> reject(caller, rejection, reply),
+                    () -> greetedBy(new Contact(caller.id(), theirs.advertised()), theirs, reply));
         } else {
             reply.accept(welcome());
         }
+    }
+
+    /** A request proves no address, so a known node is forgotten only if its own response shows an old version. */
+    private void reject(Contact caller, Response rejection, Consumer<Response> reply) {
+        reply.accept(rejection);
+        book.peer(caller.id()).ifPresent(known -> greetHeard(known.contact()));
     }
 
     /**
@@ -183,6 +197,11 @@ final class Handshake {
     }
 
     private void enter(Contact contact, Introduction theirs, Duration roundTrip) {
+        if (versions.rejection(contact, theirs).isPresent()) {
+            book.peer(contact.id()).filter(known -> known.contact().equals(contact))
+                    .ifPresent(known -> book.forget(known.id()));
+            return;
+        }
         learnRestore(theirs);
         if (mayBeOutdated(theirs, contact.id(), roundTrip)) {
             greet(contact);
@@ -210,8 +229,13 @@ final class Handshake {
     private boolean mayBeOutdated(Introduction theirs, Id node, Duration roundTrip) {
         Duration askedAt = context.now().uptime().minus(roundTrip);
         return book.peer(node).filter(known -> !known.introduction().isOfAnotherProcess(theirs)
-                && known.introduction().state() != theirs.state()
+                && differ(known.introduction(), theirs)
                 && known.introduced().uptime().compareTo(askedAt) > 0).isPresent();
+    }
+
+    /** Whether two introductions of one process differ in what other nodes act on. */
+    private static boolean differ(Introduction one, Introduction other) {
+        return one.state() != other.state() || !one.announcement().equals(other.announcement());
     }
 
     private void meet(Peer peer, boolean isNews, Introduction theirs, Duration roundTrip) {

@@ -175,6 +175,11 @@ public final class Membership {
         return hello.hasLost(contact);
     }
 
+    /** Whether the version of the process at this contact lacks a permanent feature that is on (protocol.md U4). */
+    public boolean isTooOld(Contact contact) {
+        return hello.isTooOld(contact);
+    }
+
     /** The address at which another node responded; empty if the node is unknown. Takes constant time. */
     public Optional<Contact> contact(Id node) {
         return book.peer(node).map(Peer::contact);
@@ -244,7 +249,7 @@ public final class Membership {
     public Introduction introduction() {
         Id clusterId = forming.formation().map(Formation::clusterId).orElse(null);
         Introduction own = self.introduction(clusterId, state, context.loop().wallTime());
-        return isRestored() ? own.restored() : own;
+        return (isRestored() ? own.restored() : own).announcing(context.announcement());
     }
 
     /** Whether the cluster has imported a backup of another cluster (protocol.md R24). */
@@ -280,7 +285,7 @@ public final class Membership {
         reply.accept(new Response.PathProbed(probe.paddingBytes()));
     }
 
-    private void introduceEverywhere() {
+    void introduceEverywhere() {
         contacts().forEach(hello::greet);
     }
 

@@ -22,9 +22,11 @@ import io.kadmos.dht.record.NodeState;
  * @param start a random number generated at process start, which distinguishes two processes on copies of one disk; 0
  *     for an older release that does not send it
  * @param isRestored whether the node knows that its cluster has imported a backup of another cluster
+ * @param announcement the node's features and zone
  */
 public record Introduction(String nodeName, DiskId disk, long incarnation, Endpoint advertised, @Nullable Id clusterId,
-        NodeState state, long wallMillis, String release, long start, boolean isRestored) {
+        NodeState state, long wallMillis, String release, long start, boolean isRestored,
+        Announcement announcement) {
 
     /** The longest node name, in UTF-8 bytes. */
     public static final int MAX_NAME_BYTES = 253;
@@ -51,18 +53,24 @@ public record Introduction(String nodeName, DiskId disk, long incarnation, Endpo
     /** Returns this introduction with a start number. */
     public Introduction ofStart(long number) {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, number,
-                isRestored);
+                isRestored, announcement);
     }
 
     /** Returns this introduction, marked as coming from a restored cluster. */
     public Introduction restored() {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, start,
-                true);
+                true, announcement);
     }
 
     /** Returns this introduction for a process that has yielded to another process with the same disk. */
     public Introduction ofOneGone() {
         return new Introduction(nodeName, disk, incarnation, advertised, clusterId, NodeState.GONE, wallMillis, release,
-                start, isRestored);
+                start, isRestored, announcement);
+    }
+
+    /** Returns this introduction with the node's features and zone. */
+    public Introduction announcing(Announcement announced) {
+        return new Introduction(nodeName, disk, incarnation, advertised, clusterId, state, wallMillis, release, start,
+                isRestored, announced);
     }
 }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.message.Request.Hello;
 import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Request.OfferFormation;
+import io.kadmos.dht.message.Response.AlreadyFormed;
+import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.message.Response.Pong;
@@ -14,6 +17,7 @@ import io.kadmos.dht.message.Response.SlotsListed;
 import io.kadmos.dht.message.Response.TakeoverPage;
 import io.kadmos.dht.message.Response.Welcome;
 import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.TraceContext;
 
 /**
@@ -30,10 +34,13 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x46: the HLC timestamp since which a listing requests changes: u64
  * tag 0x4b: a state transfer source's closed timestamp, once for all pages in the message: u64 kept | u64 broken
  * tag 0x42: the introduced node's cluster was restored from a backup: no bytes
+ * tag 0x47: the introduced node's features and zone: see {@link Announcement}
+ * tag 0x55: the features of a blank node's version, or those of a bootstrap record: u16
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint rival, long since, Cutoff cutoff, boolean isRestored) {
+        @Nullable Endpoint rival, long since, Cutoff cutoff, boolean isRestored, Announcement announcement,
+        FeatureSet features) {
 
     private static final int MANDATORY_TAG = 0x80;
     private static final int TAG_TRACE = 0x54;
@@ -44,6 +51,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_SINCE = 0x46;
     private static final int TAG_CUTOFF = 0x4b;
     private static final int TAG_RESTORED = 0x42;
+    private static final int TAG_ANNOUNCEMENT = 0x47;
+    private static final int TAG_FEATURES = 0x55;
 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
@@ -62,6 +71,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                     out.u8(TAG_RIVAL).u16(Byte.BYTES + rival.address().length + Short.BYTES).endpoint(rival);
                 }
             }
+            case Blank(_, var supported) -> writeFeatures(supported, out);
+            case OfferFormation(_, var formation) -> writeFeatures(formation.features(), out);
+            case AlreadyFormed(var formation) -> writeFeatures(formation.features(), out);
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
             case TakeoverPage page -> writeCutoff(page.cutoff(), out);
             case SlotsListed(var replies) -> writeCutoff(replies.stream()
@@ -84,6 +96,15 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         }
         if (who.isRestored()) {
             out.u8(TAG_RESTORED).u16(0);
+        }
+        if (!who.announcement().equals(Announcement.NONE)) {
+            who.announcement().write(out.u8(TAG_ANNOUNCEMENT));
+        }
+    }
+
+    private static void writeFeatures(FeatureSet features, Writer out) {
+        if (!features.isEmpty()) {
+            out.u8(TAG_FEATURES).u16(Short.BYTES).u16(features.bits());
         }
     }
 
@@ -108,15 +129,15 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         long since = 0;
         Cutoff cutoff = Cutoff.NONE;
         boolean isRestored = false;
+        Announcement announcement = Announcement.NONE;
+        FeatureSet features = FeatureSet.NONE;
         while (bytes.hasRemaining()) {
             int tag = Byte.toUnsignedInt(bytes.get());
-            int length = Short.toUnsignedInt(bytes.getShort());
-            if (length > bytes.remaining()) {
-                throw new IllegalArgumentException("invalid optional field length: " + length + " bytes");
-            }
+            int length = readLength(bytes);
             if ((tag & MANDATORY_TAG) != 0) {
                 throw new MessageCodec.UnknownPartException("mandatory field " + tag);
             }
+            int end = bytes.position() + length;
             if (tag == TAG_TRACE && length == TraceContext.BYTES) {
                 trace = new TraceContext(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.get());
             } else if (tag == TAG_CAUSE && length == Byte.BYTES) {
@@ -133,12 +154,23 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 isRestored = true;
             } else if (tag == TAG_RIVAL) {
                 rival = new Reader(bytes.slice(bytes.position(), length)).endpoint();
-                bytes.position(bytes.position() + length);
-            } else {
-                bytes.position(bytes.position() + length);
+            } else if (tag == TAG_ANNOUNCEMENT) {
+                announcement = Announcement.read(bytes.slice(bytes.position(), length));
+            } else if (tag == TAG_FEATURES && length == Short.BYTES) {
+                features = Announcement.features(bytes);
             }
+            bytes.position(end);
         }
-        return new OptionalFields(trace, cause, agreedMillis, start, rival, since, cutoff, isRestored);
+        return new OptionalFields(trace, cause, agreedMillis, start, rival, since, cutoff, isRestored, announcement,
+                features);
+    }
+
+    private static int readLength(ByteBuffer bytes) {
+        int length = Short.toUnsignedInt(bytes.getShort());
+        if (length > bytes.remaining()) {
+            throw new IllegalArgumentException("invalid optional field length: " + length + " bytes");
+        }
+        return length;
     }
 
     private static Cutoff readCutoff(ByteBuffer bytes) {
@@ -155,6 +187,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Pong(var wallMillis, _) when agreedMillis != null -> new Pong(wallMillis, agreedMillis);
             case Welcome(var who) -> new Welcome(complete(who));
             case Hello(var who, _) -> new Hello(complete(who), rival);
+            case Blank(var disk, _) -> new Blank(disk, features);
+            case OfferFormation(var initiator, var formed) -> new OfferFormation(initiator, formed.with(features));
+            case AlreadyFormed(var formed) -> new AlreadyFormed(formed.with(features));
             case ListKeys(var range, var limit, var believed, _) -> new ListKeys(range, limit, believed, since);
             case TakeoverPage page -> withCutoff(page);
             case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withCutoff).toList());
@@ -163,7 +198,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     }
 
     private Introduction complete(Introduction who) {
-        return isRestored ? who.ofStart(start).restored() : who.ofStart(start);
+        return (isRestored ? who.restored() : who).ofStart(start).announcing(announcement);
     }
 
     private Response withCutoff(Response reply) {

@@ -184,7 +184,7 @@ final class Reader {
 
     Introduction introduction() {
         return new Introduction(text(Introduction.MAX_NAME_BYTES), disk(), u64(), endpoint(), optional(Reader::id),
-                choice(Writer.STATES), u64(), text(Introduction.MAX_RELEASE_BYTES), 0, false);
+                choice(Writer.STATES), u64(), text(Introduction.MAX_RELEASE_BYTES), 0, false, Announcement.NONE);
     }
 
     /** Skips the padding and returns its length, in bytes. */

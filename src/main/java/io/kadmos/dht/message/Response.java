@@ -12,6 +12,7 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.RecordHeader;
@@ -95,8 +96,9 @@ public sealed interface Response extends Message {
      * to no cluster yet. It has persisted the bootstrap coordinator's disk ID (protocol.md F2).
      *
      * @param disk the responder's disk
+     * @param supported the features that the responder's version implements (protocol.md U2)
      */
-    record Blank(DiskId disk) implements Response {}
+    record Blank(DiskId disk, FeatureSet supported) implements Response {}
 
     /** Response to bootstrap requests: the responder belongs to the cluster with this durable bootstrap record. */
     record AlreadyFormed(Formation formation) implements Response {}

@@ -36,6 +36,7 @@ import io.kadmos.dht.message.Response.Warm;
 import io.kadmos.dht.message.Response.Welcome;
 import io.kadmos.dht.message.Response.WrongEpoch;
 import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
 
@@ -55,7 +56,7 @@ final class ResponseCodec {
             case Nodes(var closest) -> out.list(closest, Writer::contact);
             case SlotFound(var transition, var closest) ->
                 out.optional(transition, Writer::transition).list(closest, Writer::contact);
-            case Blank(var disk) -> out.disk(disk);
+            case Blank(var disk, _) -> out.disk(disk);
             case AlreadyFormed(var formation) -> out.formation(formation);
             case Disagrees(_, var reason) -> out.text(reason);
             case Current(var header, var body) ->
@@ -96,7 +97,7 @@ final class ResponseCodec {
             case NODES -> new Nodes(in.list(Response.MAX_CONTACTS, Reader::contact));
             case SLOT_FOUND -> new SlotFound(in.optional(Reader::transition),
                     in.list(Response.MAX_CONTACTS, Reader::contact));
-            case BLANK -> new Blank(in.disk());
+            case BLANK -> new Blank(in.disk(), FeatureSet.NONE);
             case ALREADY_FORMED -> new AlreadyFormed(in.formation());
             case DISAGREES -> new Disagrees(in.text(MAX_REASON_BYTES));
             case CURRENT -> new Current(in.optional(Reader::header), in.optional(Reader::body));

@@ -14,6 +14,8 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.DrainStatus;
+import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
@@ -57,6 +59,7 @@ public final class Node {
     private @Nullable RunningNode running;
     private @Nullable Closing closing;
     private int open;
+    private volatile Features features = _ -> false;
 
     private record Closing(CompletableFuture<Void> done, Timer bound) {}
 
@@ -79,11 +82,17 @@ public final class Node {
                 RunningNode node = new RunningNode(settings, ports, disk, identity, metadata, events);
                 node.start(trouble -> unless(trouble, started, () -> {
                     running = node;
+                    features = node.features();
                     started.complete(null);
                 }));
             }));
         });
         return started;
+    }
+
+    /** Whether a feature is on at this node. Unlike the other methods, this one does not switch to the event loop. */
+    public boolean isOn(Feature feature) {
+        return features.isOn(feature);
     }
 
     /** Reads a key. The outcome comes within the timeout of the call. */

@@ -1,5 +1,6 @@
 package io.kadmos.dht.node;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -10,12 +11,15 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
+import io.kadmos.dht.membership.FeatureGate;
 import io.kadmos.dht.membership.Listeners;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.Features;
+import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.register.gateway.PreferredMembers;
@@ -44,6 +48,7 @@ final class RunningNode {
     private final Channel channel;
     private final Rpc rpc;
     private final Membership membership;
+    private final FeatureGate features;
     private final Participation participation;
     private final SlotParts slots;
     private final RegisterParts registers;
@@ -68,15 +73,13 @@ final class RunningNode {
         channel = new Channel(settings.channel(), credentials, loop, ports.transport(), ports.random(), events);
         channel.onWrongKey(wrongSecrets::rejected);
         rpc = new Rpc(channel, loop, ports.random(), clock, events);
-        membership = new Membership(self, settings.forming(), settings.membership(), settings.kademlia(),
-                new MembershipContext(new LookupDriver.Context(rpc, rpc::waitLimit, loop), ports.seeds(),
-                        metadata, ports.random(), channel.smallMessageBytes()),
+        MembershipContext around = new MembershipContext(new LookupDriver.Context(rpc, rpc::waitLimit, loop),
+                ports.seeds(), metadata, ports.random(), channel.smallMessageBytes(), settings.profile());
+        membership = new Membership(self, settings.forming(), settings.membership(), settings.kademlia(), around,
                 events);
-        channel.onUnverifiedSender(membership::challenge);
-        rpc.onContest(membership::hasLost, membership::challenge);
-        membership.time().among(table::otherMembers);
-        clock.heed(membership.time());
-        rpc.onReading(membership.time());
+        connectMembership(clock);
+        features = new FeatureGate(membership, around, new FeatureGate.Members(this::otherMembers,
+                stored.watermarks()::isGivenUp, settings.slots().replaceAfter()));
         participation = new Participation(self, membership, table, events);
         MemberCalls calls = new MemberCalls(rpc, loop, membership::contactOrOwn);
         SlotContext context = new SlotContext(table, rows,
@@ -97,6 +100,20 @@ final class RunningNode {
         report.register(rpc);
     }
 
+    private void connectMembership(HybridClock clock) {
+        channel.onUnverifiedSender(membership::challenge);
+        rpc.onContest(membership::hasLost, membership::challenge);
+        rpc.exclude(membership::isTooOld);
+        membership.time().among(stored.table()::otherMembers);
+        clock.heed(membership.time());
+        rpc.onReading(membership.time());
+    }
+
+    private List<Id> otherMembers() {
+        SlotTable table = stored.table();
+        return table.roster().ofNodes().keySet().stream().filter(node -> !node.equals(table.self().node())).toList();
+    }
+
     /**
      * Loads the rest of the disk and starts serving. Reports once whether the disk can be trusted; if not, the node
      * does not serve.
@@ -105,8 +122,9 @@ final class RunningNode {
         stored.load(problem -> {
             if (problem.isEmpty()) {
                 rpc.start();
-                membership.start(new Listeners(participation::formed, participation::conflict,
+                membership.start(new Listeners(this::formed, participation::conflict,
                         participation::contested, this::entered));
+                features.start();
                 slots.start();
                 registers.start();
                 stored.rows().keyOrder().start(loop, metadata.incarnation());
@@ -116,9 +134,20 @@ final class RunningNode {
         });
     }
 
+    private void formed(Formation formation) {
+        participation.formed(formation);
+        features.check();
+    }
+
     private void entered(Peer peer) {
+        features.check();
         slots.entered(peer);
         registers.entered(peer);
+    }
+
+    /** Which features are on. The result is thread-safe. */
+    Features features() {
+        return features;
     }
 
     /** What this node does for {@link Node}. */

@@ -12,8 +12,9 @@ import io.kadmos.dht.id.Id;
  * configuration of epoch 1 is derived from it, so it is all that the initial members must agree on (protocol.md §9).
  *
  * @param members 1 to 255 distinct nodes, in ascending order of node ID
+ * @param features the features that all initial members supported, which are on by default (protocol.md U2)
  */
-public record Formation(List<Member> members, int replicationFactor, SlotSpace slots) {
+public record Formation(List<Member> members, int replicationFactor, SlotSpace slots, FeatureSet features) {
 
     /** The epoch that a bootstrap record defines. */
     public static final int EPOCH = 1;
@@ -36,6 +37,16 @@ public record Formation(List<Member> members, int replicationFactor, SlotSpace s
         }
     }
 
+    /** The record of a cluster that was bootstrapped before version 0.3.0. */
+    public Formation(List<Member> members, int replicationFactor, SlotSpace slots) {
+        this(members, replicationFactor, slots, FeatureSet.NONE);
+    }
+
+    /** This record with the features, which are sent and stored separately so that older versions can read the rest. */
+    public Formation with(FeatureSet supported) {
+        return new Formation(members, replicationFactor, slots, supported);
+    }
+
     /** A slot's first configuration: the {@code replicationFactor} members closest to the slot's point. */
     public Configuration configuration(Slot slot) {
         List<Member> closest = new ArrayList<>(members);
@@ -44,7 +55,7 @@ public record Formation(List<Member> members, int replicationFactor, SlotSpace s
         return new Configuration(EPOCH, closest.subList(0, Math.min(replicationFactor, closest.size())));
     }
 
-    /** The cluster ID: the hash of the whole bootstrap record, independent of the cluster name. */
+    /** The cluster ID: the hash of the bootstrap record without its features, independent of the cluster name. */
     public Id clusterId() {
         ByteBuffer buffer = ByteBuffer.allocate(2 + members.size() * (Id.BYTES + 16));
         buffer.put((byte) replicationFactor).put((byte) slots.bits());

@@ -41,6 +41,7 @@ public final class Rpc implements Caller, HandlerRegistry {
     private final RpcClient client;
     private @Nullable Readings readings;
     private Predicate<Contact> hasLost = contact -> false;
+    private Predicate<Contact> isTooOld = contact -> false;
 
     /** A listener for the HLC timestamps that other nodes send. */
     public interface Readings {
@@ -65,6 +66,11 @@ public final class Rpc implements Caller, HandlerRegistry {
     public void onContest(Predicate<Contact> losers, Consumer<Contact> ignoredBy) {
         hasLost = losers;
         client.onContest(ignoredBy);
+    }
+
+    /** Sets which processes are too old for this cluster; this node serves only their handshakes (protocol.md U4). */
+    public void exclude(Predicate<Contact> tooOld) {
+        isTooOld = tooOld;
     }
 
     /** Neither sends nor receives before {@link #start}. */
@@ -160,6 +166,8 @@ public final class Rpc implements Caller, HandlerRegistry {
         switch (envelope.message()) {
             case Request request when hasLost.test(from) && !(request instanceof Request.Hello) ->
                 server.contest(from, envelope.requestId());
+            case Request request when isTooOld.test(from) && !(request instanceof Request.Hello) ->
+                server.refuse(from, envelope.requestId());
             case Request _ when !reached -> server.refuse(from, envelope.requestId());
             case Request request -> server.received(from, envelope, request);
             case Response response -> client.received(from, envelope.requestId(),

@@ -50,6 +50,12 @@ public interface Disk {
         scan(from, to, bounds, reply);
     }
 
+    /**
+     * Marks the disk so that versions before 0.3.0 refuse to open it (protocol.md U3). The mark is durable before any
+     * batch that is submitted later. A disk that no other process can open needs no mark.
+     */
+    default void raiseFormat() {}
+
     /** Whether the volume was above its high-water mark a few seconds ago. Writes still succeed. */
     boolean isFull();
 

@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
@@ -55,6 +56,14 @@ final class MetadataFormat {
             members.add(new Member(Id.from(buffer), readDisk(buffer)));
         }
         return new Formation(members, replicationFactor, slots);
+    }
+
+    static byte[] features(FeatureSet features) {
+        return ByteBuffer.allocate(Short.BYTES).putShort((short) features.bits()).array();
+    }
+
+    static FeatureSet readFeatures(ByteBuffer buffer) {
+        return new FeatureSet(Short.toUnsignedInt(buffer.getShort()));
     }
 
     static byte[] slots(Set<Slot> slots) {

@@ -2,6 +2,7 @@ package io.kadmos.dht.storage;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.runtime.Disk;
@@ -23,8 +26,8 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 /**
  * What this node persists about itself: the number of starts, the disk of the bootstrap coordinator (protocol.md F2),
  * the bootstrap record (protocol.md F3, F4), the promise ceiling (protocol.md R3), a broken closed timestamp
- * (protocol.md R22), whether the cluster was restored (protocol.md R24), and the write count at the first unverified
- * start (protocol.md B2). Peer addresses are stored only as a hint.
+ * (protocol.md R22), whether the cluster was restored (protocol.md R24), its features (protocol.md U2, U3), and
+ * the write count at the first unverified start (protocol.md B2). Peer addresses are stored only as a hint.
  *
  * <p>
  * Each entry has a checksum. A corrupt entry prevents the start, because a node that guesses one may break a promise. A
@@ -46,6 +49,8 @@ public final class NodeMetadata {
     private static final byte[] PEERS = Layout.fact("peers");
     private static final byte[] KEPT = Layout.fact("kept-slots");
     private static final byte[] RESTORED = Layout.fact("restored");
+    private static final byte[] FORMATION_FEATURES = Layout.fact("formation-features");
+    private static final byte[] PERMANENT_FEATURES = Layout.fact("permanent-features");
     /** More than the number of entries, so that one scan reads them all. */
     private static final int SCAN_LIMIT = 64;
 
@@ -55,6 +60,7 @@ public final class NodeMetadata {
     private @Nullable Formation formation;
     private boolean formationConfirmed;
     private boolean restored;
+    private FeatureSet permanentFeatures = FeatureSet.NONE;
     private long promiseCeiling;
     private long brokenCutoff;
     private @Nullable Long unconfirmed;
@@ -76,6 +82,7 @@ public final class NodeMetadata {
                 return;
             }
             incarnation++;
+            raiseFormatFor(permanentFeatures);
             if (unconfirmed == null) {
                 unconfirmed = disk.durableEdits();
             }
@@ -105,10 +112,42 @@ public final class NodeMetadata {
         return Optional.ofNullable(formation);
     }
 
-    /** Stores the bootstrap record permanently. */
+    /** Stores the bootstrap record permanently. The same batch turns on its permanent features (protocol.md U2). */
     public void rememberFormation(Formation formed, Runnable durable) {
         formation = formed;
-        remember(FORMATION, MetadataFormat.formation(formed), durable);
+        Edit record = fact(FORMATION, MetadataFormat.formation(formed));
+        if (formed.features().isEmpty()) {
+            disk.write(List.of(record), durable);
+        } else {
+            turnOn(formed.features().permanent(),
+                    List.of(record, fact(FORMATION_FEATURES, MetadataFormat.features(formed.features()))), durable);
+        }
+    }
+
+    /** The permanent features that are on. A feature is listed only once that is durable (protocol.md U3). */
+    public FeatureSet permanentFeatures() {
+        return permanentFeatures;
+    }
+
+    /** Turns a permanent feature on. The caller must wait for one call to complete before it makes the next. */
+    public void rememberPermanent(Feature feature, Runnable durable) {
+        turnOn(permanentFeatures.with(feature), List.of(), durable);
+    }
+
+    private void turnOn(FeatureSet permanent, List<Edit> others, Runnable durable) {
+        raiseFormatFor(permanent);
+        List<Edit> batch = new ArrayList<>(others);
+        batch.add(fact(PERMANENT_FEATURES, MetadataFormat.features(permanent)));
+        disk.write(batch, () -> {
+            permanentFeatures = permanent;
+            durable.run();
+        });
+    }
+
+    private void raiseFormatFor(FeatureSet permanent) {
+        if (!permanent.isEmpty()) {
+            disk.raiseFormat();
+        }
     }
 
     /** Whether another node is known to have the same bootstrap record, which makes it final (protocol.md F4). */
@@ -247,6 +286,10 @@ public final class NodeMetadata {
             initiator = MetadataFormat.readDisk(value);
         } else if (Arrays.equals(fact, FORMATION)) {
             formation = MetadataFormat.readFormation(value);
+        } else if (Arrays.equals(fact, FORMATION_FEATURES) && formation != null) { // its key sorts after FORMATION
+            formation = formation.with(MetadataFormat.readFeatures(value));
+        } else if (Arrays.equals(fact, PERMANENT_FEATURES)) {
+            permanentFeatures = MetadataFormat.readFeatures(value);
         } else if (Arrays.equals(fact, CONFIRMED)) {
             formationConfirmed = true;
         } else if (Arrays.equals(fact, RESTORED)) {

@@ -136,6 +136,11 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public void raiseFormat() {
+        disk.raiseFormat();
+    }
+
+    @Override
     public boolean isFull() {
         return disk.isFull();
     }

@@ -56,7 +56,7 @@ final class StartFailuresTest {
             "kadmos.kademlia.alpha=21 | between 1 and 20",
             "kadmos.storage.engine=tape | rocksdb or memory",
             "kadmos.storage.high-watermark=2 | between 0% and 100%",
-            "kadmos.limits.max-value-bytes=2MB | between 1B and 1MB",
+            "kadmos.limits.max-value-bytes=2GB | between 1B and 1GB",
             "kadmos.limits.max-key-bytes=513 | between 1 and 512",
             "kadmos.http.request-deadline=1m1s | a duration",
             "kadmos.http.request-deadline=61s | between 100ms and 1m",

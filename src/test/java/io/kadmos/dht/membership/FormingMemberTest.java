@@ -12,10 +12,12 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.MembershipFixture.Resident;
 import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
@@ -40,7 +42,7 @@ class FormingMemberTest {
     FormingMemberTest() {
         initiator.on(Request.Hello.class, (hello, caller, reply) -> reply.accept(new Response.Welcome(
                 new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7,
-                        false))));
+                        false, Announcement.NONE))));
         initiator.connect();
         member.start();
         town.loop.run(SOON);
@@ -60,7 +62,7 @@ class FormingMemberTest {
 
     @Test
     void remembersTheInitiatorOverACrash() {
-        assertThat(ask(propose(OLD_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk()));
+        assertThat(ask(propose(OLD_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk(), FeatureSet.NONE));
         member.crash();
         member.start();
         town.loop.run(SOON);
@@ -125,7 +127,7 @@ class FormingMemberTest {
     private void loseTheDisk() {
         present = NEW_DISK;
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
-        assertThat(ask(propose(NEW_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk()));
+        assertThat(ask(propose(NEW_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk(), FeatureSet.NONE));
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.rpc.HandlerRegistry;
@@ -62,6 +63,7 @@ public final class MembershipFixture {
         private Endpoint home;
         private DiskId disk;
         private SlowDisk storage;
+        private NodeProfile profile = NodeProfile.NONE;
         private Membership membership;
         private LossyNetwork.Plug plug;
         private long incarnation;
@@ -76,6 +78,11 @@ public final class MembershipFixture {
             storage = newStorage();
             plug = network.plug(new Contact(local().id(), home));
             membership = build();
+        }
+
+        /** Later starts use this version and these settings. */
+        void use(NodeProfile next) {
+            profile = next;
         }
 
         Membership membership() {
@@ -146,7 +153,7 @@ public final class MembershipFixture {
                     call.timeout(), done), _ -> new Patience(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
             MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                     metadata,
-                    random, LossyNetwork.LONGEST_MESSAGE_BYTES);
+                    random, LossyNetwork.LONGEST_MESSAGE_BYTES, profile);
             return new Membership(local(), plan, MembershipSettings.DEFAULT, KADEMLIA, context,
                     events::add);
         }

@@ -19,6 +19,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
@@ -61,7 +62,7 @@ final class Examples {
     private static final Formation FORMATION = new Formation(List.of(MEMBER), 3, SlotSpace.DEFAULT);
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);
     private static final Introduction INTRODUCTION = new Introduction("node-1", DISK, 3, ENDPOINT, NODE,
-            NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0, false);
+            NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0, false, Announcement.NONE);
 
     private Examples() {}
 
@@ -110,7 +111,7 @@ final class Examples {
                 new Response.Pong(1_700_000_000_000L),
                 new Response.Nodes(List.of(CONTACT)),
                 new Response.SlotFound(SUCCESSION, List.of(CONTACT)),
-                new Response.Blank(DISK),
+                new Response.Blank(DISK, FeatureSet.NONE),
                 new Response.AlreadyFormed(FORMATION),
                 new Response.Disagrees("another list of initial members"),
                 new Response.Current(OUTLINE, BODY),

@@ -21,12 +21,14 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.RoutingReport;
@@ -116,7 +118,7 @@ public final class RandomMessages {
                 new Response.Pong(random.nextLong(), random.nextLong()),
                 new Response.Nodes(list(Response.MAX_CONTACTS, this::contact)),
                 new Response.SlotFound(maybe(this::transition), list(Response.MAX_CONTACTS, this::contact)),
-                new Response.Blank(disk()),
+                new Response.Blank(disk(), features()),
                 new Response.AlreadyFormed(formation()),
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
@@ -173,7 +175,16 @@ public final class RandomMessages {
     private Introduction introduction() {
         return new Introduction(text(253), disk(), random.nextLong(Long.MAX_VALUE), endpoint(), maybe(this::id),
                 Writer.STATES.get(random.nextInt(Writer.STATES.size())), random.nextLong(), text(63),
-                random.nextInt(4) == 0 ? 0 : random.nextLong(), random.nextBoolean());
+                random.nextInt(4) == 0 ? 0 : random.nextLong(), random.nextBoolean(), announcement());
+    }
+
+    private Announcement announcement() {
+        NodeProfile profile = new NodeProfile(features(), features(), features(), maybe(() -> "z" + text(62)));
+        return random.nextInt(4) == 0 ? Announcement.NONE : new Announcement(profile, features());
+    }
+
+    private FeatureSet features() {
+        return random.nextBoolean() ? FeatureSet.NONE : new FeatureSet(random.nextInt(1 << 16));
     }
 
     private Id id() {

@@ -18,6 +18,7 @@ import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Envelope;
 import io.kadmos.dht.message.Introduction;
@@ -299,7 +300,7 @@ class RpcTest {
     @Test
     void greetsANodeWhoseNameItDoesNotKnowAndAsksItNothingElse() {
         Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
-                NodeState.JOINING, 0, "test", 7, false);
+                NodeState.JOINING, 0, "test", 7, false, Announcement.NONE);
         bob.rpc().on(Request.Hello.class, (_, _, reply) -> reply.accept(new Response.Welcome(who)));
         answerPings();
         Contact unnamed = new Contact(Id.ZERO, bob.contact().endpoint());

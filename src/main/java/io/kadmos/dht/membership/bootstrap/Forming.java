@@ -23,6 +23,7 @@ import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
@@ -79,7 +80,7 @@ public final class Forming {
         this.decisions = context.decisions();
         this.member = new FormingMember(self, plan, this.context.metadata().initiator());
         this.initiatorCheck = new InitiatorCheck(this.context, context.introduction(), settings.callTimeout());
-        this.round = new FormingRound(self, plan);
+        this.round = new FormingRound(self, plan, this.context.profile().supported());
         this.isInitiator = FormingMember.initiator(self, plan).equals(Optional.of(self.id()));
     }
 
@@ -181,7 +182,7 @@ public final class Forming {
         member.follow(initiator);
         context.metadata().rememberInitiator(initiator, () -> {
             if (!respondsWithoutProposal(reply)) {
-                reply.accept(new Response.Blank(self.disk()));
+                reply.accept(new Response.Blank(self.disk(), context.profile().supported()));
             }
         });
     }
@@ -253,9 +254,9 @@ public final class Forming {
                 plan.slots().bits());
         context.caller().call(to, proposal, Call.within(settings.callTimeout()), result -> {
             switch (reply(result)) {
-                case Response.Blank(DiskId disk) -> {
+                case Response.Blank(DiskId disk, FeatureSet supported) -> {
                     disagreements.remove(to.id());
-                    round.blank(to.id(), disk);
+                    round.blank(to.id(), disk, supported);
                     tryToForm();
                 }
                 case Response.AlreadyFormed(Formation theirs) -> learn(to.id(), theirs);
@@ -301,7 +302,7 @@ public final class Forming {
         Formation ours = formation != null ? formation : decided;
         if (isBlank()) {
             adopt(theirs, () -> {});
-        } else if (ours != null && !theirs.equals(ours)) {
+        } else if (ours != null && !theirs.clusterId().equals(ours.clusterId())) {
             decisions.accept(new Decision.Conflict(from, theirs));
         } else if (ours != null && formation == null) {
             context.metadata().rememberFormationConfirmed();

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 
@@ -18,17 +19,21 @@ final class FormingRound {
     private final FormingPlan plan;
     /** The blank members by node id; never more than there are initial members. */
     private final Map<Id, Member> blank = new TreeMap<>();
+    /** The features that each blank member supports. */
+    private final Map<Id, FeatureSet> supported = new TreeMap<>();
 
-    FormingRound(LocalNode self, FormingPlan plan) {
+    FormingRound(LocalNode self, FormingPlan plan, FeatureSet supportedHere) {
         this.self = self;
         this.plan = plan;
         blank.put(self.id(), self.asMember());
+        supported.put(self.id(), supportedHere);
     }
 
     /** Records that an initial member reported blank and has the same settings. Its newest disk counts. */
-    void blank(Id node, DiskId disk) {
+    void blank(Id node, DiskId disk, FeatureSet features) {
         if (names().stream().anyMatch(name -> self.idOf(name).equals(node))) {
             blank.put(node, new Member(node, disk));
+            supported.put(node, features);
         }
     }
 
@@ -45,8 +50,13 @@ final class FormingRound {
     /** The bootstrap record, once all initial members have reported blank. */
     Optional<Formation> formation() {
         return missing().isEmpty()
-                ? Optional.of(new Formation(List.copyOf(blank.values()), plan.replicationFactor(), plan.slots()))
+                ? Optional.of(new Formation(List.copyOf(blank.values()), plan.replicationFactor(), plan.slots(),
+                        supportedByAll()))
                 : Optional.empty();
+    }
+
+    private FeatureSet supportedByAll() {
+        return supported.values().stream().reduce(FeatureSet.ALL, FeatureSet::intersection);
     }
 
     private List<String> names() {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
@@ -51,6 +52,6 @@ public record LocalNode(String clusterName, String nodeName, Member asMember, lo
     /** How this node introduces itself at this moment. */
     public Introduction introduction(@Nullable Id clusterId, NodeState state, Instant wallTime) {
         return new Introduction(nodeName, disk(), incarnation, advertised, clusterId, state, wallTime.toEpochMilli(),
-                release, start, false);
+                release, start, false, Announcement.NONE);
     }
 }

@@ -3,6 +3,8 @@ package io.kadmos.dht.membership.peer;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.lookup.LookupDriver;
+import io.kadmos.dht.message.Announcement;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.Seeds;
@@ -14,10 +16,10 @@ import io.kadmos.dht.storage.NodeMetadata;
  * @param network sends requests to other nodes, on the event loop
  * @param metadata the persistent node metadata, loaded before membership starts
  * @param datagramMessageBytes the size of the largest message that fits in one datagram, in bytes
+ * @param profile this node's features and zone
  */
 public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeMetadata metadata,
-        RandomGenerator random,
-        int datagramMessageBytes) {
+        RandomGenerator random, int datagramMessageBytes, NodeProfile profile) {
 
     public Caller caller() {
         return network.caller();
@@ -25,6 +27,11 @@ public record MembershipContext(LookupDriver.Context network, Seeds seeds, NodeM
 
     public EventLoop loop() {
         return network.loop();
+    }
+
+    /** What this node announces in a handshake at this moment. */
+    public Announcement announcement() {
+        return new Announcement(profile, metadata.permanentFeatures());
     }
 
     public Moment now() {

@@ -1,11 +1,14 @@
 package io.kadmos.dht.membership.peer;
 
+import java.util.Optional;
+
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.NodeState;
 
 /**
@@ -33,6 +36,16 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
     /** The node's disk. */
     public DiskId disk() {
         return introduction.disk();
+    }
+
+    /** What the node's version and settings say about features and placement. */
+    public NodeProfile profile() {
+        return introduction.announcement().profile();
+    }
+
+    /** The node's zone; empty if it has none. */
+    public Optional<String> zone() {
+        return Optional.ofNullable(profile().zone());
     }
 
     /** The node with its disk. */

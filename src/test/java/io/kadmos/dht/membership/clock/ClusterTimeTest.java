@@ -16,6 +16,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.MembershipFixture;
 import io.kadmos.dht.membership.peer.AddressBook;
 import io.kadmos.dht.membership.peer.Moment;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.DiskId;
@@ -36,7 +37,7 @@ class ClusterTimeTest {
     void aRejectedTimestampIsLoggedOnlyIfItIsFarAheadOfTheWallClock(Duration ahead, int warnings) {
         Contact peer = new Contact(Key.of("other").id(), MembershipFixture.endpoint(1));
         book.responded(peer, new Introduction("other", new DiskId(1, 1), 1, peer.endpoint(), null, NodeState.ACTIVE, 0,
-                "test", 0, false), now);
+                "test", 0, false, Announcement.NONE), now);
 
         assertThat(LogLines.warnings(ClusterTime.class.getName(),
                 () -> time.refused(peer.id(), HybridClock.at(NOW.plus(ahead))))).hasSize(warnings);

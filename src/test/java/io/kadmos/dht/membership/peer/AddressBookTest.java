@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.MembershipFixture;
+import io.kadmos.dht.message.Announcement;
 import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
@@ -112,7 +113,8 @@ class AddressBookTest {
     }
 
     private static Introduction introduction(DiskId disk, long incarnation, Endpoint advertised) {
-        return new Introduction("ada", disk, incarnation, advertised, null, NodeState.ACTIVE, 0, "test", 0, false);
+        return new Introduction("ada", disk, incarnation, advertised, null, NodeState.ACTIVE, 0, "test", 0, false,
+                Announcement.NONE);
     }
 
     private static Moment at(int second) {

@@ -1,0 +1,35 @@
+package io.kadmos.dht.record;
+
+import java.util.Locale;
+
+/** A behaviour that older versions lack, and that nodes therefore use only when all of them agree (protocol.md U1). */
+public enum Feature {
+
+    /** Values above 1 MiB, and bodies stored apart from their rows. It changes the disk format, so it is permanent. */
+    LARGE_VALUES(0, true),
+    /** Placement that bounds each node's load and spreads replicas over zones. It can be turned off again. */
+    BALANCED_PLACEMENT(1, false);
+
+    private final int bit;
+    private final boolean isPermanent;
+
+    Feature(int position, boolean isPermanent) {
+        this.bit = 1 << position;
+        this.isPermanent = isPermanent;
+    }
+
+    /** Whether the feature stays on once it has been on. */
+    public boolean isPermanent() {
+        return isPermanent;
+    }
+
+    /** The name in logs and in the HTTP API, such as {@code large-values}. */
+    public String code() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The feature's bit on the wire and on the disk. */
+    int bit() {
+        return bit;
+    }
+}
