@@ -65,10 +65,11 @@ public final class RequestTimers {
         return registry.timer(convention.getName(), Tags.of(tags).and(NO_ERROR));
     }
 
-    /** Spring's convention, extended to malformed requests that have no method. */
+    /** Spring's convention, extended to the methods of locks and folders, and to requests without a method. */
     private static final class Convention extends DefaultServerRequestObservationConvention {
 
-        private static final Set<String> METHODS = Stream.of(HttpMethod.values()).map(HttpMethod::name)
+        private static final Set<String> METHODS = Stream.concat(Stream.of(HttpMethod.values()).map(HttpMethod::name),
+                Stream.of("LOCK", "UNLOCK", "PROPFIND", "MKCOL"))
                 .collect(Collectors.toUnmodifiableSet());
 
         static String methodOf(@Nullable HttpServletRequest request) {

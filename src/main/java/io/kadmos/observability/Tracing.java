@@ -31,7 +31,8 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
      * The methods allowed in span names. Any other method becomes {@code _OTHER}, so that a client cannot create new
      * names.
      */
-    private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "DELETE", "POST", "PATCH", "OPTIONS");
+    private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "DELETE", "POST", "PATCH", "OPTIONS",
+            "LOCK", "UNLOCK", "PROPFIND", "MKCOL");
     private static final String ROUTE = "/kv/{key}";
 
     private final SdkTracerProvider provider;

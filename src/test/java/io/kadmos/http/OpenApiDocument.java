@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpHeaders;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,7 +87,8 @@ final class OpenApiDocument {
     }
 
     private void checkBody(JsonNode response, Answer reply, String what) {
-        Map.Entry<String, JsonNode> content = response.path("content").properties().stream().findFirst().orElse(null);
+        Map.Entry<String, JsonNode> content = response.path("content").properties().stream()
+                .min(Comparator.comparing(each -> !each.getKey().equals("*/*"))).orElse(null);
         if (content == null) {
             assertThat(reply.body()).as(what).isEmpty();
             return;

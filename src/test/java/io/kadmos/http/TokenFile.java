@@ -32,7 +32,8 @@ public record TokenFile(Path path) {
         write("");
     }
 
-    private void write(String others) {
+    /** Replaces all tokens except the admin's with entries made by {@link #token}. */
+    public void write(String others) {
         try {
             Files.writeString(path, "tokens:\n" + token("admin", "", "read, write, delete, admin") + others);
         } catch (IOException e) {
@@ -48,7 +49,8 @@ public record TokenFile(Path path) {
         }
     }
 
-    private static String token(String name, String prefix, String allow) {
+    /** An entry for the token {@code the-token-of-<name>}. */
+    public static String token(String name, String prefix, String allow) {
         byte[] text = ("the-token-of-" + name).getBytes(StandardCharsets.US_ASCII);
         try {
             String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));

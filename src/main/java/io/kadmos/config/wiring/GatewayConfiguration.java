@@ -29,7 +29,9 @@ import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
 import io.kadmos.http.kv.Spools;
+import io.kadmos.http.listing.Folders;
 import io.kadmos.http.listing.Listings;
+import io.kadmos.http.listing.Pages;
 import io.kadmos.http.problem.ProblemWriter;
 import io.kadmos.http.tomcat.ShutdownDelay;
 import io.kadmos.observability.NodeMeters;
@@ -87,16 +89,25 @@ class GatewayConfiguration {
     }
 
     @Bean
-    KeyHandlers.Handler listings(KadmosSettings settings, KeyAccess access, Admission admission, JsonMapper json,
-            Spools spools) {
-        return new Listings(settings.http().maxPageKeys(), request -> access.of(request).readable(), admission, json,
-                spools);
+    Pages pages(KadmosSettings settings, KeyAccess access, Admission admission, Spools spools) {
+        return new Pages(settings.http().maxPageKeys(), request -> access.of(request).readable(), admission, spools);
+    }
+
+    @Bean
+    KeyHandlers.Handler listings(Pages pages, JsonMapper json) {
+        return new Listings(pages, json);
+    }
+
+    @Bean
+    KeyHandlers.Handler folders(Pages pages, GatewaySettings settings, Admission admission) {
+        return new Folders(pages, settings, admission);
     }
 
     @Bean
     KeyHandlers handlers(KeyHandlers.Handler listings, KeyHandlers.Handler batches, KeyHandlers.Handler streams,
-            KeyHandlers.WaitingReads waits) {
-        return new KeyHandlers(listings, batches, streams, waits);
+            KeyHandlers.WaitingReads waits, KeyHandlers.Handler folders, KeyAccess access) {
+        return new KeyHandlers(listings, batches, streams, waits, folders,
+                (request, method, key) -> access.of(request).require(method, key));
     }
 
     /** Disables Spring's per-thread request context: key requests do not need it, and the dispatcher sets its own. */

@@ -21,6 +21,11 @@ record AccessToken(String name, Bytes sha256, List<AccessRule> rules) {
         return rules.stream().anyMatch(rule -> rule.allows(right, key));
     }
 
+    /** Whether a rule with this permission has a prefix that starts with the folder's name. */
+    boolean allowsInside(Right right, String folder) {
+        return rules.stream().anyMatch(rule -> rule.allowed().contains(right) && rule.prefix().startsWith(folder));
+    }
+
     /** The prefixes of all keys that may be read. */
     List<String> readable() {
         return rules.stream().filter(rule -> rule.allowed().contains(Right.READ)).map(AccessRule::prefix).toList();

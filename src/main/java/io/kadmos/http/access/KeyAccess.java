@@ -27,7 +27,7 @@ public final class KeyAccess {
     /** The client that sent a request. @throws Problem if it needs a token and has none */
     public Client of(HttpServletRequest request) {
         return new Client(ClientNetwork.of(request.getRemoteAddr()),
-                authorization == null ? "" : TokenAuthorization.bearer(request));
+                authorization == null ? "" : Credentials.token(request));
     }
 
     /** The client of a batch or a long-lived request. Not thread-safe. */

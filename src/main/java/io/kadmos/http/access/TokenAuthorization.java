@@ -1,22 +1,22 @@
 package io.kadmos.http.access;
 
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Authenticates and authorizes requests by bearer token (RFC 6750). A path that is neither public nor a key requires
- * {@link Right#ADMIN}, so new paths are protected by default. A rejection reveals nothing about keys. A write-only
- * token learns from a write whether the key existed, and its ETag. Thread-safe.
+ * Authenticates and authorizes requests by the token in their {@link Credentials}. A path that is neither public nor a
+ * key requires {@link Right#ADMIN}, so new paths are protected by default. A rejection reveals nothing about keys. A
+ * write-only token learns from a write whether the key existed, and its ETag. Thread-safe.
  */
 public final class TokenAuthorization {
 
@@ -25,13 +25,9 @@ public final class TokenAuthorization {
      */
     private static final Pattern OPEN = Pattern
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
-    /**
-     * The characters of RFC 6750 §2.1. The bound is longer than any useful token, and so few bytes are cheap to hash.
-     */
-    private static final Pattern BEARER = Pattern.compile("(?i:Bearer) +([A-Za-z0-9._~+/-]{1,512}=*) *");
-
     /** The methods of a path that names no key: a listing and a batch. */
     private static final Set<String> MANY_KEYS = Set.of("GET", "HEAD", "POST");
+    private static final Map<String, Right> FOLDER_METHODS = Map.of("PROPFIND", Right.READ, "MKCOL", Right.WRITE);
 
     private final KeyPath keys;
     private volatile AccessTokens tokens;
@@ -58,15 +54,32 @@ public final class TokenAuthorization {
         if (OPEN.matcher(path).matches()) {
             return;
         }
-        AccessToken token = find(bearer(request));
+        AccessToken token = find(Credentials.token(request));
         if (!path.startsWith(KeyPath.PREFIX)) {
             require(token.isAdmin(), "this path requires a token with the admin permission");
             return;
         }
-        Set<Right> needed = rights(request.getMethod());
+        Right ofFolder = FOLDER_METHODS.get(request.getMethod());
+        if (ofFolder != null) {
+            checkFolder(token, ofFolder, path);
+            return;
+        }
+        boolean isPlainPost = request.getMethod().equals("POST") && !path.equals(KeyPath.PREFIX)
+                && !new Query(request.getQueryString()).hasFunction();
+        Set<Right> needed = rights(isPlainPost ? "PUT" : request.getMethod());
         boolean isOfManyKeys = path.equals(KeyPath.PREFIX) && MANY_KEYS.contains(request.getMethod());
         if (!needed.isEmpty() && !isOfManyKeys) {
             require(token, needed, keys.parse(path));
+        }
+    }
+
+    /** A WebDAV client also visits the parents of its folder, so a permission anywhere inside a folder suffices. */
+    private void checkFolder(AccessToken token, Right needed, String path) {
+        if (!path.equals(KeyPath.PREFIX)) {
+            Key key = keys.parse(path);
+            String folder = key.text().endsWith("/") ? key.text() : key.text() + "/";
+            require(token.allows(needed, key) || token.allowsInside(needed, folder),
+                    "the token does not allow this method for any key in this folder");
         }
     }
 
@@ -85,24 +98,11 @@ public final class TokenAuthorization {
         return find(bearer).readable();
     }
 
-    /** The token of a request as it was sent. @throws Problem if there is none */
-    static String bearer(HttpServletRequest request) {
-        Enumeration<String> headers = request.getHeaders("Authorization");
-        if (!headers.hasMoreElements()) {
-            throw unauthenticated("the request must have the header \"Authorization: Bearer <token>\"", "Bearer");
-        }
-        Matcher bearer = BEARER.matcher(headers.nextElement());
-        if (!bearer.matches() || headers.hasMoreElements()) {
-            throw unauthenticated("the request must have exactly one Authorization header, of the form \"Bearer"
-                    + " <token>\"", "Bearer");
-        }
-        return bearer.group(1);
-    }
-
     /** The token that is in force now. @throws Problem if there is none */
     private AccessToken find(String bearer) {
         return tokens.find(bearer)
-                .orElseThrow(() -> unauthenticated("the token is unknown", "Bearer error=\"invalid_token\""));
+                .orElseThrow(
+                        () -> Credentials.unauthenticated("the token is unknown", "Bearer error=\"invalid_token\""));
     }
 
     /** The permissions that a method requires. Updates require read, because they reveal the value. */
@@ -110,7 +110,7 @@ public final class TokenAuthorization {
         return switch (method) {
             case "GET", "HEAD" -> Set.of(Right.READ);
             case "PUT" -> Set.of(Right.WRITE);
-            case "POST", "PATCH" -> Set.of(Right.READ, Right.WRITE);
+            case "POST", "PATCH", "LOCK", "UNLOCK" -> Set.of(Right.READ, Right.WRITE);
             case "DELETE" -> Set.of(Right.DELETE);
             default -> Set.of();
         };
@@ -123,7 +123,4 @@ public final class TokenAuthorization {
         }
     }
 
-    private static Problem unauthenticated(String detail, String challenge) {
-        return new Problem(Kind.UNAUTHENTICATED, detail).withHeader("WWW-Authenticate", challenge);
-    }
 }

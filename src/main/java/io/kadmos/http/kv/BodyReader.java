@@ -32,13 +32,15 @@ public final class BodyReader {
     /**
      * Reads the whole body. The caller must release its bytes from the {@link Admission}.
      *
-     * @throws Problem if the body is too large, too slow or malformed, or exceeds the memory budget
+     * @throws Problem if the body is too large, too slow or malformed, does not match its digests, or exceeds the
+     *     memory budget
      */
     public Bytes read(HttpServletRequest request) {
         long announced = request.getContentLengthLong();
         if (announced > maxBytes) {
             throw tooLarge(maxBytes).with("size", announced);
         }
+        BodyDigests digests = new BodyDigests(request);
         ArrivingBytes body = new ArrivingBytes(announced >= 0 ? (int) announced : maxBytes + 1, admission);
         boolean complete = false;
         try {
@@ -50,6 +52,8 @@ public final class BodyReader {
                 throw new IOException("the body ended early");
             }
             Bytes bytes = Bytes.wrap(body.complete());
+            digests.update(bytes.array(), 0, bytes.length());
+            digests.verify();
             complete = true;
             return bytes;
         } catch (SocketTimeoutException e) {

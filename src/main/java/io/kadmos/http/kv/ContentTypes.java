@@ -33,13 +33,13 @@ public final class ContentTypes {
         return checked(headers.size() > 1 ? "" : headers.getFirst().strip());
     }
 
-    /** Validates and returns a media type. @throws Problem if it is malformed or too long */
+    /** The media type that a client sent, without a {@link LockMark}. @throws Problem if it is malformed or too long */
     public static String checked(String type) {
         if (!isValid(type)) {
             throw new Problem(Kind.BAD_REQUEST, "Content-Type must be one media type of at most "
                     + Body.MAX_CONTENT_TYPE + " bytes");
         }
-        return type;
+        return LockMark.removeFrom(type);
     }
 
     /** Whether the body of a request has a media type, whatever its parameters are. @throws Problem as {@link #of} */

@@ -48,7 +48,8 @@ public final class HttpDate {
 
     private record Formatted(long second, String text) {}
 
-    static String format(Instant time) {
+    /** The time as an IMF-fixdate. */
+    public static String format(Instant time) {
         long second = time.getEpochSecond();
         int place = Math.floorMod(second, RECENT.length());
         Formatted recent = RECENT.get(place);

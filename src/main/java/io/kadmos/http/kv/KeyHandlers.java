@@ -16,8 +16,18 @@ import io.kadmos.http.Operations;
  * @param batches handles {@code POST /kv/}
  * @param streams handles GET with {@code ?follow}
  * @param waits reads for GET with {@code ?wait}
+ * @param folders handles PROPFIND and MKCOL
  */
-public record KeyHandlers(Handler listings, Handler batches, Handler streams, WaitingReads waits) {
+public record KeyHandlers(Handler listings, Handler batches, Handler streams, WaitingReads waits, Handler folders,
+        Permissions permissions) {
+
+    /** Checks a permission that depends on the request body or on the stored value. */
+    @FunctionalInterface
+    public interface Permissions {
+
+        /** Checks that the client may use a method on a key. @throws io.kadmos.http.problem.Problem if it may not */
+        void require(HttpServletRequest request, String method, Key key);
+    }
 
     /** Handles a request on its thread. */
     @FunctionalInterface

@@ -1,7 +1,9 @@
 package io.kadmos.http.kv;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,6 +17,31 @@ import io.kadmos.http.problem.Problem.Kind;
 
 /** The query string of a request, decoded as HTML forms are ({@code +} is a space). */
 public record Query(@Nullable String raw) {
+
+    private static final Set<String> FUNCTIONS = Set.of("add", "append", "touch");
+
+    /**
+     * The checked query of a request for one key. A repeated "ttl" or an unknown consistency is rejected even where it
+     * would be ignored.
+     */
+    static Query checked(HttpServletRequest request, Set<String> supported) {
+        Query query = new Query(request.getQueryString()).of(supported);
+        var _ = query.once("ttl");
+        var _ = query.consistency();
+        return query;
+    }
+
+    /** The names of all parameters. @throws Problem if one cannot be decoded */
+    List<String> names() {
+        return raw == null
+                ? List.of()
+                : Stream.of(raw.split("&")).filter(pair -> !pair.isEmpty()).map(Query::name).toList();
+    }
+
+    /** Whether a POST with this query updates the current value instead of replacing it. */
+    public boolean hasFunction() {
+        return names().stream().anyMatch(FUNCTIONS::contains);
+    }
 
     /** The value of a parameter, if it is there. @throws Problem if it is there twice or cannot be decoded */
     public Optional<String> once(String name) {
@@ -41,9 +68,7 @@ public record Query(@Nullable String raw) {
      * @throws Problem if a name is a near miss of a supported one, or asks for an effect of another operation
      */
     public Query of(Set<String> supported) {
-        if (raw != null) {
-            Stream.of(raw.split("&")).map(Query::name).forEach(name -> ParameterNames.check(name, supported));
-        }
+        names().forEach(name -> ParameterNames.check(name, supported));
         return this;
     }
 

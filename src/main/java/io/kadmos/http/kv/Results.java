@@ -1,5 +1,7 @@
 package io.kadmos.http.kv;
 
+import java.util.Optional;
+
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.OutcomeUnknown;
@@ -19,8 +21,13 @@ public record Results(int maxValueBytes) {
 
     /** The value that was read. @throws Problem if the key does not exist or the read failed */
     public static Read.Value found(ReadOutcome outcome, Consistency consistency) {
+        return read(outcome).orElseThrow(() -> notFound(consistency));
+    }
+
+    /** The value that was read, if the key exists. @throws Problem if the read failed */
+    public static Optional<Read.Value> read(ReadOutcome outcome) {
         return switch (outcome) {
-            case Read(var value) -> value.orElseThrow(() -> notFound(consistency));
+            case Read(var value) -> value;
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
         };
     }
@@ -28,16 +35,16 @@ public record Results(int maxValueBytes) {
     /**
      * The result of a successful write.
      *
-     * @param isKeyed whether the request has an Idempotency-Key
+     * @param isRepeatable whether the request is safe to repeat, for example because it has an Idempotency-Key
      * @throws Problem if the write was not applied or its outcome is unknown
      */
-    public Written written(WriteOutcome outcome, boolean isKeyed) {
+    public Written written(WriteOutcome outcome, boolean isRepeatable) {
         return switch (outcome) {
             case Written written -> written;
             case PreconditionFailed failed -> throw Outcomes.preconditionFailed(failed);
             case Refused(var reason) -> throw refused(reason);
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
-            case OutcomeUnknown(var version, var op) -> throw Outcomes.unknown(op, isKeyed)
+            case OutcomeUnknown(var version, var op) -> throw Outcomes.unknown(op, isRepeatable)
                     .with("version", version.text());
         };
     }

@@ -1,6 +1,6 @@
 /**
- * {@code GET /kv/}: the keys of the store in their order, page by page or as a stream. Runs on the thread of the
- * request.
+ * Lists keys in order: {@code Listings} serves {@code GET /kv/} as pages or as a stream, and {@code Folders} serves
+ * WebDAV's PROPFIND. Runs on the request thread.
  */
 @NullMarked
 package io.kadmos.http.listing;

@@ -80,13 +80,15 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/unauthenticated}. */
         UNAUTHENTICATED(401, "unauthenticated", "Authentication required", """
                 Token authentication is on, and the token is missing, malformed or unknown.""", """
-                Send a valid token in the header `Authorization: Bearer <token>`."""),
+                Send a valid token in the header `Authorization: Bearer <token>`, or as the password of
+                Basic authentication."""),
         /** {@code /problems/forbidden}. */
         FORBIDDEN(403, "forbidden", "Forbidden", """
                 The token lacks a required permission, the request comes from a web page whose origin is not
-                allowed, or the `Host` header names a host that is not allowed.""", """
+                allowed, the `Host` header names a host that is not allowed, or a PROPFIND of a folder has
+                infinite depth.""", """
                 Use a token with the permission, or ask the operator to change the setting that `detail`
-                names. POST and PATCH on a key require both `read` and `write`."""),
+                names. Updates, LOCK and UNLOCK require both `read` and `write`."""),
         /** {@code /problems/not-found}. */
         NOT_FOUND(404, "not-found", "Key not found", """
                 A majority of the replicas confirmed that the key does not exist. With `consistency=local`,

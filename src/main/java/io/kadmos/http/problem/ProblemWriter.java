@@ -37,8 +37,14 @@ public final class ProblemWriter {
             response.setHeader("Cache-Control", "no-store"); // caches may otherwise store a 404, 405, 410 or 414
         }
         problem.headers().forEach(response::setHeader);
+        if (problem.kind() == Kind.UNAUTHENTICATED && !Clients.isBrowser(request)) {
+            // A browser would prompt for the token, cache it, and send it with requests that other pages cause.
+            response.addHeader("WWW-Authenticate", "Basic realm=\"Kadmos\"");
+        }
         byte[] body = body(problem, request.getMethod(), request.getRequestURI());
-        response.setContentType(CONTENT_TYPE);
+        // Maven reports a 404 with problem details as a transfer error instead of a missing file.
+        boolean isForMaven = problem.status() == HttpServletResponse.SC_NOT_FOUND && Clients.isMaven(request);
+        response.setContentType(isForMaven ? "application/json" : CONTENT_TYPE);
         response.setContentLength(body.length);
         response.getOutputStream().write(body);
     }
@@ -64,7 +70,7 @@ public final class ProblemWriter {
 
     /** A POST under {@code /cluster} has no single outcome: a failed import keeps the keys that it has written. */
     private static boolean isWrite(@Nullable String method, @Nullable String path) {
-        return "PUT".equals(method) || "DELETE".equals(method) || "PATCH".equals(method)
-                || ("POST".equals(method) && path != null && path.startsWith("/kv/"));
+        return "PUT".equals(method) || "DELETE".equals(method) || "PATCH".equals(method) || "LOCK".equals(method)
+                || "UNLOCK".equals(method) || ("POST".equals(method) && path != null && path.startsWith("/kv/"));
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.access.BrowserRules;
 import io.kadmos.http.access.Sender;
+import io.kadmos.http.kv.KeyValueServlet;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
@@ -22,8 +23,6 @@ import io.kadmos.http.problem.ProblemWriter;
  */
 final class BrowserValve extends ValveBase {
 
-    /** The methods of all paths; a path that lacks one of them says so by itself. */
-    private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE";
     /** The response headers that scripts may read, in addition to those in the Fetch standard. */
     private static final String EXPOSED = "ETag, Kadmos-Version, Kadmos-Replicas, Kadmos-Expires-At,"
             + " Kadmos-Consistency, Kadmos-Fence, Accept-Ranges, Content-Range, Content-Encoding, Content-Disposition,"
@@ -88,7 +87,7 @@ final class BrowserValve extends ValveBase {
 
     private static void handlePreflight(Request request, Response response) {
         response.setStatus(Response.SC_NO_CONTENT);
-        response.setHeader("Access-Control-Allow-Methods", METHODS);
+        response.setHeader("Access-Control-Allow-Methods", KeyValueServlet.METHODS);
         String wanted = request.getHeader("Access-Control-Request-Headers");
         if (wanted != null && NAMES.matcher(wanted).matches()) {
             response.setHeader("Access-Control-Allow-Headers", wanted);

@@ -74,7 +74,7 @@ final class BrowserIT {
             "GET /cluster ~ 200 ~ Sec-Fetch-Site: none", "GET /cluster ~ 200 ~ Sec-Fetch-Site: odd",
             "GET /console/ ~ 200 ~ Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: navigate|Sec-Fetch-Dest: document",
             "GET / ~ 302 ~ Sec-Fetch-Site: same-site|Sec-Fetch-Mode: navigate|Sec-Fetch-Dest: document",
-            "OPTIONS /kv/a ~ 405 ~ User-Agent: curl/8"})
+            "OPTIONS /kv/a ~ 200 ~ User-Agent: curl/8"})
     void letsItsOwnPagesAndOtherClientsThrough(String line, String status, String headers) throws IOException {
         assertThat(send(line, "localhost:HERE", headers)).startsWith("HTTP/1.1 " + status)
                 .doesNotContain("Access-Control-Allow-Origin");
@@ -86,7 +86,8 @@ final class BrowserIT {
                 + "|Access-Control-Request-Method: PUT|Access-Control-Request-Headers: authorization,if-match"
                 + "|Sec-Fetch-Site: cross-site");
         assertThat(preflight).startsWith("HTTP/1.1 204").contains("\r\nAccess-Control-Allow-Origin: " + FRIEND + "\r\n",
-                "\r\nAccess-Control-Allow-Methods: GET, HEAD, PUT, POST, PATCH, DELETE\r\n",
+                "\r\nAccess-Control-Allow-Methods: GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL,"
+                        + " OPTIONS\r\n",
                 "\r\nAccess-Control-Allow-Headers: authorization,if-match\r\n",
                 "\r\nAccess-Control-Allow-Credentials: true\r\n", "\r\nAccess-Control-Max-Age: 7200\r\n",
                 "\r\nVary: Origin\r\n");
