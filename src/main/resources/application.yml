@@ -29,6 +29,7 @@ kadmos:
     engine: rocksdb
     sync: true
     high-watermark: 85%
+    reclaim-after: 5m
   limits:
     max-value-bytes: auto
     max-key-bytes: 512

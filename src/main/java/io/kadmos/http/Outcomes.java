@@ -48,6 +48,7 @@ public final class Outcomes {
             case STORAGE_FULL -> "the replicas have too little free disk space; delete keys or add disk space";
             case CLOCK_SKEW ->
                 "this node rejects writes with a TTL while its clock is skewed or no other node has confirmed the time";
+            case UPLOAD_CLOSED -> "the upload was interrupted for too long; send the value again";
             case CLOSED -> "this node is shutting down";
         }).withHeader("Retry-After", "1").with("retryable", true);
     }

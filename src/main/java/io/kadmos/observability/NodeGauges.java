@@ -80,7 +80,11 @@ final class NodeGauges implements MeterBinder {
     }
 
     private void bindStorage(MeterRegistry registry) {
-        gauge("kadmos.storage.keys", "Keys with a value on this node", now -> now.rows().keys()).register(registry);
+        gauge("kadmos.storage.keys", "Keys with a value on this node, including the chunks of large values",
+                now -> now.rows().keys()).register(registry);
+        gauge("kadmos.storage.reclaimable", "Data of replaced, deleted, expired and abandoned large values that this"
+                + " node has not deleted yet", now -> now.rows().reclaimableBytes()).baseUnit("bytes")
+                .register(registry);
         gauge("kadmos.storage.tombstones", "Tombstones and idempotency records on this node",
                 now -> now.rows().tombstones()).register(registry);
         gauge("kadmos.storage.indexed", "Fraction of this node's keys in the listing index; below 1 while the index is"

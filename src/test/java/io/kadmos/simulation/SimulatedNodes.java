@@ -19,6 +19,7 @@ import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;
 import io.kadmos.dht.node.NodeSettings;
 import io.kadmos.dht.record.NodeProfile;
+import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.runtime.Disk;
@@ -33,6 +34,8 @@ final class SimulatedNodes {
     static final Duration SWEEP_INTERVAL = Duration.ofSeconds(3);
     /** Small, so that reads also have to wait for a permit. */
     private static final int VALUES_UNDER_WAY = 4;
+    /** Tiny chunks, and a grace period that a pause or partition can outlast. */
+    static final LargeValueSettings LARGE_VALUES = new LargeValueSettings(8, Duration.ofSeconds(5));
     private static final MembershipSettings MEMBERSHIP = new MembershipSettings(Duration.ofSeconds(1),
             Duration.ofSeconds(1), 3, Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(2),
             Duration.ofSeconds(10), Duration.ofMillis(300), Duration.ofSeconds(1));
@@ -75,7 +78,7 @@ final class SimulatedNodes {
         FormingPlan forming = new FormingPlan(isInitial ? cluster.names() : List.of(), options.copies(),
                 options.slots());
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
-                VALUES_UNDER_WAY);
+                VALUES_UNDER_WAY, LARGE_VALUES);
         return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(), registers,
                 SLOTS, NodeProfile.DEFAULT);
     }

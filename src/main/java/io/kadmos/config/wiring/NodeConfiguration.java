@@ -31,6 +31,7 @@ import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.slot.SlotSettings;
@@ -202,7 +203,8 @@ class NodeConfiguration {
                 MembershipSettings.DEFAULT,
                 new ChannelSettings(settings.peer().maxDatagramBytes(), shares.reassemblyBytes(),
                         shares.sendingBytes(), channel.largeMessageIdle(), channel.wireVersions()),
-                RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()),
+                RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()).with(
+                        new LargeValueSettings(LargeValueSettings.MAX_CHUNK_BYTES, settings.storage().reclaimAfter())),
                 SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile(settings));
     }
 

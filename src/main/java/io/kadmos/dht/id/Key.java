@@ -10,16 +10,21 @@ import java.util.function.Predicate;
 
 /**
  * An immutable key: 1 to 512 bytes of valid UTF-8. Keys are compared byte by byte, without case folding or
- * normalization. Keys that start with a zero byte are reserved for idempotency records, and clients cannot address them
- * (protocol.md R19).
+ * normalization. Keys that start with a zero byte are internal, and clients cannot address them: idempotency records
+ * (protocol.md R19), upload records and chunks (protocol.md L1).
  */
 public final class Key implements Comparable<Key> {
 
     /** The longest key, in bytes. */
     public static final int MAX_BYTES = 512;
 
-    /** The first character of an idempotency record's key. */
-    private static final char RECEIPT = 0;
+    /** The start of the keys of upload records and chunks. */
+    public static final String UPLOAD_PREFIX = "\0u";
+
+    /** The first character of an internal key. */
+    private static final char INTERNAL = 0;
+    /** The upload prefix, an upload ID and an index. */
+    private static final int CHUNK_KEY_BYTES = 50;
 
     private final byte[] utf8;
     private final Id id;
@@ -61,12 +66,17 @@ public final class Key implements Comparable<Key> {
         return true;
     }
 
-    /**
-     * The key of a write's idempotency record. Tries numeric suffixes in order and returns the first key whose ID
-     * satisfies the predicate, so that older releases, which only hash the key, map it to the same slot.
-     */
+    /** The key of a write's idempotency record, with an ID that satisfies the predicate. */
     public static Key receipt(String write, Predicate<Id> isWanted) {
-        byte[] utf8 = (RECEIPT + write + HexFormat.of().toHexDigits(0)).getBytes(StandardCharsets.US_ASCII);
+        return withSuffix(INTERNAL + write, isWanted);
+    }
+
+    /**
+     * Appends numbers of 8 hexadecimal digits to an ASCII text, in order, and returns the first key whose ID satisfies
+     * the predicate. This places a key in a chosen slot although nodes only hash the key.
+     */
+    public static Key withSuffix(String start, Predicate<Id> isWanted) {
+        byte[] utf8 = (start + HexFormat.of().toHexDigits(0)).getBytes(StandardCharsets.US_ASCII);
         Sha1 sha1 = new Sha1();
         for (int number = 1; !isWanted.test(sha1.of(utf8)); number++) {
             byte[] end = HexFormat.of().toHexDigits(number).getBytes(StandardCharsets.US_ASCII);
@@ -75,9 +85,19 @@ public final class Key implements Comparable<Key> {
         return ofUtf8(utf8);
     }
 
-    /** Whether this is the key of an idempotency record. */
-    public boolean isReceipt() {
-        return utf8[0] == RECEIPT;
+    /** Whether this is the key of an idempotency record, an upload record or a chunk. */
+    public boolean isInternal() {
+        return utf8[0] == INTERNAL;
+    }
+
+    /** Whether this is the key of an upload record or a chunk. */
+    public boolean isOfUpload() {
+        return isInternal() && utf8.length > 1 && utf8[1] == UPLOAD_PREFIX.charAt(1);
+    }
+
+    /** Whether this is the key of a chunk of a large value. */
+    public boolean isChunk() {
+        return isOfUpload() && utf8.length == CHUNK_KEY_BYTES;
     }
 
     /** The point of the key space at which the key is placed. */

@@ -41,6 +41,8 @@ public record Measurements(Readiness.Reason reason, Map<NodeState, Integer> node
      * @param indexed the fraction of keys that can already be listed, from 0 to 1
      * @param isDiskFull whether the volume is above its high watermark
      * @param isDiskStalled whether disk operations are stalled
+     * @param reclaimableBytes the size of the chunks that belong to no value and await collection
      */
-    public record Rows(long keys, long tombstones, double indexed, boolean isDiskFull, boolean isDiskStalled) {}
+    public record Rows(long keys, long tombstones, double indexed, boolean isDiskFull, boolean isDiskStalled,
+            long reclaimableBytes) {}
 }

@@ -17,6 +17,7 @@ import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.RoutingReport;
@@ -103,6 +104,16 @@ public final class Node {
     /** Applies a mutation at most once. The outcome comes within the timeout of the call. */
     public CompletableFuture<WriteOutcome> write(Key key, Mutation mutation, Call call) {
         return operate(refusal -> refusal, (node, done) -> node.write(key, mutation, call, done));
+    }
+
+    /** Prepares the upload of a value that is too large for one record. The caller must close it. */
+    public Upload upload(Key key) {
+        return new Upload(this, key, settings.registers().largeValues().chunkBytes());
+    }
+
+    /** Prepares the download of the large value that a read has found. The caller must close it. */
+    public Download download(Manifest manifest) {
+        return new Download(this, manifest);
     }
 
     /**
@@ -271,7 +282,7 @@ public final class Node {
      * @param refused the identity function: a rejection is an outcome of every operation, which the type parameter
      *     cannot express
      */
-    private <T> CompletableFuture<T> operate(Function<NotApplied, T> refused, Operation<T> operation) {
+    <T> CompletableFuture<T> operate(Function<NotApplied, T> refused, Operation<T> operation) {
         CompletableFuture<T> future = new CompletableFuture<>();
         loop.execute(() -> {
             if (running == null || closing != null) {
@@ -334,7 +345,7 @@ public final class Node {
 
     /** Work for a running node, on the loop. */
     @FunctionalInterface
-    private interface Operation<T> {
+    interface Operation<T> {
 
         void run(NodeOperations node, Consumer<T> done);
     }

@@ -14,6 +14,7 @@ import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.RoutingReport;
@@ -28,6 +29,8 @@ import io.kadmos.dht.register.following.Followers;
 import io.kadmos.dht.register.following.Subscription;
 import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.large.DownloadRun;
+import io.kadmos.dht.register.large.UploadRun;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
 
@@ -42,6 +45,7 @@ final class NodeOperations {
     private final RangeClient ranges;
     private final Followers followers;
     private final StatusReport report;
+    private final RegisterParts parts;
 
     NodeOperations(LocalNode self, Membership membership, Caller caller, SlotParts slots, RegisterParts registers,
             StatusReport report) {
@@ -53,6 +57,7 @@ final class NodeOperations {
         this.ranges = registers.ranges();
         this.followers = registers.followers();
         this.report = report;
+        this.parts = registers;
     }
 
     void read(Key key, Consistency consistency, Call call, Consumer<ReadOutcome> done) {
@@ -64,6 +69,14 @@ final class NodeOperations {
 
     void write(Key key, Mutation mutation, Call call, Consumer<WriteOutcome> done) {
         registers.write(key, mutation, call, done);
+    }
+
+    UploadRun upload(Key key) {
+        return new UploadRun(registers, parts.largeValues(), key);
+    }
+
+    DownloadRun download(Manifest manifest) {
+        return new DownloadRun(registers, parts.largeValues(), manifest);
     }
 
     void giveUpDamage(Key key, Call call, Consumer<ReadOutcome> done) {
@@ -122,7 +135,7 @@ final class NodeOperations {
     }
 
     Measurements measurements() {
-        return report.measurements();
+        return report.measurements(parts.reclaimableBytes());
     }
 
     RoutingReport routingTable() {

@@ -4,11 +4,13 @@ import java.time.Duration;
 
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.following.Followers;
 import io.kadmos.dht.register.gateway.PreferredMembers;
 import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.large.ChunkCollector;
 import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
@@ -33,6 +35,8 @@ final class RegisterParts {
     private final RepairServer repairServer;
     private final Repair repair;
     private final ExpirySweeper sweeper;
+    private final LargeValueSettings largeValues;
+    private final ChunkCollector collector;
 
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
@@ -51,6 +55,8 @@ final class RegisterParts {
         repairServer = new RepairServer(replica);
         repair = new Repair(replica, members, client, context.loop(), context.random(), settings.repairInterval());
         sweeper = new ExpirySweeper(replica, client, context.loop(), settings.sweepInterval());
+        largeValues = settings.largeValues();
+        collector = new ChunkCollector(replica, client, largeValues);
         context.rows().onDamage(new DamageRepair(replica, client)::found);
     }
 
@@ -62,10 +68,11 @@ final class RegisterParts {
         repairServer.register(registry);
     }
 
-    /** Starts repair and the sweep of expired values, which run until the loop stops. */
+    /** Starts repair, the sweep of expired values and the collection of chunks, which run until the loop stops. */
     void start() {
         repair.start();
         sweeper.start();
+        collector.start();
     }
 
     /** Another node was discovered or has changed state. */
@@ -76,6 +83,16 @@ final class RegisterParts {
     /** The gateway of this node. */
     RegisterClient client() {
         return client;
+    }
+
+    /** The settings of uploads and downloads. */
+    LargeValueSettings largeValues() {
+        return largeValues;
+    }
+
+    /** The size of this node's chunks that await collection. */
+    long reclaimableBytes() {
+        return collector.pendingBytes();
     }
 
     /** The subscribers of this gateway. */

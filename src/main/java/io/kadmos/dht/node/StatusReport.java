@@ -81,7 +81,7 @@ final class StatusReport {
                 new NodeStatus.Transfers(parts.incoming(), parts.outgoing()));
     }
 
-    Measurements measurements() {
+    Measurements measurements(long reclaimableBytes) {
         Map<NodeState, Integer> nodes = new EnumMap<>(NodeState.class);
         nodes.merge(state(), 1, Integer::sum);
         membership.peers().forEach(peer -> nodes.merge(peer.state(), 1, Integer::sum));
@@ -89,7 +89,7 @@ final class StatusReport {
         int held = table.count(known -> known.contains(self.asMember()));
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),
                 new Measurements.Rows(rows.values(), rows.tombstones(), rows.keyOrder().built(), rows.isFull(),
-                        watches.disk().health() == Health.HANGING),
+                        watches.disk().health() == Health.HANGING, reclaimableBytes),
                 membership.status().narrow().names().size(), membership.skew().offset());
     }
 

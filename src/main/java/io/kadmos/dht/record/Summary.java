@@ -18,14 +18,16 @@ public record Summary(RecordHeader header, String contentType, int bytes) {
     public Summary {
         Objects.requireNonNull(header);
         contentType = new Body(contentType, Bytes.EMPTY).contentType();
-        if (bytes < 0 || bytes > Body.MAX_VALUE_BYTES || (header.tombstone() && bytes > 0)) {
+        if (bytes < 0 || bytes > Manifest.MAX_VALUE_BYTES || (header.tombstone() && bytes > 0)) {
             throw new IllegalArgumentException("invalid value length: " + bytes + " bytes");
         }
     }
 
-    /** The summary of a record. */
+    /** The summary of a record. For a manifest, it describes the large value. */
     public static Summary of(StoredRecord stored) {
-        return new Summary(stored.header().with(UNTOLD), stored.body().contentType(), stored.body().value().length());
+        RecordHeader header = stored.header().with(UNTOLD);
+        return Manifest.of(stored.body()).map(large -> new Summary(header, large.contentType(), large.length()))
+                .orElseGet(() -> new Summary(header, stored.body().contentType(), stored.body().value().length()));
     }
 
     /** Whether the record has a value. */

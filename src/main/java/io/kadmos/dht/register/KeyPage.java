@@ -13,8 +13,8 @@ import io.kadmos.dht.id.Key;
  * range that was written before the listing started (protocol.md R17). It may also include keys whose values are
  * deleted or were never chosen; only a read shows what a key holds. Immutable and thread-safe.
  *
- * @param keys client keys, excluding idempotency records (protocol.md R19)
- * @param damaged the keys in the range whose rows are corrupt on some member, including idempotency records
+ * @param keys client keys, excluding internal keys (protocol.md R19, L1)
+ * @param damaged the keys in the range whose rows are corrupt on some member, including internal keys
  * @param hasGaps whether keys may be missing because too many members cannot read some of their rows
  * @param last the end of the range if the slot may have more keys; otherwise null
  */
@@ -28,7 +28,7 @@ public record KeyPage(List<Key> keys, Set<Key> damaged, boolean hasGaps, @Nullab
 
     /** A page of listed keys, some of which are corrupt. */
     public static KeyPage of(SequencedCollection<Key> range, Set<Key> damaged, boolean more) {
-        return new KeyPage(range.stream().filter(key -> !key.isReceipt()).toList(),
+        return new KeyPage(range.stream().filter(key -> !key.isInternal()).toList(),
                 range.stream().filter(damaged::contains).collect(Collectors.toSet()), false,
                 more ? range.getLast() : null);
     }

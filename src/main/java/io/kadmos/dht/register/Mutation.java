@@ -30,6 +30,15 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
         };
     }
 
+    /** Whether the write is rejected while the disk of a member is above its high watermark. */
+    public boolean needsFreeSpace() {
+        return switch (effect) {
+            case Effect.Put _ -> true;
+            case Effect.Update(var function, _, _) -> function.needsFreeSpace();
+            case Effect.Delete() -> false;
+        };
+    }
+
     /** What a write does to a key. */
     public sealed interface Effect {
 
@@ -70,6 +79,11 @@ public record Mutation(OpId op, Conditions conditions, Effect effect) {
          */
         default boolean isSmall() {
             return false;
+        }
+
+        /** Whether the update is rejected while the disk of a member is above its high watermark. */
+        default boolean needsFreeSpace() {
+            return true;
         }
     }
 

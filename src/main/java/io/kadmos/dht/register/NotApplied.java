@@ -1,7 +1,7 @@
 package io.kadmos.dht.register;
 
 /** The operation was not applied and never will be (protocol.md R13). For a read or listing, there is no result. */
-public record NotApplied(Reason reason) implements ReadOutcome, WriteOutcome, ListOutcome, RangeOutcome {
+public record NotApplied(Reason reason) implements ReadOutcome, WriteOutcome, ListOutcome, RangeOutcome, ChunkOutcome {
 
     /** Why the operation was not applied. */
     public enum Reason {
@@ -21,6 +21,8 @@ public record NotApplied(Reason reason) implements ReadOutcome, WriteOutcome, Li
         STORAGE_FULL,
         /** This node has no trusted time, which a write with a TTL needs (protocol.md G6). */
         CLOCK_SKEW,
+        /** The upload of a large value ended before its commit (protocol.md L3). */
+        UPLOAD_CLOSED,
         /** The node is shutting down. */
         CLOSED
     }

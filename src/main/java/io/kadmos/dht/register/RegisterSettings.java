@@ -13,18 +13,23 @@ import java.time.Duration;
  *     the maximum value size
  */
 public record RegisterSettings(Duration repairInterval, Duration sweepInterval, long rowCacheBytes,
-        int largestValuesUnderWay) {
+        int largestValuesUnderWay, LargeValueSettings largeValues) {
 
     /**
      * A replica compares itself with another member about every 30 s or more often, so a write that missed it arrives
      * soon. 32 MiB hold the working set of a small cache. 64 large values at once keep a network busy.
      */
     public static final RegisterSettings DEFAULT = new RegisterSettings(Duration.ofSeconds(30), Duration.ofSeconds(5),
-            32L << 20, 64);
+            32L << 20, 64, LargeValueSettings.DEFAULT);
 
     /** The same settings for a node with another amount of memory. */
     public RegisterSettings within(long cacheBytes, int values) {
-        return new RegisterSettings(repairInterval, sweepInterval, cacheBytes, values);
+        return new RegisterSettings(repairInterval, sweepInterval, cacheBytes, values, largeValues);
+    }
+
+    /** The same settings with other settings for large values. */
+    public RegisterSettings with(LargeValueSettings large) {
+        return new RegisterSettings(repairInterval, sweepInterval, rowCacheBytes, largestValuesUnderWay, large);
     }
 
     /** All must be positive. */

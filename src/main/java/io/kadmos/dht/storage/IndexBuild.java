@@ -74,7 +74,7 @@ final class IndexBuild {
 
     private void enter(Entry row, Consumer<Edit> edits) {
         Key key = Layout.keyOfRow(row.key());
-        if (!key.isReceipt() && !index.hasWritten(key)) {
+        if (!key.isInternal() && !index.hasWritten(key)) {
             edits.accept(new Edit(Layout.indexed(key.utf8()),
                     KeyIndex.entry(RowFormat.read(row.value()).orElse(null))));
         }

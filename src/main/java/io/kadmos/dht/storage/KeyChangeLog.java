@@ -102,7 +102,7 @@ public final class KeyChangeLog {
             } else {
                 unnoted--;
             }
-            if (clock != null && news != null && !key.isReceipt()) {
+            if (clock != null && news != null && !key.isInternal()) {
                 add(new KeyEntry(key, Summary.of(news)));
             }
         };

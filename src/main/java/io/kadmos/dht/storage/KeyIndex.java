@@ -14,7 +14,7 @@ import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.Disk.Edit;
 
 /**
- * The key index: one entry for every row except idempotency records, in the byte order of the keys (protocol.md R21).
+ * The key index: one entry for every row of a client key, in the byte order of the keys (protocol.md R21).
  * It is updated in the same batch as the row. The entry of a small value is empty and a listing reads the row, so
  * overwriting such a value does not touch the index. The entry of a large value or a tombstone holds a summary of the
  * record, so that a listing reads neither large values nor the row of each deleted key. Event loop only.
@@ -53,7 +53,7 @@ final class KeyIndex {
 
     /** The index update for a change of a row; empty if there is none. */
     Optional<Edit> edit(Key key, @Nullable StoredRecord before, @Nullable StoredRecord after) {
-        if (key.isReceipt() || (isComplete && isSmallValue(before) && isSmallValue(after))) {
+        if (key.isInternal() || (isComplete && isSmallValue(before) && isSmallValue(after))) {
             return Optional.empty();
         }
         if (written != null) {

@@ -25,6 +25,7 @@ final class RowEdits {
         edits.add(new Edit(Layout.row(row.slot(), row.key()), bytes));
         edits.add(digests.replace(row.slot(), row.key(), before, after));
         index.edit(row.key(), before, after).ifPresent(edits::add);
+        UploadIndex.edit(row.key(), after).ifPresent(edits::add);
         long ended = expiry(before);
         long ends = expiry(after);
         if (ended != ends) {

@@ -294,6 +294,11 @@ public final class Rows {
         return new Expiries(disk, this);
     }
 
+    /** The upload records and chunks by upload. */
+    public UploadIndex uploads() {
+        return new UploadIndex(disk);
+    }
+
     /** The approximate size of the rows in memory, in bytes. */
     long usedBytes() {
         return usedBytes;

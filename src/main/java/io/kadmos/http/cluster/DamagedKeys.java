@@ -37,11 +37,11 @@ final class DamagedKeys {
         return keys;
     }
 
-    /** Also accepts idempotency records (protocol.md R19), which have no path but can be corrupt too. */
+    /** Also accepts internal keys (protocol.md R19, L1), which have no path but can be corrupt too. */
     private static Key key(String text, KeyPath paths) {
         try {
             Key key = Key.of(text);
-            if (key.isReceipt()) {
+            if (key.isInternal()) {
                 return key;
             }
         } catch (IllegalArgumentException _) { // reported below

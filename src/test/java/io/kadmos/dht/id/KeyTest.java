@@ -31,8 +31,8 @@ class KeyTest {
         assertThat(receipt.id().high() >>> 52).isEqualTo(5);
         assertThat(receipt).isEqualTo(Key.receipt("b", id -> id.high() >>> 52 == 5))
                 .isNotEqualTo(Key.receipt("c", id -> id.high() >>> 52 == 5));
-        assertThat(receipt.isReceipt()).isTrue();
-        assertThat(Key.of("a").isReceipt()).isFalse();
+        assertThat(receipt.isInternal()).isTrue();
+        assertThat(Key.of("a").isInternal()).isFalse();
     }
 
     /** Older versions place every key by its SHA-1 hash, and do not serve a key that is placed elsewhere. */

@@ -10,8 +10,8 @@ class RegisterSettingsTest {
 
     @Test
     void takesOtherBoundsOfMemoryAndKeepsItsIntervals() {
-        assertThat(new RegisterSettings(ofSeconds(1), ofSeconds(2), 3, 4).within(5, 6))
-                .isEqualTo(new RegisterSettings(ofSeconds(1), ofSeconds(2), 5, 6));
+        assertThat(new RegisterSettings(ofSeconds(1), ofSeconds(2), 3, 4, LargeValueSettings.DEFAULT).within(5, 6))
+                .isEqualTo(new RegisterSettings(ofSeconds(1), ofSeconds(2), 5, 6, LargeValueSettings.DEFAULT));
     }
 
     @Test

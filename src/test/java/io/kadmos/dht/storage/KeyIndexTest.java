@@ -96,7 +96,7 @@ class KeyIndexTest {
         for (Entry row : entries(Layout.rows())) {
             StoredRecord record = RowFormat.read(row.value()).orElseThrow();
             boolean isSmall = !record.header().tombstone() && record.body().value().length() <= KeyIndex.SMALL_BYTES;
-            if (!Layout.keyOfRow(row.key()).isReceipt()) {
+            if (!Layout.keyOfRow(row.key()).isInternal()) {
                 expected.put(Layout.keyOfRow(row.key()).text(), isSmall ? "see row" : Summary.of(record).toString());
             }
         }

@@ -33,6 +33,9 @@ sealed interface Decision {
     /** The history may have dropped the mutation: read its idempotency record, then decide again. */
     record FindReceipt(OpId op) implements Decision {}
 
+    /** The mutation may be proposed only if its guard holds: read that register, then decide again. */
+    record CheckGuard(CommitGuard guard) implements Decision {}
+
     /** The mutation would drop this write from the history: store its idempotency record, then decide again. */
     record WriteReceipt(AppliedOp applied) implements Decision {}
 }

@@ -5,9 +5,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
@@ -42,6 +44,12 @@ public record GatewayContext(SlotTable table, Consumer<Slot> locator, PreferredM
         return trustedTime().instant().isPresent()
                 ? new Version(tick(), proposer())
                 : Version.undated(tick(), proposer());
+    }
+
+    /** A new upload ID whose upload record is in the slot of a key (protocol.md L1). */
+    public UploadId newUploadId(Key key) {
+        Slot slot = table.slotOf(key);
+        return UploadId.of(version(), id -> table.space().slotOf(id).equals(slot));
     }
 
     /** A new HLC timestamp. The clock never returns the same timestamp twice (protocol.md R1). */

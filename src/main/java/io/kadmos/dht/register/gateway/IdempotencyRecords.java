@@ -54,12 +54,16 @@ final class IdempotencyRecords {
 
     /** Reads the idempotency record of a write from a quorum. */
     void find(OpId op, Consumer<Answer> done) {
-        Key receipt = receipt(op);
-        new ReadRun(gateway, receipt, deadline, () -> {}, ending -> {
+        read(receipt(op), done);
+    }
+
+    /** Reads another register from a quorum, between the phases of a round. */
+    void read(Key other, Consumer<Answer> done) {
+        new ReadRun(gateway, other, deadline, () -> {}, ending -> {
             switch (ending) {
                 case ReadRun.Ending.Agreed(var held) -> done.accept(new Answer.Known(held));
                 case ReadRun.Ending.Failed(var reason) -> done.accept(new Answer.Missing(reason));
-                case ReadRun.Ending.NeedsIdentityRound() -> run(receipt, new IdentityRound(), done);
+                case ReadRun.Ending.NeedsIdentityRound() -> run(other, new IdentityRound(), done);
             }
         }).start();
     }

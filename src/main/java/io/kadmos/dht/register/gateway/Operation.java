@@ -13,7 +13,7 @@ import io.kadmos.dht.register.Refused.Reason;
  * One operation on a register, over all its rounds. It decides what a round proposes, given the newest record among the
  * promises of a quorum (protocol.md R7). Event loop only.
  */
-sealed interface Operation permits IdentityRound, DiscardCorruptRows, Write {
+sealed interface Operation permits IdentityRound, SettlingRound, DiscardCorruptRows, Write {
 
     /** Decides what a round proposes at its ballot. */
     Decision decide(Promises promises, Ballot ballot, TrustedTime now);

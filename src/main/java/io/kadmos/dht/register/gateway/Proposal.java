@@ -93,6 +93,9 @@ final class Proposal {
         /** Read the idempotency record of this write, then continue. */
         record FindReceipt(OpId op) implements Step {}
 
+        /** Read the register of this guard, and continue if the guard holds. */
+        record CheckGuard(CommitGuard guard) implements Step {}
+
         /** Store an idempotency record for this write, then continue. */
         record WriteReceipt(AppliedOp applied) implements Step {}
     }
@@ -164,7 +167,7 @@ final class Proposal {
         return isRefused ? lost() : new Step.Wait();
     }
 
-    /** Continues after an idempotency record was read or stored. If the promises have lapsed, ACCEPT is rejected. */
+    /** Continues after another register was read or written. If the promises have lapsed, ACCEPT is rejected. */
     Step proceed(TrustedTime now) {
         return propose(Objects.requireNonNull(promises), now);
     }
@@ -182,6 +185,7 @@ final class Proposal {
             case Decision.Full() -> new Step.Full();
             case Decision.Untraceable() -> new Step.Untraceable();
             case Decision.FindReceipt(var op) -> new Step.FindReceipt(op);
+            case Decision.CheckGuard(var guard) -> new Step.CheckGuard(guard);
             case Decision.WriteReceipt(var applied) -> new Step.WriteReceipt(applied);
         };
     }

@@ -296,14 +296,11 @@ final class ProposalRun {
             switch (step) {
                 case Step.Wait() -> {}
                 case Step.Accept(var record) -> accept(record);
-                case Step.FindReceipt(var op) -> {
-                    stopWaiting();
+                case Step.FindReceipt(var op) ->
                     receipts().find(op, reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
-                }
-                case Step.WriteReceipt(var applied) -> {
-                    stopWaiting();
+                case Step.WriteReceipt(var applied) ->
                     receipts().write(applied, reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
-                }
+                case Step.CheckGuard(var guard) -> check(guard);
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);
                     learn(known -> known.withChosen(op));
@@ -343,11 +340,27 @@ final class ProposalRun {
             }
         }
 
+        private void check(CommitGuard guard) {
+            receipts().read(guard.key(), reply -> {
+                if (reply instanceof IdempotencyRecords.Answer.Known(var held)) {
+                    if (!guard.expected().equals(held.body())) {
+                        end(RoundEnd.FAILED);
+                        giveUp(NotApplied.Reason.UPLOAD_CLOSED);
+                        return;
+                    }
+                    ((Write) operation).guardHeld(ballot);
+                }
+                proceed(reply, (_, known) -> known);
+            });
+        }
+
+        /** Ends the first phase, and returns the access to other registers. */
         private IdempotencyRecords receipts() {
+            stopWaiting();
             return new IdempotencyRecords(gateway, key, deadline);
         }
 
-        /** Continues at the same ballot once the idempotency record is read or stored, and aborts if that failed. */
+        /** Continues at the same ballot once the other register is read or written, and aborts if that failed. */
         private void proceed(IdempotencyRecords.Answer reply,
                 BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
             switch (reply) {

@@ -20,6 +20,7 @@ import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Slot;
@@ -105,11 +106,30 @@ public final class RegisterClient {
                 () -> done.accept(new NotApplied(Reason.OVERLOADED)));
     }
 
+    /** Reads a key that has only one possible value from any member that has it (protocol.md L4). */
+    public void readAnyCopy(Key key, Call call, Consumer<ReadOutcome> done) {
+        new AnyCopyRead(gateway, key, Deadline.of(call, gateway.loop()), done).start();
+    }
+
+    /** Reads a key by a round whose result no earlier round can overturn (protocol.md L5). */
+    public void settle(Key key, Call call, Consumer<ReadOutcome> done) {
+        keep(gateway, key, new SettlingRound(), Deadline.of(call, gateway.loop()), done);
+    }
+
     /**
      * Applies a mutation at most once (protocol.md R11, R12). A node without a trusted time rejects a mutation with a
      * TTL (protocol.md G6).
      */
     public void write(Key key, Mutation mutation, Call call, Consumer<WriteOutcome> done) {
+        if (mutation.effect() instanceof Mutation.Effect.Put(var body, _) && Manifest.isIn(body)) {
+            throw new IllegalArgumentException("only the commit of an upload may store a manifest");
+        }
+        commit(key, mutation, null, call, done);
+    }
+
+    /** Like {@link #write}, but proposes the mutation only in rounds in which the guard holds (protocol.md L3). */
+    public void commit(Key key, Mutation mutation, @Nullable CommitGuard guard, Call call,
+            Consumer<WriteOutcome> done) {
         Optional<Instant> end = mutation.timeToLive().flatMap(this::endOf);
         if (mutation.timeToLive().isPresent() && end.isEmpty()) {
             done.accept(new NotApplied(Reason.CLOCK_SKEW));
@@ -119,7 +139,9 @@ public final class RegisterClient {
         if (JointUpdate.suits(mutation)) {
             writeJointly(key, new JointUpdate.Part(mutation, gateway.version(), done), deadline);
         } else {
-            write(key, mutation.op(), new Write(mutation, gateway.version(), end), deadline, done);
+            Write write = new Write(mutation, gateway.version(), end);
+            write.require(guard);
+            write(key, mutation.op(), write, deadline, done);
         }
     }
 

@@ -52,6 +52,9 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private final long expiresAtMillis;
     private KnownIdempotencyRecords receipts = KnownIdempotencyRecords.NONE;
     private @Nullable Sent sent;
+    private @Nullable CommitGuard guard;
+    /** The ballot of the latest round in which the guard held. */
+    private @Nullable Ballot guardedAt;
     /** Whether the cluster was restored from a backup of another one, so that the write needs a timed chain. */
     private boolean needsTimedChain;
     /** The step between fences in the chain of the latest result. */
@@ -96,6 +99,21 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     /** Makes the fence of the write exceed those of the cluster that this one was restored from (protocol.md R24). */
     void useTimedChain() {
         needsTimedChain = true;
+    }
+
+    /** Makes every proposal of the write depend on a guard, if one is given (protocol.md L3). */
+    void require(@Nullable CommitGuard required) {
+        guard = required;
+    }
+
+    /** Records that the guard held after a quorum had promised this ballot. */
+    void guardHeld(Ballot ballot) {
+        guardedAt = ballot;
+    }
+
+    /** An earlier round's result is worthless, because the guard may have changed before this round's promises. */
+    private boolean isGuardedAt(Ballot ballot) {
+        return ballot.equals(guardedAt);
     }
 
     /** The difference between the fences of two consecutive writes in the chain of the result. */
@@ -186,12 +204,15 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (!mutation.conditions().hold(there)) {
             return keep(current, promises, ballot, new Result.Failed(there));
         }
-        if (promises.full() && !(mutation.effect() instanceof Effect.Delete) && !isSent()) {
+        if (promises.full() && mutation.needsFreeSpace() && !isSent()) {
             return new Decision.Full();
         }
         AppliedOp leaving = history.leaving();
         if (leaving != null && needsReceipt(leaving, now)) {
             return secure(leaving, current, promises, ballot);
+        }
+        if (guard != null && !isGuardedAt(ballot)) {
+            return new Decision.CheckGuard(guard);
         }
         return mutation.effect() instanceof Effect.Update update
                 ? update(update, current, promises, ballot)

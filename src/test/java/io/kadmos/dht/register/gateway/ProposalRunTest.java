@@ -214,7 +214,7 @@ class ProposalRunTest {
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT SUCCEEDED");
         gateway.reply(promised(held(chosen)), A);
         gateway.reply(PROMISE, B);
-        assertThat(gateway.latest(A, Prepare.class).key().isReceipt()).isTrue();
+        assertThat(gateway.latest(A, Prepare.class).key().isInternal()).isTrue();
         assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Accept.class);
     }
 

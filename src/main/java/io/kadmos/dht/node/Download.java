@@ -1,0 +1,48 @@
+package io.kadmos.dht.node;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.register.ChunkOutcome;
+import io.kadmos.dht.register.large.DownloadRun;
+
+/**
+ * The download of one version of a large value through a {@link Node} (protocol.md L4). From the first chunk until the
+ * download is closed, the cluster keeps that version's chunks, even if the value is replaced. The caller must always
+ * close the download. One thread at a time may use it.
+ */
+public final class Download implements AutoCloseable {
+
+    private final Node node;
+    private final Manifest manifest;
+    /** Event loop only. */
+    private @Nullable DownloadRun run;
+
+    Download(Node node, Manifest manifest) {
+        this.node = node;
+        this.manifest = manifest;
+    }
+
+    /** Reads a chunk. Several reads may be in flight. The outcome comes within the timeout of the call. */
+    public CompletableFuture<ChunkOutcome> chunk(int index, Call call) {
+        return node.operate(refusal -> refusal, (running, done) -> {
+            if (run == null) {
+                run = running.download(manifest);
+            }
+            run.chunk(index, call, done);
+        });
+    }
+
+    /** Ends the download. No chunk may be requested afterwards. */
+    @Override
+    public void close() {
+        var _ = node.<Boolean>operate(_ -> false, (_, done) -> {
+            if (run != null) {
+                run.close();
+            }
+            done.accept(true);
+        });
+    }
+}

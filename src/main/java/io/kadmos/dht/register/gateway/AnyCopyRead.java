@@ -1,0 +1,104 @@
+package io.kadmos.dht.register.gateway;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.rpc.CallResult;
+
+/**
+ * Reads a key that has only one possible value from the first member that has it (protocol.md L4). Unlike a quorum
+ * read, it never rewrites the value after a change of epoch. The key is absent if a quorum has no value. Members are
+ * asked one at a time, because their responses are large. Event loop only.
+ */
+final class AnyCopyRead {
+
+    /** How long a member may take in the first round. Each further round doubles it. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
+
+    private final GatewayContext gateway;
+    private final Key key;
+    private final Deadline deadline;
+    private final Consumer<ReadOutcome> done;
+    private final Backoff backoff;
+    private Duration timeout = FIRST_TIMEOUT;
+
+    AnyCopyRead(GatewayContext gateway, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+        this.gateway = gateway;
+        this.key = key;
+        this.deadline = deadline;
+        this.done = done;
+        this.backoff = new Backoff(gateway.random());
+    }
+
+    void start() {
+        Slot slot = gateway.table().slotOf(key);
+        Optional<Configuration> configuration = gateway.table().configuration(slot);
+        if (configuration.isEmpty()) {
+            done.accept(new NotApplied(NotApplied.Reason.NO_CONFIGURATION));
+        } else {
+            new Round(slot, configuration.get()).askNext();
+        }
+    }
+
+    /** One request to each member of a configuration, until one has the value. */
+    private final class Round {
+
+        private final Query query;
+        private final int quorum;
+        private final Iterator<Member> members;
+        private int absent;
+        private boolean hasTimedOut;
+
+        Round(Slot slot, Configuration configuration) {
+            this.query = new Query(new SlotEpoch(slot, configuration.epoch()), key, Bodies.ALWAYS);
+            this.quorum = configuration.quorum();
+            this.members = gateway.members().quickestFirst(configuration).iterator();
+        }
+
+        void askNext() {
+            Duration left = deadline.remaining();
+            if (members.hasNext() && left.isPositive()) {
+                Duration limit = timeout.compareTo(left) < 0 ? timeout : left;
+                gateway.members().ask(members.next(), query, deadline.call(limit), this::ended);
+            } else if (absent >= quorum) {
+                done.accept(ReplicaValue.NOTHING.read());
+            } else if (left.isZero()) {
+                done.accept(new NotApplied(NotApplied.Reason.NO_QUORUM));
+            } else {
+                timeout = hasTimedOut ? timeout.multipliedBy(2) : timeout;
+                gateway.locator().accept(query.where().slot());
+                gateway.loop().schedule(backoff.next(left), AnyCopyRead.this::start);
+            }
+        }
+
+        private void ended(CallResult result) {
+            switch (result) {
+                case CallResult.Answered(Response.Current(var header, var body), _) when header != null
+                        && !header.tombstone() ->
+                    done.accept(new ReplicaValue(header, body).read());
+                case CallResult.Answered(Response.WrongEpoch(var newer), _) when newer
+                        .isAfter(query.where().epoch()) -> {
+                    gateway.table().learn(query.where().slot(), newer);
+                    start();
+                }
+                default -> {
+                    absent += result instanceof CallResult.Answered(Response.Current _, _) ? 1 : 0;
+                    hasTimedOut |= result instanceof CallResult.TimedOut;
+                    askNext();
+                }
+            }
+        }
+    }
+}

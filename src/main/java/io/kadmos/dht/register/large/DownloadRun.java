@@ -1,0 +1,48 @@
+package io.kadmos.dht.register.large;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.register.ChunkOutcome;
+import io.kadmos.dht.register.LargeValueSettings;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.gateway.RegisterClient;
+
+/**
+ * One download of a large value (protocol.md L4). It reads only the chunks of one manifest, so it never mixes versions.
+ * Until it is closed, it renews the upload record, which keeps the chunks even if the value is replaced meanwhile.
+ * Event loop only.
+ */
+public final class DownloadRun {
+
+    private final RegisterClient registers;
+    private final Manifest manifest;
+    private final Renewal renewal;
+
+    /** Starts renewing the upload record. */
+    public DownloadRun(RegisterClient registers, LargeValueSettings settings, Manifest manifest) {
+        this.registers = registers;
+        this.manifest = manifest;
+        this.renewal = new Renewal(new UploadRecords(registers), manifest.upload(), registers.gateway().loop(),
+                settings.renewalInterval());
+    }
+
+    /** Reads a chunk from any member that has it. */
+    public void chunk(int index, Call call, Consumer<ChunkOutcome> done) {
+        int length = manifest.lengthOf(Objects.checkIndex(index, manifest.chunks()));
+        registers.readAnyCopy(manifest.upload().chunkKey(index), call, outcome -> done.accept(switch (outcome) {
+            case NotApplied notApplied -> notApplied;
+            case Read(var value) -> value.map(Read.Value::body).filter(chunk -> Chunks.length(chunk) == length)
+                    .<ChunkOutcome>map(chunk -> new ChunkOutcome.Found(chunk.value(), length))
+                    .orElseGet(ChunkOutcome.Missing::new);
+        }));
+    }
+
+    /** Stops renewing the upload record. */
+    public void close() {
+        renewal.stop();
+    }
+}

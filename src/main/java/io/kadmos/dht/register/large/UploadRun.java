@@ -1,0 +1,151 @@
+package io.kadmos.dht.register.large;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.UploadId;
+import io.kadmos.dht.register.Commit;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.LargeValueSettings;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.dht.register.gateway.CommitGuard;
+import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.large.UploadRecord.State;
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * One upload of a large value: creates the upload record, writes the chunks, and commits the manifest (protocol.md L2,
+ * L3). The commit is the only step that changes the client's key, so an upload that fails earlier leaves the old value.
+ *
+ * <p>
+ * An upload never deletes its chunks, because a commit that seems to have failed may still take effect. It only closes
+ * its record, and {@link ChunkCollector} determines whether the chunks are needed. Event loop only.
+ */
+public final class UploadRun {
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+
+    private final RegisterClient registers;
+    private final UploadRecords records;
+    private final EventLoop loop;
+    private final LargeValueSettings settings;
+    private final Key key;
+    private @Nullable UploadId id;
+    private @Nullable Renewal renewal;
+    private int added;
+    private int stored;
+    private long length;
+    private boolean isCommitting;
+    private boolean isClosed;
+
+    /** An upload that does nothing before {@link #open}. */
+    public UploadRun(RegisterClient registers, LargeValueSettings settings, Key key) {
+        this.registers = registers;
+        this.records = new UploadRecords(registers);
+        this.loop = registers.gateway().loop();
+        this.settings = settings;
+        this.key = key;
+    }
+
+    /** Creates the upload record. The result is empty if that succeeded. */
+    public void open(Call call, Consumer<Optional<NotApplied>> done) {
+        UploadId candidate = registers.gateway().newUploadId(key);
+        records.create(candidate, key, call, outcome -> {
+            id = candidate;
+            if (outcome instanceof Written && !isClosed) {
+                renewal = new Renewal(records, candidate, loop, settings.renewalInterval());
+                done.accept(Optional.empty());
+            } else {
+                isClosed = true;
+                done.accept(Optional.of(failure(outcome)));
+            }
+        });
+    }
+
+    /**
+     * Writes the next chunk, which {@link Chunks#of} has built. Several chunks may be in flight. The result is empty
+     * once a quorum holds the chunk.
+     */
+    public void add(Body chunk, Call call, Consumer<Optional<NotApplied>> done) {
+        int bytes = Chunks.length(chunk);
+        if (id == null || isCommitting || bytes > settings.chunkBytes() || length % settings.chunkBytes() != 0) {
+            throw new IllegalStateException("an upload must be open, and only its last chunk may be short");
+        }
+        length += bytes;
+        write(id.chunkKey(added++), chunk, call, loop.uptime().plus(call.timeout()), done);
+    }
+
+    /** A chunk has only one possible value, so a write with an unknown outcome is simply repeated. */
+    private void write(Key chunkKey, Body chunk, Call call, Duration deadline, Consumer<Optional<NotApplied>> done) {
+        if (isClosed) {
+            done.accept(Optional.of(new NotApplied(Reason.UPLOAD_CLOSED)));
+            return;
+        }
+        Mutation put = records.mutation(Conditions.NONE, new Effect.Put(chunk, null));
+        registers.write(chunkKey, put, new Call(deadline.minus(loop.uptime()), call.trace()), outcome -> {
+            if (outcome instanceof Written) {
+                stored++;
+                done.accept(Optional.empty());
+            } else if (failure(outcome).reason() != Reason.STORAGE_FULL
+                    && deadline.minus(loop.uptime()).compareTo(RETRY_PAUSE) > 0) {
+                loop.schedule(RETRY_PAUSE, () -> write(chunkKey, chunk, call, deadline, done));
+            } else {
+                done.accept(Optional.of(failure(outcome)));
+            }
+        });
+    }
+
+    /** Writes the manifest as an ordinary write of the client's key, and closes the upload. */
+    public void commit(Commit commit, Call call, Consumer<WriteOutcome> done) {
+        if (isClosed || isCommitting || !isComplete()) {
+            done.accept(new NotApplied(Reason.UPLOAD_CLOSED));
+            return;
+        }
+        UploadId upload = Objects.requireNonNull(id);
+        Manifest manifest = new Manifest(upload, Math.toIntExact(length), settings.chunkBytes(), commit.contentType(),
+                commit.contentEncoding());
+        Mutation put = new Mutation(commit.op(), commit.conditions(),
+                new Effect.Put(manifest.body(), commit.timeToLive()));
+        CommitGuard guard = new CommitGuard(upload.recordKey(), new UploadRecord(State.OPEN, key).body());
+        isCommitting = true;
+        registers.commit(key, put, guard, call, outcome -> {
+            isCommitting = false;
+            close();
+            done.accept(outcome);
+        });
+    }
+
+    /** Whether a quorum holds every chunk. */
+    private boolean isComplete() {
+        return stored == added;
+    }
+
+    /** Closes the upload record, so that a collector can free the chunks unless the manifest is chosen. */
+    public void close() {
+        if (isClosed || isCommitting) {
+            return;
+        }
+        isClosed = true;
+        if (renewal != null) {
+            renewal.stop();
+            records.advance(Objects.requireNonNull(id), State.CLOSED, Conditions.NONE, () -> {});
+        }
+    }
+
+    /** An unknown outcome of an upload record or chunk does not affect the client's key. */
+    private static NotApplied failure(WriteOutcome outcome) {
+        return outcome instanceof NotApplied notApplied ? notApplied : new NotApplied(Reason.NO_QUORUM);
+    }
+}
