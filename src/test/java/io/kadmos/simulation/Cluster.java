@@ -43,6 +43,7 @@ final class Cluster {
     private final List<Machine> machines;
     private final DamageLedger ledger;
     private final ReplicaInvariants invariants;
+    private final ChunkInvariants chunks;
     private final SlotInvariants slotInvariants;
     private final RandomGenerator disks;
     private final Formation formation;
@@ -57,7 +58,8 @@ final class Cluster {
         this.fewest = options.machines();
         this.random = world.fork();
         this.ledger = new DamageLedger(this::isWhole);
-        this.invariants = new ReplicaInvariants(world.findings(), this::hasSay);
+        this.chunks = new ChunkInvariants(world, this);
+        this.invariants = new ReplicaInvariants(world.findings(), this::hasSay, chunks);
         this.slotInvariants = new SlotInvariants(world.findings(), new DiskStates());
         SplittableRandom ids = world.fork();
         this.disks = ids;
@@ -110,6 +112,10 @@ final class Cluster {
 
     Machine machine(int index) {
         return machines.get(index);
+    }
+
+    ChunkInvariants chunks() {
+        return chunks;
     }
 
     ReplicaInvariants invariants() {

@@ -149,6 +149,31 @@ enum Mutant {
     /** After a recovery, not all survivors are asked for their rows. */
     SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant",
             "record.ConfigurationTransition#isOfRecovery"),
+    /** An upload commits although a chunk is not stored. */
+    COMMIT_BEFORE_CHUNKS(Shape.CHUNK_REJECTED, "register.large.CommitBeforeChunksMutant",
+            "register.large.UploadRun#isComplete"),
+    /** A commit reads the upload record before its first phase. */
+    OPEN_READ_BEFORE_PREPARE(Shape.PAUSED_COMMIT, "register.gateway.OpenReadBeforePrepareMutant",
+            "register.gateway.RegisterClient#commit"),
+    /** A commit reads the upload record in its first round only. */
+    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.gateway.OpenReadOnceMutant", "register.gateway.Write#isSameRound"),
+    /** A collector declares an upload dead after an ordinary read. */
+    DEAD_BY_PLAIN_READ(Shape.PAUSED_COMMIT, "register.gateway.DeadByPlainReadMutant",
+            "register.gateway.RegisterClient#settle"),
+    /** A gateway deletes the chunks of a commit whose outcome is unknown. */
+    CHUNKS_DELETED_ON_ERROR(Shape.COMMIT_TIMED_OUT, "register.gateway.ChunksDeletedOnErrorMutant",
+            "register.gateway.RegisterClient#commit"),
+    /** An upload writes chunks before its upload record exists. */
+    CHUNK_BEFORE_RECORD(Shape.SLOW_UPLOAD, "register.gateway.ChunkBeforeRecordMutant",
+            "register.gateway.RegisterClient#write"),
+    /** A collector trusts one member that has no upload record. */
+    RECORD_READ_LOCALLY(Shape.SLOW_UPLOAD, "register.gateway.RecordReadLocallyMutant",
+            "register.gateway.RegisterClient#read"),
+    /** A transfer does not renew its upload record. */
+    RENEWAL_SKIPPED(Shape.SLOW_DOWNLOAD, "register.large.RenewalSkippedMutant", "register.large.UploadRecords#renew"),
+    /** A collector deletes chunks without an upload record although a manifest names them. */
+    OWNER_NOT_CHECKED(Shape.UPLOAD_RECORD_LOST, "register.large.OwnerNotCheckedMutant",
+            "register.large.UploadVisit#unlessNamed"),
     /** A member that responds twice is counted twice. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.gateway.MemberCountedTwiceMutant",
             "register.gateway.Proposal#onAcceptResponse",

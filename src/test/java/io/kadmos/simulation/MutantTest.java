@@ -37,6 +37,7 @@ class MutantTest {
             case JOINT_COUNTS_ONCE -> 23792732082L;
             case LEFT_BEHIND_TOO_EARLY -> 23792732565L;
             case LISTED_BY_ONE -> 29;
+            case RECORD_READ_LOCALLY -> 4;
             case BEGINS_WITH_THE_GONE -> 9;
             case FIRST_PROMISE_TAKEN -> 12604171840L;
             case SENT_FORGOTTEN -> 12613530211L;

@@ -24,6 +24,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
 
     private final Findings findings;
     private final Predicate<RowWrite> hasSay;
+    private final ChunkInvariants chunks;
     private final Map<Accepted, StoredRecord> byBallot = new HashMap<>();
     private final Map<Written, StoredRecord> byVersion = new HashMap<>();
 
@@ -42,7 +43,8 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
     }
 
     /** Creates the invariants; {@code hasSay} determines whether a written row is more than a cached copy. */
-    ReplicaInvariants(Findings findings, Predicate<RowWrite> hasSay) {
+    ReplicaInvariants(Findings findings, Predicate<RowWrite> hasSay, ChunkInvariants chunks) {
+        this.chunks = chunks;
         this.findings = findings;
         this.hasSay = hasSay;
     }
@@ -60,6 +62,7 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
             return;
         }
         traces(key).seen(after);
+        chunks.written(key, after);
         Optional<StoredRecord> before = Optional.ofNullable(write.before()).flatMap(DurableRows::read);
         if (before.filter(held -> after.accepted().isBelow(held.accepted())).isPresent() && hasSay.test(write)) {
             findings.add(key, "machine " + write.machine() + " accepts " + after.accepted() + " after "

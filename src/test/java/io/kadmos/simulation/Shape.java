@@ -98,6 +98,18 @@ enum Shape {
     TOLD_BY_ONE_MEMBER(FollowingStories::toldByOneMember),
     /** A write is accepted long after its ballot was generated. */
     ACCEPTED_LATE(FollowingStories::acceptedLate),
+    /** A chunk is rejected, and the client commits nevertheless. */
+    CHUNK_REJECTED(LargeValueStories::chunkRejected),
+    /** A gateway pauses between the phases of a commit until the chunks are collected. */
+    PAUSED_COMMIT(LargeValueStories::pausedCommit),
+    /** A commit times out, and a later read adopts its manifest. */
+    COMMIT_TIMED_OUT(LargeValueStories::commitTimedOut),
+    /** A member misses the upload record of an upload that lasts several grace periods. */
+    SLOW_UPLOAD(LargeValueStories::slowUpload),
+    /** A large value is replaced during a download that lasts several grace periods. */
+    SLOW_DOWNLOAD(LargeValueStories::slowDownload),
+    /** The upload record of a large value is lost. */
+    UPLOAD_RECORD_LOST(LargeValueStories::uploadRecordLost),
     /** The bootstrap coordinator loses its disk after it has decided. */
     TWO_INITIATORS(InitiatorStory::lateOffer);
 

@@ -12,8 +12,12 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.Upload;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
@@ -44,6 +48,7 @@ final class SimulatedGateway {
     private final SimulationOptions options;
     private final History history;
     private final Values values;
+    private final LargeValueClients large;
 
     SimulatedGateway(World world, Cluster cluster, SimulationOptions options, History history, Values values) {
         this.world = world;
@@ -51,6 +56,11 @@ final class SimulatedGateway {
         this.options = options;
         this.history = history;
         this.values = values;
+        this.large = new LargeValueClients(world, cluster, options, history);
+    }
+
+    LargeValueClients large() {
+        return large;
     }
 
     /** Reads a key through a machine. */
@@ -59,15 +69,42 @@ final class SimulatedGateway {
         call(through, attempt, timeout, node -> node.get(key, Consistency.LINEARIZABLE, Call.within(timeout)),
                 outcome -> {
                     Outcome seen = seen(attempt, outcome);
+                    if (outcome instanceof Read(var value) && seen instanceof Outcome.Found(int writer, _)) {
+                        Manifest.of(value.orElseThrow().body())
+                                .ifPresent(manifest -> download(through, attempt, manifest, writer));
+                    }
                     if (attempt.end(seen)) {
                         done.accept(seen);
                     }
                 }, done);
     }
 
+    private void download(Machine through, Ongoing attempt, Manifest manifest, int writer) {
+        cluster.chunks().read(attempt.key(), manifest, attempt.calledAt());
+        if (writer != RegisterState.ABSENT) {
+            through.node().ifPresent(node -> large.download(node, attempt.key(), manifest, values.of(writer)));
+        }
+    }
+
     /** Writes a key through a machine. */
     void write(Machine through, Ongoing attempt, Mutation mutation, Duration timeout, Consumer<Outcome> done) {
-        call(through, attempt, timeout, node -> node.write(attempt.key(), mutation, Call.within(timeout)), outcome -> {
+        write(through, attempt, mutation, timeout, done,
+                node -> node.write(attempt.key(), mutation, Call.within(timeout)));
+    }
+
+    /** Commits the upload of a put's value. */
+    void commit(Machine through, Ongoing attempt, Upload upload, Mutation put, Duration timeout,
+            Consumer<Outcome> done) {
+        Body body = ((Mutation.Effect.Put) put.effect()).body();
+        Commit commit = new Commit(put.op(), put.conditions(), body.contentType(), body.contentEncoding(),
+                put.timeToLive().orElse(null));
+        write(through, attempt, put, timeout, done, _ -> upload.commit(commit, Call.within(timeout)));
+        upload.close();
+    }
+
+    private void write(Machine through, Ongoing attempt, Mutation mutation, Duration timeout, Consumer<Outcome> done,
+            Function<Node, CompletableFuture<WriteOutcome>> write) {
+        call(through, attempt, timeout, write, outcome -> {
             Outcome seen = seen(attempt, mutation, outcome);
             if (attempt.end(seen)) {
                 done.accept(seen);

@@ -35,7 +35,7 @@ final class SimulatedNodes {
     /** Small, so that reads also have to wait for a permit. */
     private static final int VALUES_UNDER_WAY = 4;
     /** Tiny chunks, and a grace period that a pause or partition can outlast. */
-    static final LargeValueSettings LARGE_VALUES = new LargeValueSettings(8, Duration.ofSeconds(5));
+    static final LargeValueSettings LARGE_VALUES = new LargeValueSettings(24, Duration.ofSeconds(5));
     private static final MembershipSettings MEMBERSHIP = new MembershipSettings(Duration.ofSeconds(1),
             Duration.ofSeconds(1), 3, Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(2),
             Duration.ofSeconds(10), Duration.ofMillis(300), Duration.ofSeconds(1));

@@ -133,6 +133,9 @@ final class Simulation {
         if (!until(LIVENESS_BOUND, () -> followers.mistakes(keys).isEmpty())) {
             followers.mistakes(keys).forEach(world.findings()::add);
         }
+        if (!until(LIVENESS_BOUND, () -> cluster.chunks().garbage().isEmpty()) && world.findings().isEmpty()) {
+            world.findings().add("unused chunks remain after " + LIVENESS_BOUND + ": " + cluster.chunks().garbage());
+        }
     }
 
     /** Returns false if that would be one lost disk too many. */

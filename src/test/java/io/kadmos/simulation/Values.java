@@ -2,11 +2,13 @@ package io.kadmos.simulation;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 
 /**
  * Generates values that are distinguishable at any size: the content type identifies the attempt that wrote the value.
@@ -42,13 +44,25 @@ final class Values {
     /** The attempt that wrote a value; empty if it is not exactly what some attempt wrote. */
     OptionalInt writerOf(Body body) {
         OptionalInt attempt = attemptOf(body);
-        boolean genuine = attempt.isPresent() && body.equals(written.get(attempt.getAsInt()));
+        boolean genuine = attempt.isPresent() && written.containsKey(attempt.getAsInt())
+                && describes(body, of(attempt.getAsInt()));
         return genuine ? attempt : OptionalInt.empty();
+    }
+
+    /** The bytes of a large value are compared when it is downloaded. */
+    private static boolean describes(Body found, Body value) {
+        return Manifest.of(found).map(manifest -> manifest.length() == value.value().length()
+                && manifest.contentEncoding().equals(value.contentEncoding())).orElseGet(() -> found.equals(value));
+    }
+
+    /** The value that an attempt wrote. */
+    Body of(int attempt) {
+        return Objects.requireNonNull(written.get(attempt));
     }
 
     /** The attempt that a value's content type identifies. */
     static OptionalInt attemptOf(Body body) {
-        String type = body.contentType();
+        String type = Manifest.of(body).map(Manifest::contentType).orElse(body.contentType());
         return type.startsWith(TYPE)
                 ? OptionalInt.of(Integer.parseInt(type, TYPE.length(), type.length(), 10))
                 : OptionalInt.empty();

@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Upload;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
@@ -21,6 +24,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.simulation.Attempt.Action;
 import io.kadmos.simulation.Attempt.Condition;
 import io.kadmos.simulation.Attempt.Outcome;
+import io.kadmos.simulation.History.Ongoing;
 
 /**
  * Clients that read and write a few hot keys and some cold keys through arbitrary nodes, one request at a time. They
@@ -104,6 +108,7 @@ final class Workload {
     /** Stops clients from starting new operations. */
     void stop() {
         left = 0;
+        gateway.large().hurry();
     }
 
     private void think(Runnable then) {
@@ -161,7 +166,7 @@ final class Workload {
                 : new Action.Put(plan.op(), plan.condition(), ttlNanos);
         Effect change = plan.deletes() ? new Effect.Delete() : new Effect.Put(values.draw(number), plan.ttl());
         Mutation mutation = new Mutation(plan.op(), conditions(plan.condition()), change);
-        gateway.write(drawMachine(), history.begin(number, plan.key(), action), mutation, drawTimeout(), outcome -> {
+        send(plan, retries > 0, () -> history.begin(number, plan.key(), action), mutation, outcome -> {
             remember(plan.key(), outcome);
             if (outcome instanceof Outcome.Written) {
                 written.add(plan.key());
@@ -174,6 +179,28 @@ final class Workload {
             } else {
                 comeBack(plan, left);
                 then.run();
+            }
+        });
+    }
+
+    /**
+     * Sends a write directly or as an upload. The attempt of an upload begins with its commit, since the earlier steps
+     * must have no effect on the key.
+     */
+    private void send(Plan plan, boolean isRetry, Supplier<Ongoing> attempt, Mutation mutation,
+            Consumer<Outcome> done) {
+        Machine through = drawMachine();
+        Duration timeout = drawTimeout();
+        if (!(mutation.effect() instanceof Effect.Put(var body, _)) || !gateway.large().choosesUpload(through, body)) {
+            gateway.write(through, attempt.get(), mutation, timeout, done);
+            return;
+        }
+        gateway.large().upload(through, plan.key(), body, upload -> {
+            if (upload.isPresent() && (!isRetry || world.scheduler().nowNanos() < plan.retriedUntil())) {
+                gateway.commit(through, attempt.get(), upload.get(), mutation, timeout, done);
+            } else {
+                upload.ifPresent(Upload::close);
+                done.accept(new Outcome.NeverHappened());
             }
         });
     }

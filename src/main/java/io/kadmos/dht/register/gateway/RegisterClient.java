@@ -87,13 +87,13 @@ public final class RegisterClient {
 
     /** Reads a key as a quorum holds it. */
     public void read(Key key, Call call, Consumer<ReadOutcome> done) {
-        read(gateway, key, Deadline.of(call, gateway.loop()), done);
+        readThrough(gateway, key, Deadline.of(call, gateway.loop()), done);
     }
 
     /** Reads a key from a quorum and reports the rounds. */
     public void explain(Key key, Call call, Consumer<Explanation> done) {
         RoundLog log = new RoundLog(gateway.rounds(), gateway.loop());
-        read(gateway.tracedBy(log), key, Deadline.of(call, gateway.loop()),
+        readThrough(gateway.tracedBy(log), key, Deadline.of(call, gateway.loop()),
                 outcome -> done.accept(log.explain(outcome)));
     }
 
@@ -141,7 +141,7 @@ public final class RegisterClient {
         } else {
             Write write = new Write(mutation, gateway.version(), end);
             write.require(guard);
-            write(key, mutation.op(), write, deadline, done);
+            propose(key, mutation.op(), write, deadline, done);
         }
     }
 
@@ -154,13 +154,13 @@ public final class RegisterClient {
         JointUpdate change = new JointUpdate(part, deadline.at());
         joint.put(key, change);
         Write operation = new Write(change.mutation(), part.version(), Optional.empty());
-        write(key, part.mutation().op(), operation, deadline, outcome -> {
+        propose(key, part.mutation().op(), operation, deadline, outcome -> {
             joint.remove(key, change);
             change.end(outcome, operation);
         });
     }
 
-    private void write(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
+    private void propose(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
         if (isRestored.getAsBoolean()) {
             operation.useTimedChain();
         }
@@ -203,7 +203,7 @@ public final class RegisterClient {
         return gateway;
     }
 
-    private void read(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+    private void readThrough(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
         Consumer<ReadRun.Ending> follow = ending -> {
             switch (ending) {
                 case ReadRun.Ending.Agreed(var held) -> done.accept(held.read());

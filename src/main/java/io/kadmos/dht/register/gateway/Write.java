@@ -112,8 +112,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     }
 
     /** An earlier round's result is worthless, because the guard may have changed before this round's promises. */
-    private boolean isGuardedAt(Ballot ballot) {
-        return ballot.equals(guardedAt);
+    private static boolean isSameRound(@Nullable Ballot checkedAt, Ballot ballot) {
+        return ballot.equals(checkedAt);
     }
 
     /** The difference between the fences of two consecutive writes in the chain of the result. */
@@ -211,7 +211,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (leaving != null && needsReceipt(leaving, now)) {
             return secure(leaving, current, promises, ballot);
         }
-        if (guard != null && !isGuardedAt(ballot)) {
+        if (guard != null && !isSameRound(guardedAt, ballot)) {
             return new Decision.CheckGuard(guard);
         }
         return mutation.effect() instanceof Effect.Update update

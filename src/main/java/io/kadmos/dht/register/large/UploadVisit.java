@@ -118,7 +118,8 @@ final class UploadVisit {
                 done.run();
                 return;
             }
-            settle(owner, ifRead(read -> {
+            // A plain read would be no proof, because a commit's ACCEPT may still reach a member.
+            registers.settle(owner, BACKGROUND, ifRead(read -> {
                 if (namesUpload(read)) {
                     done.run();
                 } else {
@@ -130,11 +131,6 @@ final class UploadVisit {
 
     private void readRecord(Consumer<ReadOutcome> read) {
         registers.read(upload.recordKey(), BACKGROUND, read);
-    }
-
-    /** A plain read would be no proof, because a commit's ACCEPT may still reach a member. */
-    private void settle(Key owner, Consumer<ReadOutcome> read) {
-        registers.settle(owner, BACKGROUND, read);
     }
 
     private void visitOrphans() {
