@@ -21,12 +21,14 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.Placement;
 import io.kadmos.dht.node.ReadReport;
+import io.kadmos.dht.node.Upload;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
@@ -50,6 +52,8 @@ public final class Operations implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
     /** The share of the deadline that the node may use. The rest is for delivering the response. */
     private static final double SHARE_OF_NODE = 0.95;
+    /** The time to deliver the outcome of a call that has its own timeout. */
+    private static final Duration DELIVERY_TIME = Duration.ofSeconds(2);
     private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(50);
     private static final NotApplied NO_MEMORY = new NotApplied(NotApplied.Reason.NO_MEMORY);
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
@@ -147,6 +151,25 @@ public final class Operations implements AutoCloseable {
         return new Underway<>(attempts.begin(turn, () -> node.write(key, mutation, call)),
                 outcome -> ended(word(mutation.effect()), Outcomes.word(outcome), attempts.elapsedNanos), _ -> {},
                 () -> Outcomes.unknown(mutation.op(), false));
+    }
+
+    /** A call with this request's trace and its own timeout. */
+    Call callWithin(Duration timeout) {
+        return new Call(timeout, call.trace());
+    }
+
+    /** Waits for a step of an upload or download, whose call has this timeout. */
+    <T> T awaitStep(CompletableFuture<T> step, Duration timeout) {
+        return await(step, timeout.plus(DELIVERY_TIME), Operations::overloaded);
+    }
+
+    /** Commits an upload, which counts as a put. */
+    WriteOutcome commit(Upload upload, Commit commit, Call within) {
+        long startNanos = System.nanoTime();
+        WriteOutcome outcome = await(upload.commit(commit, within), within.timeout().plus(DELIVERY_TIME),
+                () -> Outcomes.unknown(commit.op(), false));
+        ended("put", Outcomes.word(outcome), System.nanoTime() - startNanos);
+        return outcome;
     }
 
     /** Counts each attempt of an operation as an in-flight request while the node works on it. */

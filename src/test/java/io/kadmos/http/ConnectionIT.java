@@ -41,6 +41,9 @@ final class ConnectionIT {
 
     /** A gzip header that is followed by a file name of unlimited length. */
     private static final String GZIP_WITH_A_NAME = "\u001f\u008b\b\b\0\0\0\0\0\0";
+    /** Longer than the time limit of a transfer without progress. */
+    private static final int STEADY_SECONDS = 34;
+    private static final int STEADY_DOWNLOAD_BYTES = 4 << 20;
 
     private static RunningGateway gateway;
 
@@ -67,6 +70,8 @@ final class ConnectionIT {
                                     + "Content-Type: application/x-ndjson\r\nContent-Encoding: gzip\r\n\r\n"
                                     + GZIP_WITH_A_NAME)
                     .map(begun -> clients.submit(dribble(CLIENTS, begun))).toList();
+            Future<String> upload = clients.submit(ConnectionIT::steadyUpload);
+            Future<Integer> download = clients.submit(ConnectionIT::steadyDownload);
             Future<Duration> reply = clients.submit(ConnectionIT::sip);
             for (Future<Duration> head : heads) {
                 assertThat(head.get()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(10).plus(SLACK));
@@ -75,7 +80,40 @@ final class ConnectionIT {
                 assertThat(body.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
             }
             assertThat(said.get()).startsWith("HTTP/1.1 400").contains("body must arrive within 30 seconds");
-            assertThat(reply.get()).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(30).plus(SLACK));
+            assertThat(reply.get()).isGreaterThan(Duration.ofSeconds(29));
+            assertThat(upload.get()).as("a transfer that makes progress has no time limit").isEqualTo("HTTP/1.1 201");
+            assertThat(download.get()).isGreaterThan(STEADY_DOWNLOAD_BYTES);
+        }
+    }
+
+    private static String steadyUpload() throws IOException, InterruptedException {
+        byte[] part = new byte[64 << 10];
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port(CLIENTS))) {
+            socket.getOutputStream().write(("PUT /kv/steady-up HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+                    + STEADY_SECONDS * part.length + "\r\n\r\n").getBytes(US_ASCII));
+            for (int second = 0; second < STEADY_SECONDS; second++) {
+                Thread.sleep(1000);
+                socket.getOutputStream().write(part);
+            }
+            return new String(socket.getInputStream().readNBytes(12), US_ASCII);
+        }
+    }
+
+    /** Returns the number of bytes received, headers included. */
+    private static int steadyDownload() throws IOException, InterruptedException {
+        assertThat(gateway.put("/kv/steady-down", "x".repeat(STEADY_DOWNLOAD_BYTES)).statusCode()).isEqualTo(201);
+        try (Socket socket = new Socket()) {
+            socket.setReceiveBufferSize(64 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), gateway.port(CLIENTS)));
+            socket.getOutputStream()
+                    .write("GET /kv/steady-down HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                            .getBytes(US_ASCII));
+            int received = 0;
+            for (int second = 0; second < STEADY_SECONDS; second++) {
+                Thread.sleep(1000);
+                received += socket.getInputStream().readNBytes(64 << 10).length;
+            }
+            return received + socket.getInputStream().readAllBytes().length;
         }
     }
 
@@ -183,7 +221,7 @@ final class ConnectionIT {
         }
     }
 
-    /** Reads a large value slowly, and returns the time until the node aborted the response. */
+    /** Reads a value at 256 bytes a second, and returns the time until it noticed that the connection was reset. */
     private static Duration sip() throws IOException, InterruptedException {
         gateway.put("/kv/large", "v".repeat(1 << 20));
         long startNanos = System.nanoTime();
@@ -191,9 +229,12 @@ final class ConnectionIT {
             socket.setReceiveBufferSize(SIP_BYTES);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), gateway.port(CLIENTS)));
             socket.getOutputStream().write("GET /kv/large HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
-            while (socket.getInputStream().readNBytes(SIP_BYTES).length == SIP_BYTES) {
-                Thread.sleep(500);
+            for (int second = 0; second < 30 + SLACK.toSeconds(); second++) {
+                assertThat(socket.getInputStream().readNBytes(256)).hasSize(256);
+                Thread.sleep(1000);
             }
+            socket.getInputStream().skipNBytes(512 << 10);
+            throw new AssertionError("the node kept sending");
         } catch (SocketException e) {
             assertThat(e).hasMessageMatching("(?i).*reset.*");
         }

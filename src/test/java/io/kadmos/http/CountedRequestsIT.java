@@ -36,7 +36,7 @@ final class CountedRequestsIT {
     @BeforeAll
     static void start() {
         tokens = TokenFile.create();
-        gateway = RunningGateway.start("--kadmos.http.auth.mode=token",
+        gateway = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.limits.max-value-bytes=1MB",
                 "--kadmos.http.auth.tokens-file=" + tokens.path(), "--kadmos.http.max-in-flight=1",
                 "--kadmos.http.rate-limit=3", "--server.forward-headers-strategy=native");
     }

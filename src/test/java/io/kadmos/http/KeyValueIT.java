@@ -25,7 +25,7 @@ final class KeyValueIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start();
+        gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=1MB");
     }
 
     @AfterAll

@@ -24,7 +24,7 @@ final class MalformedRequestIT {
 
     @BeforeAll
     static void start() {
-        gateway = RunningGateway.start();
+        gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=1MB");
     }
 
     @AfterAll

@@ -170,7 +170,7 @@ final class OpenApiIT {
     }
 
     private void askOneThatWorks() {
-        try (RunningGateway gateway = RunningGateway.start()) {
+        try (RunningGateway gateway = RunningGateway.start("--kadmos.limits.max-value-bytes=1MB")) {
             assertThat(gateway.get("/v3/api-docs").body()).isEqualTo(read());
             assertThat(document.version()).startsWith("3.1");
             Set<String> described = document.paths();

@@ -36,6 +36,7 @@ final class ProxiedClientsIT {
     static void start() {
         tokens = TokenFile.create();
         gateway = RunningGateway.start("--server.address=127.0.0.1", "--kadmos.http.auth.mode=token",
+                "--kadmos.limits.max-value-bytes=1MB",
                 "--kadmos.http.auth.tokens-file=" + tokens.path(), "--server.tomcat.max-connections=" + CONNECTIONS);
     }
 

@@ -131,6 +131,10 @@ public final class RunningGateway implements AutoCloseable {
         AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
     }
 
+    <T> T bean(Class<T> type) {
+        return context.getBean(type);
+    }
+
     /** The node's admission control. */
     Admission admission() {
         return context.getBean(Admission.class);

@@ -6,6 +6,7 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.web.filter.RequestContextFilter;
 import tools.jackson.databind.json.JsonMapper;
@@ -15,9 +16,11 @@ import io.kadmos.config.startup.WebServerSettings;
 import io.kadmos.dht.node.Node;
 import io.kadmos.http.Admission;
 import io.kadmos.http.GatewaySettings;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.OperationListener;
 import io.kadmos.http.Operations;
 import io.kadmos.http.RequestTracing;
+import io.kadmos.http.ValueLimit;
 import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.backup.BackupFormat;
 import io.kadmos.http.backup.Backups;
@@ -38,6 +41,7 @@ import io.kadmos.observability.NodeMeters;
 
 /** Wires the parts of the gateway that need the node and its settings. */
 @Configuration(proxyBeanMethods = false)
+@Import(KeyHandlers.class)
 class GatewayConfiguration {
 
     /** Checks the web server settings before any bean creates files that a failed startup would leave behind. */
@@ -104,10 +108,13 @@ class GatewayConfiguration {
     }
 
     @Bean
-    KeyHandlers handlers(KeyHandlers.Handler listings, KeyHandlers.Handler batches, KeyHandlers.Handler streams,
-            KeyHandlers.WaitingReads waits, KeyHandlers.Handler folders, KeyAccess access) {
-        return new KeyHandlers(listings, batches, streams, waits, folders,
-                (request, method, key) -> access.of(request).require(method, key));
+    LargeValues largeValues(Node node, ValueLimit limit, HeapShares shares, NodeStorage storage) {
+        return new LargeValues(node, limit, shares.streamedChunks(), storage.freeBytes());
+    }
+
+    @Bean
+    KeyHandlers.Permissions permissions(KeyAccess access) {
+        return (request, method, key) -> access.of(request).require(method, key);
     }
 
     /** Disables Spring's per-thread request context: key requests do not need it, and the dispatcher sets its own. */

@@ -9,10 +9,11 @@ import io.kadmos.dht.record.Body;
 /**
  * Divides the Java heap among the components that buffer client or peer data. A fixed amount is reserved for the
  * program itself. Each component gets a share of the rest and rejects work that would exceed it. The shares add up to
- * only seven sixteenths, because in a small heap the GC rounds a 1 MiB value up to twice its size, and garbage needs
+ * only nine sixteenths, because in a small heap the GC rounds a 1 MiB value up to twice its size, and garbage needs
  * space too.
  *
  * @param clientBytes for incoming request bodies, and for values that clients have not read yet
+ * @param streamedChunks the maximum number of chunks that uploads and downloads of large values hold
  * @param valuesUnderWay the maximum number of values of unknown size in flight to the gateway
  * @param reassemblyBytes for partially received large messages
  * @param sendingBytes for large outgoing messages
@@ -24,7 +25,8 @@ import io.kadmos.dht.record.Body;
  * @param connectionBytes for connections and change streams together
  * @param blockCacheBytes for the block cache, which is off-heap but sized in proportion to the heap
  */
-record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int sendingBytes, long diskQueueBytes,
+record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWay, int reassemblyBytes, int sendingBytes,
+        long diskQueueBytes,
         long rowCacheBytes, long memoryDiskBytes, int backupValues, int connections, long connectionBytes,
         long blockCacheBytes) {
 
@@ -63,6 +65,7 @@ record HeapShares(long clientBytes, int valuesUnderWay, int reassemblyBytes, int
         long sixteenth = rest / 16;
         return new HeapShares(
                 Math.min(2 * sixteenth, MAX_FOR_CLIENTS),
+                (int) Math.clamp(2 * sixteenth / Body.MAX_VALUE_BYTES, 2, MAX_VALUES),
                 (int) Math.clamp(sixteenth / Body.MAX_VALUE_BYTES, 1, MAX_VALUES),
                 (int) Math.clamp(sixteenth, Channel.MAX_MESSAGE_BYTES, MAX_FOR_MESSAGES),
                 (int) Math.clamp(sixteenth, 2L * Channel.MAX_MESSAGE_BYTES, MAX_FOR_MESSAGES),

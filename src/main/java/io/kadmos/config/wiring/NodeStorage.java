@@ -1,5 +1,6 @@
 package io.kadmos.config.wiring;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +33,10 @@ import io.kadmos.platform.StorageDirectory;
  * @param nodeName the configured name, else the name stored in the directory, else the host name
  * @param ownSecret supplies the node's own secret, generating it if none is stored (always with the memory engine)
  * @param bytes supplies the size of the stored data; thread-safe
+ * @param freeBytes supplies how much more fits below the high watermark; thread-safe, may block
  */
 record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> ownSecret, LongSupplier bytes,
-        Runnable closing) implements AutoCloseable {
+        LongSupplier freeBytes, Runnable closing) implements AutoCloseable {
 
     /** Far longer than a working disk takes to read the states of all slots. */
     private static final long READ_TIMEOUT_MINUTES = 5;
@@ -55,7 +57,8 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
             RandomGenerator random) {
         MemoryDisk disk = new MemoryDisk(loop, shares.memoryDiskBytes());
         return new NodeStorage(nodeName(settings, Optional.empty()), new DiskId(random.nextLong(), random.nextLong()),
-                disk, () -> OwnSecret.draw(random), disk::bytes, () -> {});
+                disk, () -> OwnSecret.draw(random), disk::bytes, () -> shares.memoryDiskBytes() - disk.bytes(),
+                () -> {});
     }
 
     private static NodeStorage onDisk(KadmosSettings settings, HeapShares shares, EventLoop loop,
@@ -74,7 +77,7 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
                         hasOtherMembers(disk, loop, Id.ofNode(settings.cluster().name(), nodeName)));
                 return OwnSecret.of(settings.node().dataDir(), random);
             };
-            return new NodeStorage(nodeName, diskId, disk, ownSecret, disk::bytes, () -> {
+            return new NodeStorage(nodeName, diskId, disk, ownSecret, disk::bytes, () -> freeBytes(settings), () -> {
                 disk.close();
                 directory.close();
             });
@@ -100,6 +103,12 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
             throw new SettingException(problem);
         }
         SettingWarnings.warn(problem);
+    }
+
+    private static long freeBytes(KadmosSettings settings) {
+        File volume = settings.node().dataDir().toFile();
+        return volume.getUsableSpace()
+                - (long) (volume.getTotalSpace() * (1 - settings.storage().highWatermark().fraction()));
     }
 
     private static boolean hasOtherMembers(Disk disk, EventLoop loop, Id self) {

@@ -22,6 +22,7 @@ import tools.jackson.databind.jsontype.TypeSerializer;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.dht.register.ReadOutcome;
@@ -31,9 +32,11 @@ import io.kadmos.http.EntityTags;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.kv.ContentTypes;
 import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.kv.Representation;
 import io.kadmos.http.kv.Results;
 import io.kadmos.http.kv.ValueMembers;
 import io.kadmos.http.problem.Problem;
+import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
@@ -82,6 +85,11 @@ final class BatchResultFormat {
     /** The result of a read. @throws Problem if the key does not exist or the read failed */
     SequencedMap<String, Object> members(ReadOutcome outcome) {
         Value value = Results.found(outcome, Consistency.LINEARIZABLE);
+        if (Manifest.isIn(value.body())) {
+            throw new Problem(Kind.VALUE_TOO_LARGE, "a batch returns values of at most " + Body.MAX_VALUE_BYTES
+                    + " bytes; read this key with GET").with("limit", Body.MAX_VALUE_BYTES)
+                    .with("size", Representation.of(value.body()).length()).with("etag", value.version().text());
+        }
         SequencedMap<String, Object> members = new LinkedHashMap<>();
         members.put("status", OK);
         ValueMembers.add(value, members);

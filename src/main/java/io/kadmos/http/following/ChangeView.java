@@ -9,6 +9,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
+import io.kadmos.http.kv.Representation;
 
 /**
  * The JSON of a change event: the key and, if it exists, its metadata.
@@ -35,10 +36,11 @@ record ChangeView(String key, @Nullable String etag, @Nullable Integer bytes, @N
     /** An event with the value, unless it exceeds {@code maxBytes}. */
     static ChangeView of(Key key, Read.Value read, int maxBytes) {
         Body body = read.body();
-        int bytes = body.value().length();
+        Representation content = Representation.of(body);
+        int bytes = content.length();
         boolean isSent = bytes <= maxBytes;
-        return new ChangeView(key.text(), read.version().text(), bytes, body.contentType(),
-                body.contentEncoding().isEmpty() ? null : body.contentEncoding(), text(read.expiresAt()),
+        return new ChangeView(key.text(), read.version().text(), bytes, content.contentType(),
+                content.contentEncoding().isEmpty() ? null : content.contentEncoding(), text(read.expiresAt()),
                 isSent ? Base64.getEncoder().encodeToString(body.value().array()) : null, isSent ? null : true);
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.Operations;
 
 /**
@@ -19,7 +20,7 @@ import io.kadmos.http.Operations;
  * @param folders handles PROPFIND and MKCOL
  */
 public record KeyHandlers(Handler listings, Handler batches, Handler streams, WaitingReads waits, Handler folders,
-        Permissions permissions) {
+        Permissions permissions, LargeValues largeValues) {
 
     /** Checks a permission that depends on the request body or on the stored value. */
     @FunctionalInterface

@@ -45,8 +45,8 @@ public final class KeyValueServlet extends HttpServlet {
     public KeyValueServlet(GatewaySettings settings, Operations operations, RequestTracing tracing, Admission admission,
             KeyHandlers handlers, ProblemWriter problems) {
         this.keys = new KeyPath(settings.maxKeyBytes());
-        this.writes = new KeyWrites(settings, admission);
-        this.locks = new Locks(settings, admission, handlers.permissions());
+        this.writes = new KeyWrites(settings, admission, handlers.largeValues());
+        this.locks = new Locks(settings, admission, handlers.permissions(), handlers.largeValues());
         this.operations = operations;
         this.tracing = tracing;
         this.admission = admission;
@@ -114,13 +114,14 @@ public final class KeyValueServlet extends HttpServlet {
         ReadOutcome outcome = query.once("wait").isPresent()
                 ? handlers.waits().read(request, key, conditions, traced)
                 : traced.get(key, consistency, admission);
-        respond(Results.found(outcome, consistency), conditions, request, response);
+        respond(Results.found(outcome, consistency), conditions, request, response, traced);
     }
 
     private void respond(Read.Value value, Conditions conditions, HttpServletRequest request,
-            HttpServletResponse response) throws IOException {
+            HttpServletResponse response, Operations traced) throws IOException {
         try {
-            new ValueResponse(value, request, response, Instant.now()).write(conditions);
+            new ValueResponse(value, request, response, Instant.now()).write(conditions,
+                    ResponseBody.Downloads.of(handlers.largeValues(), traced));
         } finally {
             admission.release(value.body().value().length());
         }

@@ -12,17 +12,24 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Applied;
+import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.http.Admission;
 import io.kadmos.http.EntityTags;
 import io.kadmos.http.GatewaySettings;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.Operations;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
@@ -43,8 +50,10 @@ final class KeyWrites {
     private final OperationIds operationIds = new OperationIds(new SecureRandom());
     private final Results results;
     private final Admission admission;
+    private final LargeValues large;
 
-    KeyWrites(GatewaySettings settings, Admission admission) {
+    KeyWrites(GatewaySettings settings, Admission admission, LargeValues large) {
+        this.large = large;
         this.keys = new KeyPath(settings.maxKeyBytes());
         this.maxValueBytes = settings.maxValueBytes();
         this.bodies = new BodyReader(settings.maxValueBytes(), admission);
@@ -58,23 +67,47 @@ final class KeyWrites {
         Duration timeToLive = query.once("ttl").map(TimeToLive::parse).orElse(null);
         Conditions conditions = conditionsOfMutation(request);
         OpId op = operationIds.of(request, "PUT", key);
-        String contentType = ContentTypes.of(request);
-        String contentEncoding = ContentEncodings.of(request);
+        Commit commit = new Commit(op, conditions, ContentTypes.of(request), ContentEncodings.of(request), timeToLive);
         BodyRules.requireLength(request);
-        Bytes value = bodies.read(request);
+        WriteOutcome outcome;
+        try (RequestBody body = new RequestBody(request, large.limit().bytes(), large.limit()::exceeded, admission)) {
+            Optional<Bytes> small = body.readIfAtMost(maxValueBytes);
+            outcome = small.isPresent()
+                    ? store(key, small.get(), commit, request, traced)
+                    : upload(key, body, commit, request, traced);
+        }
+        Written written = results.written(outcome, OperationIds.idempotencyKey(request).isPresent());
+        setWriteHeaders(written, response);
+        describe(written.applied(), response);
+    }
+
+    private WriteOutcome store(Key key, Bytes value, Commit commit, HttpServletRequest request, Operations traced) {
         if (value.length() == 0 && request.getMethod().equals("POST")) {
             throw new Problem(Kind.BAD_REQUEST, "POST on a key must have a body to store, or one of ?add=5, ?append"
                     + " and ?touch&ttl=30s; use PUT to store an empty value");
         }
-        Written written;
         try {
-            Effect change = new Effect.Put(new Body(contentType, contentEncoding, value), timeToLive);
-            written = write(request, traced, key, new Mutation(op, conditions, change));
+            Effect put = new Effect.Put(new Body(commit.contentType(), commit.contentEncoding(), value),
+                    commit.timeToLive());
+            return traced.write(key, new Mutation(commit.op(), commit.conditions(), put), admission);
         } finally {
             admission.release(value.length());
         }
-        setWriteHeaders(written, response);
-        describe(written.applied(), response);
+    }
+
+    /** Rejects what it can before the body is read, so that a client that awaits 100 Continue sends nothing. */
+    private WriteOutcome upload(Key key, RequestBody body, Commit commit, HttpServletRequest request, Operations traced)
+            throws IOException {
+        // The condition of a retry may fail only because the first attempt was applied; the commit recognizes that.
+        if (!commit.conditions().equals(Conditions.NONE) && OperationIds.idempotencyKey(request).isEmpty()
+                && traced.get(key, Consistency.LINEARIZABLE) instanceof Read(var current)) {
+            Optional<Version> version = current.map(Read.Value::version);
+            if (!commit.conditions().hold(version)) {
+                return new PreconditionFailed(version);
+            }
+        }
+        large.requireSpace(request.getContentLengthLong(), traced);
+        return large.write(key, body, commit, traced, body::renew);
     }
 
     /** A POST without a function stores like PUT, unless anything suggests that the client meant something else. */

@@ -14,6 +14,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
@@ -27,9 +28,9 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.http.Admission;
 import io.kadmos.http.GatewaySettings;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.Operations;
 import io.kadmos.http.Outcomes;
-import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -48,9 +49,11 @@ final class Locks {
     private final Results results;
     private final OperationIds operationIds = new OperationIds(new SecureRandom());
     private final Admission admission;
+    private final LargeValues large;
     private final KeyHandlers.Permissions permissions;
 
-    Locks(GatewaySettings settings, Admission admission, KeyHandlers.Permissions permissions) {
+    Locks(GatewaySettings settings, Admission admission, KeyHandlers.Permissions permissions, LargeValues large) {
+        this.large = large;
         this.keys = new KeyPath(settings.maxKeyBytes());
         this.bodies = new BodyReader(settings.maxValueBytes(), admission);
         this.results = new Results(settings.maxValueBytes());
@@ -93,7 +96,7 @@ final class Locks {
         if (outcome instanceof Refused(Held(var other))) {
             admission.reserve(other.value().length());
             try {
-                respondLocked(other, request, response);
+                respondLocked(other, request, response, traced);
             } finally {
                 admission.release(other.value().length());
             }
@@ -145,8 +148,8 @@ final class Locks {
             if (!LockMark.isOn(stored)) {
                 requireDelete(request, key, "the value was not created by LOCK");
             }
-            if (!isSameHolder(claim, stored.value())) {
-                respondLocked(stored, request, response);
+            if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
+                respondLocked(stored, request, response, traced);
                 return true;
             }
             Conditions unchanged = new Conditions(new Conditions.Tags.OneOf(Set.of(found.get().version())), null);
@@ -198,15 +201,9 @@ final class Locks {
         response.setStatus(HttpServletResponse.SC_OK); // Terraform accepts no other status
     }
 
-    private static void respondLocked(Body holder, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        response.setStatus(SC_LOCKED);
+    private void respondLocked(Body holder, HttpServletRequest request, HttpServletResponse response,
+            Operations traced) throws IOException {
         response.setHeader("Cache-Control", "no-store");
-        ServedConnection.setExactContentType(request, holder.contentType());
-        if (!holder.contentEncoding().isEmpty()) {
-            response.setHeader("Content-Encoding", holder.contentEncoding());
-        }
-        response.setContentLength(holder.value().length());
-        response.getOutputStream().write(holder.value().array());
+        new ResponseBody(holder, request, response).send(SC_LOCKED, ResponseBody.Downloads.of(large, traced));
     }
 }

@@ -7,8 +7,10 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 
+import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
@@ -20,7 +22,7 @@ import io.kadmos.http.problem.Problem.Kind;
 record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
 
     static final String CONTENT_TYPE = "application/merge-patch+json";
-    /** The limit of a patch, which is held as a tree. The value is streamed and may have any size. */
+    /** The limit of a patch, which is held as a tree. The value is streamed and may fill a record. */
     static final int MAX_BYTES = 64 << 10;
 
     /** The requirements on a patch and its target, for error messages. */
@@ -40,6 +42,9 @@ record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
     public Next apply(@Nullable Body present) {
         if (present == null) {
             return new Next.None(Cause.ABSENT);
+        }
+        if (Manifest.isIn(present)) {
+            return new Next.None(Cause.TOO_LARGE);
         }
         Bytes merged = LiteralJson.rewrite(present.value(), (in, out) -> merge(in, patch, out)).orElse(null);
         if (merged == null) {

@@ -53,8 +53,8 @@ public record Results(int maxValueBytes) {
     private Problem refused(Reason reason) {
         return switch ((Update.Cause) reason) {
             case ABSENT -> new Problem(Kind.NOT_FOUND, "the key does not exist; create it with PUT first");
-            case TOO_LARGE -> new Problem(Kind.VALUE_TOO_LARGE, "the resulting value must be at most " + maxValueBytes
-                    + " bytes").with("limit", maxValueBytes);
+            case TOO_LARGE -> new Problem(Kind.VALUE_TOO_LARGE, "the value must be at most " + maxValueBytes
+                    + " bytes before and after an update").with("limit", maxValueBytes);
             case NOT_A_NUMBER -> unsuitable("the stored value must be a signed 64-bit decimal integer");
             case OVERFLOW -> unsuitable("the sum must fit in a signed 64-bit integer");
             case OTHER_ENCODING -> unsuitable("the request must have the same Content-Encoding as the stored value");

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Mutation.Function;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.dht.register.Refused.Reason;
@@ -37,6 +38,9 @@ sealed interface Update extends Function
 
         @Override
         public Next apply(@Nullable Body present) {
+            if (present != null && Manifest.isIn(present)) {
+                return new Next.None(Cause.NOT_A_NUMBER);
+            }
             try {
                 long sum = Math.addExact(summand, present == null ? 0 : number(text(present)));
                 Bytes value = Bytes.wrap(Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
@@ -75,6 +79,9 @@ sealed interface Update extends Function
         public Next apply(@Nullable Body present) {
             if (present == null) {
                 return new Next.Value(more);
+            }
+            if (Manifest.isIn(present)) {
+                return new Next.None(Cause.TOO_LARGE);
             }
             if (!present.contentEncoding().equals(more.contentEncoding())) {
                 return new Next.None(Cause.OTHER_ENCODING);

@@ -14,7 +14,6 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.EntityTags;
-import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -24,7 +23,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
     /** A write gets its version when it starts, and is acknowledged within the request deadline: 2 s by default. */
     private static final Duration WRITE_TIME = Duration.ofSeconds(2);
 
-    void write(Conditions conditions) throws IOException {
+    void write(Conditions conditions, ResponseBody.Downloads downloads) throws IOException {
         boolean modified = isModified(conditions);
         response.setHeader("Date", HttpDate.format(now));
         response.setHeader("ETag", EntityTags.of(value.version()));
@@ -36,7 +35,7 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
             response.setHeader("Kadmos-Expires-At", value.expiresAt().toString());
         }
         if (modified) {
-            writeBytes();
+            writeBytes(downloads);
         } else {
             response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
         }
@@ -86,24 +85,15 @@ record ValueResponse(Value value, HttpServletRequest request, HttpServletRespons
         return set.isAfter(now) ? now : set;
     }
 
-    private void writeBytes() throws IOException {
-        byte[] bytes = value.body().value().array();
-        ByteRange range = range(bytes.length).orElse(null);
+    private void writeBytes(ResponseBody.Downloads downloads) throws IOException {
+        ResponseBody body = new ResponseBody(value.body(), request, response);
+        Optional<ByteRange> range = range(body.length());
         response.setHeader("Accept-Ranges", "bytes");
         response.setHeader("X-Content-Type-Options", "nosniff");
-        ServedConnection.setExactContentType(request, value.body().contentType());
-        if (!value.body().contentEncoding().isEmpty()) {
-            response.setHeader("Content-Encoding", value.body().contentEncoding());
-        }
-        if (range != null) {
-            response.setStatus(HttpServletResponse.SC_PARTIAL_CONTENT);
-            response.setHeader("Content-Range", range.contentRange(bytes.length));
-        }
-        int start = range == null ? 0 : range.start();
-        int length = range == null ? bytes.length : range.end() - range.start();
-        response.setContentLength(length);
-        if (!request.getMethod().equals("HEAD")) {
-            response.getOutputStream().write(bytes, start, length);
+        if (range.isPresent()) {
+            body.send(HttpServletResponse.SC_PARTIAL_CONTENT, range.get(), downloads);
+        } else {
+            body.send(HttpServletResponse.SC_OK, downloads);
         }
     }
 

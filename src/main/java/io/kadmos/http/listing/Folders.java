@@ -26,6 +26,7 @@ import io.kadmos.http.kv.BodyReader;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.Query;
+import io.kadmos.http.kv.Representation;
 import io.kadmos.http.kv.Results;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
@@ -117,7 +118,8 @@ public final class Folders implements KeyHandlers.Handler {
         }
         return Results.read(traced.get(key, Consistency.LINEARIZABLE, admission)).map(value -> {
             admission.release(value.body().value().length());
-            return new Found(key, value.version(), value.body().contentType(), value.body().value().length(),
+            Representation content = Representation.of(value.body());
+            return new Found(key, value.version(), content.contentType(), content.length(),
                     value.expiresAt());
         });
     }

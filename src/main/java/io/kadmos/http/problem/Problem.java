@@ -138,7 +138,8 @@ public final class Problem extends RuntimeException {
         VALUE_TOO_LARGE(413, "value-too-large", "Value too large", """
                 The request body, a patch, a batch line or the result of an update exceeds its size limit.
                 `detail` states the limit in bytes.""", """
-                Send less data, or split the value across several keys."""),
+                Send less data, or change the setting that `detail` names. Transfer a value above 1 MiB
+                with PUT and GET, because updates and batches do not support it."""),
         /** {@code /problems/batch-too-large}. */
         BATCH_TOO_LARGE(413, "batch-too-large", "Batch too large", """
                 The batch exceeds the limit on operations or bytes; the members `operations` and `bytes` have

@@ -6,9 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections that exceed a total time limit: 30 s for the request body, 30 s for the response, and
- * {@code server.tomcat.connection-timeout} (10 s by default) for the headers. Tomcat limits only the time between two
- * bytes. Checks twice a second on its own thread.
+ * Closes connections that exceed a time limit: 30 s for the request body, 30 s for the response, and
+ * {@code server.tomcat.connection-timeout} (10 s by default) for the headers. Handlers restart the first two limits
+ * when a transfer makes enough progress. Tomcat limits only the time between two bytes. Checks twice a second on its
+ * own thread.
  */
 final class ConnectionWatch {
 

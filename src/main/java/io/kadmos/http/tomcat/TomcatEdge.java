@@ -29,7 +29,7 @@ import io.kadmos.http.problem.ProblemWriter;
 @Component
 final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
 
-    /** Bounds the wait for each part of a body; {@link BodyReader} bounds the whole body. */
+    /** Bounds the wait for each part of a body; {@link BodyReader} also requires a minimum rate. */
     private static final Duration BODY_TIMEOUT = Duration.ofSeconds(30);
     /** Not allowed in a URI, but unambiguous; some clients send them. */
     private static final String RELAXED = "\"<>[\\]^`{|}";

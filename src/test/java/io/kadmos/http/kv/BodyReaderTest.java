@@ -76,6 +76,7 @@ final class BodyReaderTest {
                 return announced;
             }
         };
+        MockRequests.connect(request);
         request.setContent(new byte[length]);
         return request;
     }

@@ -14,8 +14,13 @@ final class MockRequests {
     /** A request on a connection that ignores every call. */
     static MockHttpServletRequest connected(String method, String path) {
         MockHttpServletRequest request = new MockHttpServletRequest(method, path);
+        connect(request);
+        return request;
+    }
+
+    /** Attaches a connection that ignores every call. */
+    static void connect(MockHttpServletRequest request) {
         request.setAttribute(ServedConnection.ATTRIBUTE, Proxy.newProxyInstance(Control.class.getClassLoader(),
                 new Class<?>[]{Control.class}, (_, _, _) -> null));
-        return request;
     }
 }

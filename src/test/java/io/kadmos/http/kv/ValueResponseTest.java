@@ -24,6 +24,9 @@ import io.kadmos.http.EntityTags;
 /** Tests the dates in responses for a value written by a gateway whose clock was an hour ahead. */
 final class ValueResponseTest {
 
+    private static final ResponseBody.Downloads NO_DOWNLOADS = (_, _, _, _) -> {
+        throw new AssertionError("the value is small");
+    };
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00.9Z");
     private static final String NOW_IN_HTTP = "Thu, 01 Jan 2026 00:00:00 GMT";
 
@@ -76,7 +79,7 @@ final class ValueResponseTest {
         }
         MockHttpServletResponse response = new MockHttpServletResponse();
         new ValueResponse(new Value(new Version(HybridClock.at(set), 1), new Body("a/b", Bytes.EMPTY), null), request,
-                response, now).write(Conditions.NONE);
+                response, now).write(Conditions.NONE, NO_DOWNLOADS);
         return response;
     }
 
@@ -86,7 +89,7 @@ final class ValueResponseTest {
         MockHttpServletResponse response = new MockHttpServletResponse();
         Version version = new Version(HybridClock.at(set), 1);
         new ValueResponse(new Value(version, new Body("a/b", Bytes.EMPTY), null), request, response, NOW)
-                .write(EntityTags.conditions(request));
+                .write(EntityTags.conditions(request), NO_DOWNLOADS);
         return response;
     }
 }
