@@ -105,6 +105,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
     @Override
     public void raiseFormat() {
         writer.inOrder(raiseDirectoryFormat);
+        writer.inOrder(store::useBlobFiles);
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.rocksdb.Holder;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -33,6 +34,7 @@ import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
+import io.kadmos.dht.storage.BodyTable;
 import io.kadmos.dht.storage.StorageException;
 
 /**
@@ -84,10 +86,13 @@ final class RocksStore implements AutoCloseable {
     /** RocksDB's latest sequence number, which counts batch entries. */
     private volatile long durableEdits;
     private volatile long bytes;
-    private long measuredNanos;
+    private volatile long measuredNanos;
     /** The target size of a compacted table. */
     private final long tableBytes;
     private final DamagedTables damage;
+    private final BlobCollector blobs;
+    private boolean usesBlobs;
+    private volatile long blobBytes;
 
     private RocksStore(Path path, boolean sync, long cacheBytes) throws RocksDBException, IOException {
         Files.createDirectories(path);
@@ -102,6 +107,7 @@ final class RocksStore implements AutoCloseable {
         database = RocksDB.open(options, path.toString());
         durableEdits = database.getLatestSequenceNumber();
         synced = SyncedPosition.open(path, durableEdits);
+        blobs = new BlobCollector(database, path, this::measureAfterCollection);
         Files.deleteIfExists(consent);
         measure();
     }
@@ -142,12 +148,38 @@ final class RocksStore implements AutoCloseable {
         return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
     }
 
+    /**
+     * Moves large values to blob files from now on, so that compaction does not rewrite them. Older versions neither
+     * measure nor collect blob files, so the directory's format must have been raised. Writer thread only.
+     */
+    void useBlobFiles() {
+        if (usesBlobs) {
+            return;
+        }
+        usesBlobs = true;
+        try {
+            database.setOptions(MutableColumnFamilyOptions.builder().setEnableBlobFiles(true).build());
+        } catch (RocksDBException e) { // the option is in effect even if RocksDB could not write its options file
+            LOG.warn("cannot record that the database uses blob files: {}", describe(e));
+        }
+        if (!options.disableAutoCompactions()) {
+            blobs.start();
+        }
+    }
+
+    /** The collector of the blob files. */
+    BlobCollector blobs() {
+        return blobs;
+    }
+
     /** Applies batches in their order, all in one write; once it returns they are as durable as the settings ask. */
     void commit(List<List<Edit>> batches) throws RocksDBException {
+        boolean changesBodies = false;
         try (WriteBatch all = new WriteBatch()) {
             for (List<Edit> batch : batches) {
                 for (Edit edit : batch) {
                     add(all, edit);
+                    changesBodies |= BodyTable.contains(edit.key());
                 }
             }
             database.write(writing, all);
@@ -158,6 +190,9 @@ final class RocksStore implements AutoCloseable {
             throw e;
         }
         durableEdits = database.getLatestSequenceNumber();
+        if (changesBodies) {
+            blobs.bodiesChanged();
+        }
         if (writing.sync()) {
             synced.advance(durableEdits);
         }
@@ -171,7 +206,7 @@ final class RocksStore implements AutoCloseable {
         return durableEdits;
     }
 
-    /** Roughly how many bytes the tables take, those in memory included. */
+    /** Roughly how many bytes the tables, memtables and blob files take. */
     long bytes() {
         return bytes;
     }
@@ -189,7 +224,8 @@ final class RocksStore implements AutoCloseable {
      * database, which compacts continuously, or for one with {@link DamagedTables}.
      */
     void reclaim() {
-        if (bytes > MAX_RECLAIMED_BYTES || options.disableAutoCompactions()) {
+        blobs.volumeIsFull();
+        if (bytes - blobBytes > MAX_RECLAIMED_BYTES || options.disableAutoCompactions()) {
             return;
         }
         try {
@@ -199,8 +235,17 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
+    private void measureAfterCollection() {
+        try {
+            measure();
+        } catch (RocksDBException e) {
+            LOG.warn("cannot determine the size of the database: {}", describe(e));
+        }
+    }
+
     private void measure() throws RocksDBException {
-        bytes = database.getLongProperty("rocksdb.total-sst-files-size")
+        blobBytes = database.getLongProperty("rocksdb.total-blob-file-size");
+        bytes = blobBytes + database.getLongProperty("rocksdb.total-sst-files-size")
                 + database.getLongProperty("rocksdb.cur-size-all-mem-tables");
         measuredNanos = System.nanoTime();
     }
@@ -277,6 +322,7 @@ final class RocksStore implements AutoCloseable {
 
     @Override
     public void close() {
+        blobs.close();
         database.close();
         synced.close();
         fromDisk.close();
@@ -315,6 +361,9 @@ final class RocksStore implements AutoCloseable {
                 .setMemtableWholeKeyFiltering(true)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setMinBlobSize(BodyTable.INLINE_BYTES + 1)
+                .setBlobFileSize(tableBytes)
+                .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(LOG_FILE_BYTES)
                 .setKeepLogFileNum(LOG_FILES)

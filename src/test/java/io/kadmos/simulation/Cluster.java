@@ -198,13 +198,12 @@ final class Cluster {
 
     /** The row of a key on one disk. */
     Optional<StoredRecord> durable(Machine machine, Key key) {
-        return Optional.ofNullable(machine.disk().durable().get(nameOf(key))).flatMap(DurableRows::read);
+        return nameOf(key).recordIn(machine.disk().durable());
     }
 
     /** Whether the row of a key on one disk is unreadable. */
     boolean isDamaged(Machine machine, Key key) {
-        byte[] row = machine.disk().durable().get(nameOf(key));
-        return row != null && DurableRows.read(row).isEmpty();
+        return machine.disk().durable().containsKey(nameOf(key)) && durable(machine, key).isEmpty();
     }
 
     private RowName nameOf(Key key) {

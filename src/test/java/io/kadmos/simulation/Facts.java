@@ -114,10 +114,8 @@ final class Facts {
 
     /** A process has written a row of the key with this value, durably or not. */
     static Fact hasWritten(int machine, String value) {
-        return new Fact("node-" + machine + " has written " + value, story -> {
-            byte[] row = story.machine(machine).disk().visible().get(row(story));
-            return row != null && DurableRows.read(row).filter(record -> has(record, value)).isPresent();
-        });
+        return new Fact("node-" + machine + " has written " + value, story -> row(story)
+                .recordIn(story.machine(machine).disk().visible()).filter(record -> has(record, value)).isPresent());
     }
 
     private static Optional<SlotState> state(ScriptedScenario story, int machine) {

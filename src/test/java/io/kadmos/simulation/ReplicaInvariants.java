@@ -56,14 +56,15 @@ final class ReplicaInvariants implements Consumer<RowWrite> {
         if (written == null) {
             return;
         }
-        StoredRecord after = DurableRows.read(written).orElse(null);
+        StoredRecord after = DurableRows.read(written, write.bodyAfter()).orElse(null);
         if (after == null) {
             findings.add(key, "machine " + write.machine() + " writes a damaged row");
             return;
         }
         traces(key).seen(after);
         chunks.written(key, after);
-        Optional<StoredRecord> before = Optional.ofNullable(write.before()).flatMap(DurableRows::read);
+        Optional<StoredRecord> before = Optional.ofNullable(write.before())
+                .flatMap(row -> DurableRows.read(row, write.bodyBefore()));
         if (before.filter(held -> after.accepted().isBelow(held.accepted())).isPresent() && hasSay.test(write)) {
             findings.add(key, "machine " + write.machine() + " accepts " + after.accepted() + " after "
                     + before.orElseThrow().accepted());

@@ -1,7 +1,24 @@
 package io.kadmos.simulation;
 
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A machine's write to a row: a record, a slot state, or null if the row is deleted. */
+import io.kadmos.dht.runtime.Disk.Edit;
+
+/** A write of a row or slot state on a machine's disk, with the row's separate value. Null means absent. */
 @SuppressWarnings("ArrayRecordComponent")
-record RowWrite(int machine, RowName row, byte @Nullable [] before, byte @Nullable [] after) {}
+record RowWrite(int machine, RowName row, byte @Nullable [] before, byte @Nullable [] after,
+        byte @Nullable [] bodyBefore, byte @Nullable [] bodyAfter) {
+
+    /** Describes one entry of a batch. A row precedes its value in the batch, so the disk still has the old value. */
+    static RowWrite of(int machine, Edit edit, List<Edit> batch, Map<RowName, byte[]> disk) {
+        RowName row = new RowName(edit.key());
+        RowName body = row.body();
+        byte[] bodyAfter = disk.get(body);
+        for (Edit other : batch) {
+            bodyAfter = body.equals(new RowName(other.key())) ? other.value() : bodyAfter;
+        }
+        return new RowWrite(machine, row, disk.get(row), edit.value(), disk.get(body), bodyAfter);
+    }
+}

@@ -2,6 +2,7 @@ package io.kadmos.simulation;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -178,7 +179,7 @@ final class SimulatedDisk {
      */
     boolean spoil() {
         List<RowName> others = durable.entrySet().stream()
-                .filter(entry -> !entry.getKey().isRecord() && entry.getValue().length > 0).map(Map.Entry::getKey)
+                .filter(entry -> !entry.getKey().row().isRecord() && entry.getValue().length > 0).map(Map.Entry::getKey)
                 .toList();
         spoiled = others.isEmpty() ? null : others.get(random.nextInt(others.size()));
         return spoiled != null;
@@ -194,21 +195,26 @@ final class SimulatedDisk {
         return altered;
     }
 
-    /** Flips one bit of a stored record, if the ledger allows it. Returns whether it did. */
+    /** Flips one bit of a stored record or loses its separate value, if the ledger allows it. Returns whether it did. */
     boolean rot() {
         List<RowName> records = durable.keySet().stream().filter(RowName::isRecord).toList();
         if (records.isEmpty()) {
             return false;
         }
         RowName row = records.get(random.nextInt(records.size()));
-        byte[] stored = durable.get(row);
-        if (stored == null || !ledger.mayDamage(row, machine)) {
+        if (!ledger.mayDamage(row, machine)) {
             return false;
         }
+        RowName entry = durable.containsKey(row.body()) && random.nextInt(3) > 0 ? row.body() : row;
+        byte[] stored = Objects.requireNonNull(durable.get(entry));
         byte[] rotten = stored.clone();
         rotten[random.nextInt(rotten.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-        durable.put(row, rotten);
-        visible.replace(row, stored, rotten);
+        byte[] left = entry.isBody() && random.nextBoolean() ? null : rotten;
+        apply(durable, entry, left);
+        if (unsynced.stream().flatMap(batch -> batch.edits().stream())
+                .noneMatch(edit -> Arrays.equals(edit.key(), row.bytes()))) {
+            apply(visible, entry, left);
+        }
         return true;
     }
 
@@ -293,7 +299,7 @@ final class SimulatedDisk {
             for (Edit change : batch) {
                 RowName name = new RowName(change.key());
                 if (name.isRecord() || name.isSlotState()) {
-                    observer.accept(new RowWrite(machine, name, visible.get(name), change.value()));
+                    observer.accept(RowWrite.of(machine, change, batch, visible));
                 }
                 apply(visible, name, change.value());
                 spoiled = name.equals(spoiled) ? null : spoiled;
@@ -308,7 +314,7 @@ final class SimulatedDisk {
             RowName name = new RowName(key);
             byte[] value = visible.get(name);
             Reading reading = value == null ? new Reading.Absent() : new Reading.Found(asRead(name, value));
-            if (name.isRecord() && happens(health.readErrorRate()) && ledger.mayDamage(name, machine)) {
+            if (name.row().isRecord() && happens(health.readErrorRate()) && ledger.mayDamage(name.row(), machine)) {
                 reading = new Reading.Unreadable("simulated read error");
             }
             answerSoon(reading, reply);

@@ -80,7 +80,12 @@ final class SimulatedNodes {
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
                 VALUES_UNDER_WAY, LARGE_VALUES);
         return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(), registers,
-                SLOTS, NodeProfile.DEFAULT);
+                SLOTS, NodeProfile.DEFAULT, inlineBodyBytes());
+    }
+
+    /** So small that about half of all values are stored apart from their rows, or nearly all values and chunks. */
+    private int inlineBodyBytes() {
+        return !options.faults().isEmpty() && options.seed() % 2 == 0 ? 4 : 64;
     }
 
     /**

@@ -35,6 +35,7 @@ import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.slot.SlotSettings;
+import io.kadmos.dht.storage.BodyTable;
 import io.kadmos.http.Admission;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.OperationListener;
@@ -205,7 +206,8 @@ class NodeConfiguration {
                         shares.sendingBytes(), channel.largeMessageIdle(), channel.wireVersions()),
                 RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()).with(
                         new LargeValueSettings(LargeValueSettings.MAX_CHUNK_BYTES, settings.storage().reclaimAfter())),
-                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile(settings));
+                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile(settings),
+                BodyTable.INLINE_BYTES);
     }
 
     private static NodeProfile profile(KadmosSettings settings) {

@@ -8,6 +8,11 @@ import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.slot.SlotSettings;
 
-/** The settings of a node, one record for each of its parts. */
+/**
+ * The settings of a node, one record for each of its parts.
+ *
+ * @param inlineBodyBytes the largest value that stays in its row when large values are on
+ */
 public record NodeSettings(FormingPlan forming, KademliaSettings kademlia, MembershipSettings membership,
-        ChannelSettings channel, RegisterSettings registers, SlotSettings slots, NodeProfile profile) {}
+        ChannelSettings channel, RegisterSettings registers, SlotSettings slots, NodeProfile profile,
+        int inlineBodyBytes) {}

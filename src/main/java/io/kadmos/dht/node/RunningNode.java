@@ -18,6 +18,7 @@ import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
@@ -65,6 +66,7 @@ final class RunningNode {
         HybridClock clock = new HybridClock(metadata.promiseCeiling());
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         Rows rows = new Rows(disk, ceiling, settings.registers().rowCacheBytes(), events);
+        rows.bodies().use(settings.inlineBodyBytes(), () -> metadata.permanentFeatures().contains(Feature.LARGE_VALUES));
         SlotTable table = new SlotTable(self.asMember(), new SlotStates(disk), rows,
                 new DiskTrust(self.asMember(), metadata.unconfirmedEdits()));
         stored = new StoredState(rows, table, new PeerWriteWatermarks(disk, loop));

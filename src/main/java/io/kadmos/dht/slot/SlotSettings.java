@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param forgetAfter how long a slot must be active before it drops the tombstones of older epochs; retries of deletes
  *     are recognised for this long (protocol.md G1)
  * @param tombstoneLimit a slot with more tombstones starts a new epoch in order to drop them (protocol.md G4)
- * @param renewAfter a slot with any tombstone starts a new epoch after this time (protocol.md G4)
+ * @param renewAfter a slot starts a new epoch after this time if many of its rows are tombstones (protocol.md G4)
  */
 public record SlotSettings(Duration tick, Duration replaceAfter, Duration retireAfter, Duration forgetAfter,
         int tombstoneLimit, Duration renewAfter) {

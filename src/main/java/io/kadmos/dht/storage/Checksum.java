@@ -32,6 +32,11 @@ final class Checksum {
         return Optional.of(ByteBuffer.wrap(array, 0, length));
     }
 
+    /** The checksum of a whole array, which is stored elsewhere. */
+    static int of(byte[] array) {
+        return of(array, array.length);
+    }
+
     private static int of(byte[] array, int length) {
         CRC32C crc = new CRC32C();
         crc.update(array, 0, length);

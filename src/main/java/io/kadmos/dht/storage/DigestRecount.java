@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.StoredRecord;
 
 /**
  * Recomputes the digest, row count and tombstone count of one slot while its rows keep changing. A concurrent change
@@ -18,7 +18,7 @@ final class DigestRecount {
     private static final int PAGE = 256;
 
     private final Slot slot;
-    private final Rows rows;
+    private final RowScans rows;
     private final Counted counted;
     private final Map<Key, Part> parts = new HashMap<>();
     private boolean isStalled;
@@ -26,9 +26,9 @@ final class DigestRecount {
     /** What one row adds to the sums of its slot. */
     private record Part(long hash, int rows, int tombstones) {
 
-        static Part of(Key key, @Nullable StoredRecord record) {
-            return new Part(SlotDigests.hash(key, record), SlotDigests.rows(record),
-                    SlotDigests.tombstones(record));
+        static Part of(Key key, @Nullable RecordHeader header) {
+            return new Part(SlotDigests.hash(key, header), SlotDigests.rows(header),
+                    SlotDigests.tombstones(header));
         }
     }
 
@@ -39,7 +39,7 @@ final class DigestRecount {
         void take(long digest, int rows, int tombstones);
     }
 
-    DigestRecount(Slot slot, Rows rows, Counted counted) {
+    DigestRecount(Slot slot, RowScans rows, Counted counted) {
         this.slot = slot;
         this.rows = rows;
         this.counted = counted;
@@ -57,8 +57,8 @@ final class DigestRecount {
         }
     }
 
-    void changed(Key key, @Nullable StoredRecord record) {
-        parts.put(key, Part.of(key, record));
+    void changed(Key key, @Nullable RecordHeader header) {
+        parts.put(key, Part.of(key, header));
     }
 
     private void countAfter(@Nullable Key after) {
@@ -69,7 +69,7 @@ final class DigestRecount {
             }
             Listing listing = found.get();
             for (Listing.Item item : listing.items()) {
-                parts.putIfAbsent(item.key(), Part.of(item.key(), item.record()));
+                parts.putIfAbsent(item.key(), Part.of(item.key(), item.header()));
             }
             if (listing.more()) {
                 countAfter(listing.last());

@@ -76,7 +76,7 @@ final class IndexBuild {
         Key key = Layout.keyOfRow(row.key());
         if (!key.isInternal() && !index.hasWritten(key)) {
             edits.accept(new Edit(Layout.indexed(key.utf8()),
-                    KeyIndex.entry(RowFormat.read(row.value()).orElse(null))));
+                    KeyIndex.entry(RowFormat.read(row.value()).map(StoredRow::summary).orElse(null))));
         }
         done = (double) Layout.slotOf(row.key()).index() / SlotSpace.DEFAULT.count();
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
@@ -59,19 +60,19 @@ final class KeyIndex {
         if (written != null) {
             written.add(key);
         }
-        return Optional.of(new Edit(Layout.indexed(key.utf8()), after == null ? null : entry(after)));
+        return Optional.of(new Edit(Layout.indexed(key.utf8()), after == null ? null : entry(Summary.of(after))));
     }
 
     private static boolean isSmallValue(@Nullable StoredRecord record) {
-        return record != null && !record.header().tombstone() && record.body().value().length() <= SMALL_BYTES;
+        return record != null && !record.header().tombstone() && record.body().value().length() <= SMALL_BYTES
+                && !Manifest.isIn(record.body());
     }
 
-    /** The entry of a row that has this record; null if the row cannot be read. */
-    static byte[] entry(@Nullable StoredRecord record) {
-        if (record == null || isSmallValue(record)) {
+    /** The entry of a row that has this summary; null if the row cannot be read. */
+    static byte[] entry(@Nullable Summary summary) {
+        if (summary == null || (summary.hasValue() && summary.bytes() <= SMALL_BYTES)) {
             return SEE_ROW;
         }
-        Summary summary = Summary.of(record);
         byte[] entry = new byte[RecordCodec.size(summary) + Checksum.BYTES];
         RecordCodec.write(summary, ByteBuffer.wrap(entry));
         Checksum.seal(entry);

@@ -15,6 +15,8 @@ import io.kadmos.dht.record.Slot;
  */
 final class Layout {
 
+    static final byte BODIES = 'b';
+
     private static final byte FACTS = 'n';
     private static final byte ROWS = 'r';
     private static final byte DIGESTS = 'd';
@@ -50,6 +52,13 @@ final class Layout {
         key.id().writeTo(buffer);
         key.writeTo(buffer);
         return buffer.array();
+    }
+
+    /** The key of the value that is stored apart from a row. Only the table differs from the row's key. */
+    static byte[] body(byte[] rowKey) {
+        byte[] key = rowKey.clone();
+        key[0] = BODIES;
+        return key;
     }
 
     /** The key before all rows of a slot. */

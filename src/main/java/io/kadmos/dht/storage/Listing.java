@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.RecordHeader;
 
 /**
- * A page of a slot's records in row order, with the keys of corrupt rows in the same range, and whether more rows
+ * A page of a slot's rows in row order, with the keys of corrupt rows in the same range, and whether more rows
  * follow.
  */
 public record Listing(List<Item> items, List<Key> damaged, boolean more) {
@@ -21,8 +21,8 @@ public record Listing(List<Item> items, List<Key> damaged, boolean more) {
         damaged = List.copyOf(damaged);
     }
 
-    /** A key and its record. */
-    public record Item(Key key, StoredRecord record) {}
+    /** A key and the header of its record. */
+    public record Item(Key key, RecordHeader header) {}
 
     /** The last key in row order. The page must not be empty. */
     public Key last() {

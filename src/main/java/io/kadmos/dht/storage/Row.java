@@ -28,6 +28,8 @@ public final class Row {
     /** The uptime of the latest promise, while competing proposers wait for its round to finish. */
     private @Nullable Duration awaitedSince;
     private boolean damaged;
+    /** Whether the record lacks its value, which is allowed only in the moment before the row is erased. */
+    private boolean isValueUnread;
     private @Nullable PendingWrite newestWrite;
 
     Row(Slot slot, Key key, @Nullable StoredRecord record, Ballot promised, long forgottenUpTo) {
@@ -119,6 +121,7 @@ public final class Row {
         record = accepted;
         promised = accepted == null ? promised : Ballot.max(promised, accepted.accepted());
         damaged = false;
+        isValueUnread = false;
         awaitedSince = null;
         newestWrite = new PendingWrite(this);
         return newestWrite;
@@ -127,6 +130,16 @@ public final class Row {
     /** The record as the digests and the expiry index count it; null if the row is corrupt. */
     @Nullable StoredRecord recordOrNull() {
         return record;
+    }
+
+    /** Records that the value is in the body table and was not read. */
+    void skippedValue() {
+        isValueUnread = true;
+    }
+
+    /** Whether the body table may hold a value of this row that the record does not show. */
+    boolean mayHaveUnreadValue() {
+        return damaged || isValueUnread;
     }
 
     /** Whether the row may be evicted, because none of its writes is pending. */

@@ -8,22 +8,25 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk.Edit;
 
-/** Computes the batch entries for a change of a row: the row, its digest, its expiry entry and its index entry. */
+/** Computes the batch entries for a change of a row: the row, its value, digest, expiry and index entry. */
 final class RowEdits {
 
     private final SlotDigests digests;
     private final KeyIndex index;
+    private final BodyTable bodies;
 
-    RowEdits(SlotDigests digests, KeyIndex index) {
+    RowEdits(SlotDigests digests, KeyIndex index, BodyTable bodies) {
+        this.bodies = bodies;
         this.digests = digests;
         this.index = index;
     }
 
-    List<Edit> of(Row row, @Nullable StoredRecord before, @Nullable StoredRecord after) {
+    /** The entries that replace the current record of a row. */
+    List<Edit> of(Row row, @Nullable StoredRecord after) {
+        StoredRecord before = row.recordOrNull();
         List<Edit> edits = new ArrayList<>(4);
-        byte[] bytes = after == null ? null : RowFormat.write(after);
-        edits.add(new Edit(Layout.row(row.slot(), row.key()), bytes));
-        edits.add(digests.replace(row.slot(), row.key(), before, after));
+        bodies.edit(row, after, edits);
+        edits.add(digests.replace(row.slot(), row.key(), header(before), header(after)));
         index.edit(row.key(), before, after).ifPresent(edits::add);
         UploadIndex.edit(row.key(), after).ifPresent(edits::add);
         long ended = expiry(before);
@@ -37,6 +40,10 @@ final class RowEdits {
             }
         }
         return edits;
+    }
+
+    static @Nullable RecordHeader header(@Nullable StoredRecord record) {
+        return record == null ? null : record.header();
     }
 
     private static long expiry(@Nullable StoredRecord record) {

@@ -84,13 +84,13 @@ final class RowSummaries {
         if (reading instanceof Reading.Absent) {
             return null;
         }
-        Optional<StoredRecord> record = reading instanceof Reading.Found(var bytes)
+        Optional<StoredRow> stored = reading instanceof Reading.Found(var bytes)
                 ? RowFormat.read(bytes)
                 : Optional.empty();
-        if (record.isEmpty()) {
+        if (stored.isEmpty()) {
             rows.load(row.slot(), row.key(), damaged -> {}); // triggers the repair of the row
         }
-        return new KeyEntry(row.key(), record.map(Summary::of).orElse(null));
+        return new KeyEntry(row.key(), stored.map(StoredRow::summary).orElse(null));
     }
 
     /** If the value for which the scan skipped a folder no longer exists, the listing ends at that value. */

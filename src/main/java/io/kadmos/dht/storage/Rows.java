@@ -2,12 +2,11 @@ package io.kadmos.dht.storage;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +14,7 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.RecordDamaged;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
@@ -22,7 +22,6 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
-import io.kadmos.dht.runtime.Disk.Entry;
 import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
 import io.kadmos.dht.storage.DepartedRows.Departed;
@@ -39,8 +38,8 @@ import io.kadmos.dht.storage.DepartedRows.Departed;
  * they reveal it (protocol.md R5), and a row with a pending write is never evicted.
  * <li>A promise is never written. The {@link PromiseCeiling} covers it across a restart, and {@link DepartedRows}
  * covers it when its row is evicted (protocol.md R3, R4).
- * <li>A row that fails its checksum is corrupt, which is neither present nor absent (protocol.md R14). It counts as
- * promised up to the ceiling until a repair replaces it.
+ * <li>A row that fails its checksum or lacks its value is corrupt, which is neither present nor absent
+ * (protocol.md R14, R25). It counts as promised up to the ceiling until a repair replaces it.
  * </ul>
  *
  * <p>
@@ -54,9 +53,10 @@ public final class Rows {
 
     private final Disk disk;
     private final PromiseCeiling ceiling;
-    private final long cacheBytes;
     private final Consumer<NodeEvent> events;
-    private final Map<Key, Row> cached = new LinkedHashMap<>(1024, 0.75f, true);
+    private final RowCache cached;
+    private final BodyTable bodies;
+    private final RowScans scans;
     private final Map<Key, List<Consumer<Row>>> loading = new HashMap<>();
     private final SlotDigests digests = new SlotDigests();
     private final KeyOrder keyOrder;
@@ -64,7 +64,6 @@ public final class Rows {
     private final Map<Slot, DigestRecount> recounts = new HashMap<>();
     private final KeyChangeLog changes = new KeyChangeLog();
     private Consumer<Key> damageListener = key -> {};
-    private long usedBytes;
     private final DepartedRows departed = new DepartedRows();
     private final long promisedBeforeStart;
 
@@ -75,12 +74,14 @@ public final class Rows {
     public Rows(Disk disk, PromiseCeiling ceiling, long cacheBytes, Consumer<NodeEvent> events) {
         this.disk = disk;
         this.ceiling = ceiling;
-        this.cacheBytes = cacheBytes;
+        this.cached = new RowCache(cacheBytes);
+        this.bodies = new BodyTable(disk);
+        this.scans = new RowScans(disk, this, bodies::isCorrupt);
         this.events = events;
         this.promisedBeforeStart = ceiling.durable();
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
-        this.edits = new RowEdits(digests, index);
+        this.edits = new RowEdits(digests, index, bodies);
     }
 
     /** Sets the listener that is called for every corrupt row that is found. */
@@ -118,8 +119,39 @@ public final class Rows {
             waiting.add(loaded);
             return;
         }
+        read(slot, key, () -> false, loaded);
+    }
+
+    /** Reads a row that is neither cached nor being read. If it is to be erased, its separate value is not read. */
+    private void read(Slot slot, Key key, BooleanSupplier isErased, Consumer<Row> loaded) {
         loading.put(key, new ArrayList<>(List.of(loaded)));
-        disk.get(Layout.row(slot, key), reading -> arrived(slot, key, reading));
+        disk.get(Layout.row(slot, key), reading -> {
+            switch (reading) {
+                case Reading.Absent() -> arrived(slot, key, RowContent.ABSENT);
+                case Reading.Unreadable _ -> arrived(slot, key, RowContent.UNREADABLE);
+                case Reading.Found(var bytes) -> found(slot, key, RowFormat.read(bytes).orElse(null), isErased);
+            }
+        });
+    }
+
+    private void found(Slot slot, Key key, @Nullable StoredRow stored, BooleanSupplier isErased) {
+        switch (stored) {
+            case null -> arrived(slot, key, RowContent.CORRUPT);
+            case StoredRow.Inline(var record) -> arrived(slot, key, RowContent.intact(record));
+            case StoredRow.Separate separate when cached.get(key) == null && isErased.getAsBoolean() -> {
+                Row row = row(slot, key, separate.withoutValue());
+                row.skippedValue();
+                cached.add(row);
+                erase(row);
+                handOver(slot, key);
+            }
+            case StoredRow.Separate separate -> bodies.read(slot, key, separate, content -> {
+                if (cached.get(key) == null) {
+                    bodies.found(key, content);
+                }
+                arrived(slot, key, content);
+            });
+        }
     }
 
     /** Runs an action as soon as the promise ceiling covers a record, so that it may be stored (protocol.md R3). */
@@ -145,6 +177,24 @@ public final class Rows {
     /** Removes a row that the members of the slot do not have, at once in memory and soon on the disk. */
     public void erase(Row row) {
         write(row, null, null, () -> {});
+    }
+
+    /**
+     * Erases a row without reading its separate value, unless the condition has become false by the time that the row
+     * is loaded. Runs {@code done} in either case, without waiting for the write.
+     */
+    public void eraseIf(Slot slot, Key key, BooleanSupplier isUseless, Runnable done) {
+        Consumer<Row> loaded = row -> {
+            if ((row.isDamaged() || row.recordOrNull() != null) && isUseless.getAsBoolean()) {
+                erase(row);
+            }
+            done.run();
+        };
+        if (cached.get(key) != null || loading.containsKey(key)) {
+            load(slot, key, loaded);
+        } else {
+            read(slot, key, isUseless, loaded);
+        }
     }
 
     /**
@@ -186,20 +236,19 @@ public final class Rows {
 
     /** A row may have been evicted, and loaded again as another object, while other rows were loading. */
     private Row inMemory(Row loaded) {
-        Row row = cached.putIfAbsent(loaded.key(), loaded);
+        Row row = cached.get(loaded.key());
         if (row == null) {
-            usedBytes += loaded.footprintBytes();
+            cached.add(loaded);
             departed.remove(loaded.key());
         }
         return row == null ? loaded : row;
     }
 
     private Row.PendingWrite replace(Row row, @Nullable StoredRecord record, List<Edit> batch) {
-        StoredRecord before = row.recordOrNull();
-        usedBytes -= row.footprintBytes();
+        batch.addAll(edits.of(row, record));
+        int bytesBefore = row.footprintBytes();
         Row.PendingWrite write = row.replace(record);
-        usedBytes += row.footprintBytes();
-        batch.addAll(edits.of(row, before, record));
+        cached.resized(row, bytesBefore);
         recounted(row, record);
         return write;
     }
@@ -237,6 +286,11 @@ public final class Rows {
         return digests.of(slot);
     }
 
+    /** The number of rows of a slot, including tombstones. */
+    public int count(Slot slot) {
+        return digests.rows(slot);
+    }
+
     /** The number of tombstones among the rows of a slot. */
     public int tombstones(Slot slot) {
         return digests.tombstones(slot);
@@ -253,16 +307,16 @@ public final class Rows {
     }
 
     /**
-     * Lists up to {@code limit} records of a slot in row order, starting after a key; fewer if they are large. The
-     * result is empty if the disk cannot be read.
+     * Lists up to {@code limit} rows of a slot in row order, starting after a key; fewer if they contain large values.
+     * Separate values are not read. The result is empty if the disk cannot be read.
      */
     public void list(Slot slot, @Nullable Key after, int limit, Consumer<Optional<Listing>> listed) {
-        byte[] from = after == null ? Layout.firstRow(slot) : Layout.next(Layout.row(slot, after));
-        disk.scan(from, Layout.endOfRows(slot), new Bounds(limit, LISTED_BYTES),
-                scanned -> listed.accept(switch (scanned) {
-                    case Scanned.Entries(var entries, var more) -> Optional.of(listing(slot, entries, more));
-                    case Scanned.Unreadable _ -> Optional.empty();
-                }));
+        scans.list(slot, after, limit, listed);
+    }
+
+    /** The values that are stored apart from their rows. */
+    public BodyTable bodies() {
+        return bodies;
     }
 
     /** All rows in the order of their keys. */
@@ -282,11 +336,7 @@ public final class Rows {
 
     /** Lists what is still readable where {@link #list} fails. Rows may be missing (protocol.md R17). */
     public void salvage(Slot slot, @Nullable Key after, int limit, Consumer<Listing> listed) {
-        byte[] from = after == null ? Layout.firstRow(slot) : Layout.next(Layout.row(slot, after));
-        disk.salvage(from, Layout.endOfRows(slot), new Bounds(limit, LISTED_BYTES),
-                scanned -> listed.accept(scanned instanceof Scanned.Entries(var entries, var more)
-                        ? listing(slot, entries.stream().filter(entry -> Layout.isRow(entry.key())).toList(), more)
-                        : Listing.NOTHING));
+        scans.salvage(slot, after, limit, listed);
     }
 
     /** The values in the order in which they expire. */
@@ -301,24 +351,18 @@ public final class Rows {
 
     /** The approximate size of the rows in memory, in bytes. */
     long usedBytes() {
-        return usedBytes;
+        return cached.usedBytes();
     }
 
-    private void arrived(Slot slot, Key key, Reading reading) {
-        if (cached.containsKey(key)) { // the row was erased meanwhile, so this result is stale
+    private void arrived(Slot slot, Key key, RowContent content) {
+        if (cached.get(key) != null) { // the row was erased meanwhile, so this result is stale
             handOver(slot, key);
             return;
         }
-        Row row = switch (reading) {
-            case Reading.Absent() -> row(slot, key, null);
-            case Reading.Unreadable _ -> damaged(slot, key, true);
-            case Reading.Found(var bytes) -> RowFormat.read(bytes).map(record -> row(slot, key, record))
-                    .orElseGet(() -> damaged(slot, key, false));
-        };
-        cached.put(key, row);
-        usedBytes += row.footprintBytes();
+        Row row = content.isDamaged() ? damaged(slot, key, content.isReadError()) : row(slot, key, content.record());
+        cached.add(row);
         handOver(slot, key);
-        if (reading instanceof Reading.Unreadable && row.isDamaged() && cached.remove(key, row)) {
+        if (content.isReadError() && row.isDamaged() && cached.remove(row)) {
             left(row); // the error may be temporary, so the next use reads the disk again
         }
         trim();
@@ -356,43 +400,35 @@ public final class Rows {
         return Math.max(promisedBeforeStart, departed.forgottenUpTo());
     }
 
-    private Listing listing(Slot slot, List<Entry> entries, boolean more) {
-        List<Listing.Item> items = new ArrayList<>(entries.size());
-        List<Key> damaged = new ArrayList<>();
-        for (Entry entry : entries) {
-            Key key = Layout.keyOfRow(entry.key());
-            RowFormat.read(entry.value()).or(() -> repaired(key)).ifPresentOrElse(
-                    record -> items.add(new Listing.Item(key, record)), () -> {
-                        damaged.add(key);
-                        load(slot, key, row -> {});
-                    });
-        }
+    /** A page of a slot was listed, so a recount that a read error has stopped can continue. */
+    void listed(Slot slot) {
         Optional.ofNullable(recounts.get(slot)).ifPresent(DigestRecount::resume);
-        return new Listing(items, damaged, more);
     }
 
-    /** Rewrites a row that is corrupt on the disk but has an intact copy in memory. */
-    private Optional<StoredRecord> repaired(Key key) {
+    /** Rewrites a row that is corrupt on the disk from its intact copy in memory, if any, and returns its header. */
+    Optional<RecordHeader> rewriteFromMemory(Key key) {
         Row row = cached.get(key);
         StoredRecord record = row == null ? null : row.recordOrNull();
         if (row != null && record != null) {
             events.accept(new RecordDamaged(row.slot().index()));
             write(row, record, null, () -> {});
         }
-        return Optional.ofNullable(record);
+        return Optional.ofNullable(RowEdits.header(record));
     }
 
     private void recounted(Row row, @Nullable StoredRecord record) {
         DigestRecount recount = recounts.get(row.slot());
         if (recount != null) {
-            recount.changed(row.key(), record);
+            recount.changed(row.key(), RowEdits.header(record));
         }
     }
 
     /** Recomputes a slot's digest, because the contribution of a lost record is unknown. */
     private void recount(Slot slot) {
         if (!recounts.containsKey(slot)) {
-            DigestRecount recount = new DigestRecount(slot, this, (digest, stored, tombstones) -> {
+            // A row with a corrupt value still counts: the value may be readable again later.
+            RowScans intactRows = new RowScans(disk, this, _ -> false);
+            DigestRecount recount = new DigestRecount(slot, intactRows, (digest, stored, tombstones) -> {
                 recounts.remove(slot);
                 disk.write(List.of(digests.set(slot, digest, stored, tombstones)), () -> {});
             });
@@ -402,17 +438,10 @@ public final class Rows {
     }
 
     private void trim() {
-        for (Iterator<Row> oldest = cached.values().iterator(); usedBytes > cacheBytes && oldest.hasNext();) {
-            Row row = oldest.next();
-            if (row.isWritten() && !loading.containsKey(row.key())) {
-                oldest.remove();
-                left(row);
-            }
-        }
+        cached.trim(row -> row.isWritten() && !loading.containsKey(row.key()), this::left);
     }
 
     private void left(Row row) {
-        usedBytes -= row.footprintBytes();
         row.unwritten(forgottenUpTo()).ifPresent(unwritten -> departed.add(row.key(), unwritten));
     }
 }

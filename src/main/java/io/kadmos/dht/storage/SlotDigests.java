@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
-import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Entry;
 
@@ -28,18 +28,18 @@ final class SlotDigests {
     private long allTombstones;
 
     /** What a row adds to the digest of its slot. */
-    static long hash(Key key, @Nullable StoredRecord record) {
-        return record == null ? 0 : hash(key, record.accepted());
+    static long hash(Key key, @Nullable RecordHeader header) {
+        return header == null ? 0 : hash(key, header.accepted());
     }
 
     /** What a row adds to the rows of its slot. */
-    static int rows(@Nullable StoredRecord record) {
-        return record == null ? 0 : 1;
+    static int rows(@Nullable RecordHeader header) {
+        return header == null ? 0 : 1;
     }
 
     /** What a row adds to the tombstones of its slot. */
-    static int tombstones(@Nullable StoredRecord record) {
-        return record != null && record.header().tombstone() ? 1 : 0;
+    static int tombstones(@Nullable RecordHeader header) {
+        return header != null && header.tombstone() ? 1 : 0;
     }
 
     private static long hash(Key key, Ballot accepted) {
@@ -66,12 +66,12 @@ final class SlotDigests {
         return allTombstones;
     }
 
-    private int rows(Slot slot) {
+    int rows(Slot slot) {
         return slot.index() < rows.length ? rows[slot.index()] : 0;
     }
 
     /** Replaces the contribution of a row. Returns the batch entry that makes the digest durable. */
-    Edit replace(Slot slot, Key key, @Nullable StoredRecord before, @Nullable StoredRecord after) {
+    Edit replace(Slot slot, Key key, @Nullable RecordHeader before, @Nullable RecordHeader after) {
         return set(slot, of(slot) + hash(key, after) - hash(key, before),
                 rows(slot) + rows(after) - rows(before),
                 tombstones(slot) + tombstones(after) - tombstones(before));

@@ -2,6 +2,7 @@ package io.kadmos.dht.storage;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Member;
@@ -69,8 +70,21 @@ public final class DurableRows {
         return SlotStateFormat.read(value).orElseThrow();
     }
 
-    /** Decodes the record of a row; empty if the row is corrupt. */
-    public static Optional<StoredRecord> read(byte[] value) {
-        return RowFormat.read(value);
+    /** The disk key of the value that is stored apart from a row. */
+    public static byte[] nameOfBody(byte[] rowName) {
+        return Layout.body(rowName);
+    }
+
+    /** Decodes a row and its separate value, if it has one; empty if either is corrupt or the value is missing. */
+    public static Optional<StoredRecord> read(byte[] row, byte @Nullable [] value) {
+        return RowFormat.read(row).flatMap(stored -> switch (stored) {
+            case StoredRow.Inline(var record) -> Optional.of(record);
+            case StoredRow.Separate separate -> Optional.ofNullable(value).flatMap(separate::with);
+        });
+    }
+
+    /** The disk key of the permanent features that are on. */
+    public static byte[] nameOfPermanentFeatures() {
+        return Layout.fact("permanent-features");
     }
 }

@@ -94,7 +94,7 @@ class KeyIndexTest {
     private Map<String, String> expected() {
         Map<String, String> expected = new TreeMap<>();
         for (Entry row : entries(Layout.rows())) {
-            StoredRecord record = RowFormat.read(row.value()).orElseThrow();
+            StoredRecord record = DurableRows.read(row.value(), null).orElseThrow();
             boolean isSmall = !record.header().tombstone() && record.body().value().length() <= KeyIndex.SMALL_BYTES;
             if (!Layout.keyOfRow(row.key()).isInternal()) {
                 expected.put(Layout.keyOfRow(row.key()).text(), isSmall ? "see row" : Summary.of(record).toString());

@@ -166,7 +166,7 @@ class RowDamageTest extends RowsFixture {
     void aListingMendsTheDiskFromACopyInMemory() {
         store(record(1, "value"));
         disk.damage('r');
-        assertThat(list().items()).containsExactly(new Listing.Item(KEY, record(1, "value")));
+        assertThat(list().items()).containsExactly(new Listing.Item(KEY, record(1, "value").header()));
         assertThat(events).containsExactly(new NodeEvent.RecordDamaged(SLOT.index()));
         rows = restart(1 << 20);
         assertThat(row().record()).contains(record(1, "value"));
@@ -194,7 +194,7 @@ class RowDamageTest extends RowsFixture {
         List<Listing> pages = new ArrayList<>();
         rows.salvage(SLOT, null, 10, pages::add);
         assertThat(pages).containsExactly(
-                new Listing(List.of(new Listing.Item(KEY, record(1, "value"))), List.of(), false));
+                new Listing(List.of(new Listing.Item(KEY, record(1, "value").header())), List.of(), false));
     }
 
     @Test

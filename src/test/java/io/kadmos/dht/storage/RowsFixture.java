@@ -69,6 +69,6 @@ abstract class RowsFixture {
     }
 
     static long digestOf(StoredRecord record) {
-        return SlotDigests.hash(KEY, record);
+        return SlotDigests.hash(KEY, record.header());
     }
 }

@@ -195,7 +195,8 @@ class RowsTest extends RowsFixture {
         store(slot, KEY, record(1, "value"));
         AtomicReference<Optional<Listing>> listing = new AtomicReference<>();
         rows.list(slot, null, 1, listing::set);
-        assertThat(listing.get().orElseThrow().items()).containsExactly(new Listing.Item(KEY, record(1, "value")));
+        assertThat(listing.get().orElseThrow().items())
+                .containsExactly(new Listing.Item(KEY, record(1, "value").header()));
         assertThat(listing.get().orElseThrow().more()).as("nothing follows").isFalse();
         rows.list(slot, KEY, 1, listing::set);
         assertThat(listing.get()).contains(Listing.NOTHING);

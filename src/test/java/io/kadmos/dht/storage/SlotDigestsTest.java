@@ -26,7 +26,7 @@ class SlotDigestsTest {
     /** These sums are stored on disk and compared between releases. With a different hash, they would never match. */
     @Test
     void aRowCountsInADigestAsInTheReleaseBefore() {
-        assertThat(SlotDigests.hash(Key.of("a key"), tombstone(1).at(new Ballot(3, 5, 7))))
+        assertThat(SlotDigests.hash(Key.of("a key"), tombstone(1).at(new Ballot(3, 5, 7)).header()))
                 .isEqualTo(0x0e3b19cdc0ea51c3L);
     }
 
@@ -37,13 +37,13 @@ class SlotDigestsTest {
         Slot slot = new Slot(index);
         assertThat(digests.of(slot)).isZero();
         assertThat(digests.tombstones(slot)).isZero();
-        digests.replace(slot, ONE, null, record(1, "value"));
-        digests.replace(slot, ONE, record(1, "value"), record(2, "another"));
-        digests.replace(slot, TWO, null, tombstone(1));
-        digests.replace(slot, THREE, null, tombstone(1));
-        digests.replace(new Slot(7), THREE, null, tombstone(1));
+        digests.replace(slot, ONE, null, record(1, "value").header());
+        digests.replace(slot, ONE, record(1, "value").header(), record(2, "another").header());
+        digests.replace(slot, TWO, null, tombstone(1).header());
+        digests.replace(slot, THREE, null, tombstone(1).header());
+        digests.replace(new Slot(7), THREE, null, tombstone(1).header());
         assertSums(digests, 4, 3);
-        Edit last = digests.replace(slot, THREE, tombstone(1), null);
+        Edit last = digests.replace(slot, THREE, tombstone(1).header(), null);
         assertSums(digests, 3, 2);
         assertThat(digests.tombstones(slot)).isEqualTo(1);
 
@@ -51,7 +51,8 @@ class SlotDigestsTest {
         assertThat(restarted.take(new Entry(last.key(), Objects.requireNonNull(last.value())))).isTrue();
         assertSums(restarted, 2, 1);
         assertThat(restarted.of(slot)).isEqualTo(digests.of(slot))
-                .isEqualTo(SlotDigests.hash(ONE, record(2, "another")) + SlotDigests.hash(TWO, tombstone(1)));
+                .isEqualTo(SlotDigests.hash(ONE, record(2, "another").header())
+                        + SlotDigests.hash(TWO, tombstone(1).header()));
     }
 
     private static void assertSums(SlotDigests digests, long rows, long tombstones) {

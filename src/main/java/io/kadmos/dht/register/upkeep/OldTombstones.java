@@ -15,7 +15,6 @@ import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.Listing;
 import io.kadmos.dht.storage.Rows;
@@ -78,7 +77,7 @@ final class OldTombstones {
         rows.list(where.slot(), after, Response.Rows.MAX_ROWS, found -> {
             Listing listing = found.orElse(Listing.NOTHING);
             listing.items().stream().filter(item -> isUpTo(item.key(), last) && isChosen.test(item.key()))
-                    .filter(item -> isForgettable(where, item.record())).forEach(item -> forget(where, item.key()));
+                    .filter(item -> isForgettable(where, item.header())).forEach(item -> forget(where, item.key()));
             if (listing.more() && isUpTo(listing.last(), last)) {
                 forgetBehind(where, listing.last(), last, isChosen, ended);
             } else {
@@ -94,15 +93,14 @@ final class OldTombstones {
     private void forget(SlotEpoch where, Key key) {
         rows.load(where.slot(), key, row -> {
             boolean isStill = !row.isDamaged()
-                    && row.record().filter(record -> isForgettable(where, record)).isPresent();
+                    && row.record().filter(record -> isForgettable(where, record.header())).isPresent();
             if (isStill) {
                 rows.erase(row);
             }
         });
     }
 
-    private boolean isForgettable(SlotEpoch where, StoredRecord record) {
-        RecordHeader header = record.header();
+    private boolean isForgettable(SlotEpoch where, RecordHeader header) {
         boolean isOfOlderEpoch = Integer.compareUnsigned(header.accepted().epoch(), where.epoch()) < 0;
         return header.tombstone() && isOfOlderEpoch
                 && table.state(where.slot()).filter(state -> state.isActiveIn(where.epoch())).isPresent();

@@ -69,7 +69,7 @@ public final class RepairServer {
 
     static Rows rows(Listing listing) {
         Stream<RowDigest> sound = listing.items().stream()
-                .map(item -> new RowDigest(item.key(), item.record().accepted()));
+                .map(item -> new RowDigest(item.key(), item.header().accepted()));
         Stream<RowDigest> damaged = listing.damaged().stream().map(RowDigest::damaged);
         List<RowDigest> rows = Stream.concat(sound, damaged)
                 .sorted(Comparator.comparing(RowDigest::key, Key.BY_ID)).toList();

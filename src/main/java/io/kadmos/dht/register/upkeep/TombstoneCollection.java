@@ -18,6 +18,12 @@ import io.kadmos.dht.slot.SlotContext;
  */
 public final class TombstoneCollection {
 
+    /**
+     * After {@code renew-after}, one tombstone in this many rows justifies a new epoch. A new epoch pauses the slot,
+     * and the next read of each of its keys rewrites the record (protocol.md R9).
+     */
+    private static final int ROWS_PER_TOMBSTONE = 4;
+
     private final SlotContext context;
     private final OldTombstones tombstones;
     private final Map<Slot, Moment> activatedAt = new HashMap<>();
@@ -83,7 +89,8 @@ public final class TombstoneCollection {
 
     /**
      * Whether a slot should begin a new epoch to get rid of its tombstones: it has been active for
-     * {@code forget-after}, and it has more tombstones than the limit, or any after {@code renew-after}.
+     * {@code forget-after}, and it has more tombstones than the limit, or they are a real share of its rows after
+     * {@code renew-after}.
      */
     public boolean wantsNewEpoch(Slot slot) {
         int count = context.rows().tombstones(slot);
@@ -91,6 +98,7 @@ public final class TombstoneCollection {
         boolean isLongActive = !left(activated).isPositive();
         Duration active = context.loop().uptime().minus(activated.uptime);
         boolean isOld = active.compareTo(context.settings().renewAfter()) > 0;
-        return isLongActive && (count > context.settings().tombstoneLimit() || (isOld && count > 0));
+        boolean areMany = count > 0 && (long) count * ROWS_PER_TOMBSTONE >= context.rows().count(slot);
+        return isLongActive && (count > context.settings().tombstoneLimit() || (isOld && areMany));
     }
 }

@@ -52,10 +52,7 @@ final class Eraser {
             if (keys.isEmpty()) {
                 proceed(slot, page);
             }
-            keys.forEach(key -> context.rows().load(slot, key, row -> {
-                if (isUseless(slot)) {
-                    context.rows().erase(row);
-                }
+            keys.forEach(key -> context.rows().eraseIf(slot, key, () -> isUseless(slot), () -> {
                 if (--unread == 0) {
                     proceed(slot, page);
                 }

@@ -17,7 +17,6 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
-import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.Listing;
@@ -94,13 +93,9 @@ final class ReadBack {
         private Page(Listing own, @Nullable Key after) {
             this.own = own;
             this.after = after;
-            own.items().stream().filter(item -> isValue(item.record()))
+            own.items().stream().filter(item -> !item.header().tombstone())
                     .forEach(item -> wanted.put(item.key(),
-                            new Wanted(item.record().accepted(), Votes.of(members))));
-        }
-
-        private static boolean isValue(StoredRecord record) {
-            return !record.header().tombstone();
+                            new Wanted(item.header().accepted(), Votes.of(members))));
         }
 
         private void ask() {

@@ -175,10 +175,10 @@ final class SlotTransfer {
     }
 
     private void compare(Listing.Item own, @Nullable Winner winner, List<Winner> stale) {
-        Ballot held = own.record().accepted();
+        Ballot held = own.header().accepted();
         if (winner == null) {
             obsolete.add(own.key());
-            if (isSource() && !own.record().header().tombstone() && held.epoch() != plan.previous().epoch()) {
+            if (isSource() && !own.header().tombstone() && held.epoch() != plan.previous().epoch()) {
                 DiscardedValues.report(slot, own.key(), Discard.TRANSFER, context.events());
             }
             return;

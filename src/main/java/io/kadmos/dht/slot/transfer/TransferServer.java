@@ -98,7 +98,7 @@ public final class TransferServer {
     }
 
     private static List<RowDigest> digests(Listing listing) {
-        return listing.items().stream().map(item -> new RowDigest(item.key(), item.record().accepted())).toList();
+        return listing.items().stream().map(item -> new RowDigest(item.key(), item.header().accepted())).toList();
     }
 
     private void fetch(FetchRecords request, Consumer<Response> reply) {
@@ -114,7 +114,7 @@ public final class TransferServer {
 
     private void load(Slot slot, Queue<Key> keys, List<KeyedRecord> found, int bytes, Consumer<Response> reply) {
         Key key = keys.poll();
-        if (key == null) {
+        if (key == null || bytes >= FULL_BYTES) {
             send(slot, found, bytes, reply);
             return;
         }

@@ -85,7 +85,7 @@ public final class WarmUps {
 
     private Response warmUp(WarmUp request) {
         // If this node is already a member, the proposer still knows its earlier disk and considers it lost.
-        if (isDraining || request.members().contains(context.self())) {
+        if (isDraining || context.rows().isFull() || request.members().contains(context.self())) {
             return new Response.Warm(List.of());
         }
         List<Slot> warm = new ArrayList<>();
