@@ -753,6 +753,12 @@
                                 </configuration>
                             </execution>
                             <execution>
+                                <id>join</id>
+                                <configuration>
+                                    <commandlineArgs>-cp %classpath io.kadmos.benchmark.JoinBenchmark ${load}</commandlineArgs>
+                                </configuration>
+                            </execution>
+                            <execution>
                                 <id>micro</id>
                                 <configuration>
                                     <commandlineArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp %classpath org.openjdk.jmh.Main -bm avgt -tu us ${micro}</commandlineArgs>

@@ -22,10 +22,12 @@ final class Nodes implements AutoCloseable {
     private static final Path LOGS = Path.of("target", "benchmark-logs");
 
     private final Store store;
-    private final Store.Places places;
+    private final Path logs;
+    private Store.Places places;
     private final List<Process> processes = new ArrayList<>();
 
-    private Nodes(Store store, Store.Places places) {
+    private Nodes(Store store, Store.Places places, Path logs) {
+        this.logs = logs;
         this.store = store;
         this.places = places;
     }
@@ -37,12 +39,10 @@ final class Nodes implements AutoCloseable {
         Path logs = Files.createDirectories(LOGS.resolve(directory.getFileName()));
         System.out.println("logs in " + logs);
         Nodes started = new Nodes(store, new Store.Places(directory, ports.subList(0, count),
-                ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)));
+                ports.subList(count, 2 * count), ports.subList(2 * count, 3 * count)), logs);
         try {
             for (int i = 0; i < count; i++) {
-                started.processes.add(new ProcessBuilder(store.command(started.places, i, java))
-                        .redirectErrorStream(true).redirectOutput(logs.resolve("node-" + i + ".log").toFile())
-                        .start());
+                started.launch(store.command(started.places, i, java));
             }
             started.awaitReady();
         } catch (IOException | InterruptedException e) {
@@ -50,6 +50,25 @@ final class Nodes implements AutoCloseable {
             throw e;
         }
         return started;
+    }
+
+    /** Starts one more Kadmos node, which is not an initial member, and returns when it is ready. */
+    void join(List<String> java) throws IOException, InterruptedException {
+        List<Integer> ports = freePorts(3);
+        places = new Store.Places(places.directory(), append(places.clients(), ports.get(0)),
+                append(places.peers(), ports.get(1)), append(places.management(), ports.get(2)));
+        launch(store.command(places, processes.size(), java).stream()
+                .filter(argument -> !argument.startsWith("--kadmos.cluster.initial-members=")).toList());
+        awaitReady();
+    }
+
+    private static List<Integer> append(List<Integer> ports, int port) {
+        return Stream.concat(ports.stream(), Stream.of(port)).toList();
+    }
+
+    private void launch(List<String> command) throws IOException {
+        processes.add(new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(logs.resolve("node-" + processes.size() + ".log").toFile()).start());
     }
 
     /** The client ports. */
