@@ -88,6 +88,36 @@ final class ReleasedDataIT {
         }
     }
 
+    /** Older versions open a directory only if its identity file says {@code format=1}. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theDataDirectoryKeepsItsFormatUntilTheOptIn(Path release) throws Exception {
+        ProcessNode node = new ProcessNode(directory.resolve("alice"), FreePorts.draw(), SETTINGS);
+        unzip(release.resolve("data.zip"), node.data());
+        Path identity = node.data().resolve("identity");
+        String released = Files.readString(identity);
+        String value = "v".repeat(100_000);
+        try (AutoCloseable _ = node::kill) {
+            node.start();
+            node.awaitReady();
+            assertThat(node.put("before", value)).isEqualTo(201);
+            assertThat(identity).hasContent(released);
+            node.kill();
+
+            node.start(List.of("-Dkadmos.limits.max-value-bytes=2MB"));
+            node.awaitOutput("large-values is now on permanently");
+            node.awaitReady();
+            assertThat(node.put("after", value)).isEqualTo(201);
+            assertThat(identity).content().contains("\nformat=2\n");
+            node.kill();
+
+            node.start();
+            node.awaitReady();
+            assertThat(node.cluster("").at("/features/0/on").asBoolean()).isTrue();
+            assertThat(List.of(node.get("before").body(), node.get("after").body())).containsOnly(value);
+        }
+    }
+
     /** A 0.1.0 directory has no key index, and listings are rejected until the node has built one. */
     private List<String> listing(ProcessNode node) throws Exception {
         HttpResponse<String> page = node.get("");

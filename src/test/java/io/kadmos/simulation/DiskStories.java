@@ -33,6 +33,21 @@ final class DiskStories {
         });
     }
 
+    /** A member has lost the separate value of a write that only one other member has. */
+    static Ending bodyLost(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
+            Partition without = story.isolate(2);
+            story.put(0, UpgradeStories.VALUE);
+            story.crash(1);
+            story.machine(1).disk().loseBodies();
+            story.isolate(0);
+            story.heal(without);
+            story.boot(1);
+            story.pass(Duration.ofSeconds(8));
+            story.mayOnlyRead(2, UpgradeStories.VALUE);
+        });
+    }
+
     /** A member's disk is rolled back to before a write that only one other member has. */
     static Ending putBackToBeforeAWrite(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {

@@ -43,6 +43,16 @@ enum Mutant {
     CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeMetadata#promiseCeiling"),
     /** A corrupt row is treated as never written. */
     DAMAGE_READ_AS_ABSENT(Shape.ORDINARY, "storage.DamageReadAsAbsentMutant", "storage.Row#damaged"),
+    /** A row whose separate value is missing is treated as never written. */
+    MISSING_BODY_IS_ABSENT(Shape.BODY_LOST, "storage.MissingBodyIsAbsentMutant", "storage.BodyTable#content"),
+    /** A feature comes on although a peer runs a version without it. */
+    OLD_PEER_IGNORED(Shape.ONE_MEMBER_BEHIND, "membership.OldPeerIgnoredMutant", "membership.FeatureGate#opponents"),
+    /** A feature comes on although a member has not been heard from. */
+    UNKNOWN_MEMBER_IGNORED(Shape.ONE_MEMBER_BEHIND, "membership.UnknownMemberIgnoredMutant",
+            "membership.FeatureGate#unknownMembers"),
+    /** A replaced disk switches an upgraded cluster to the new format. */
+    NEW_DISK_SWITCHES_FORMAT(Shape.NEW_DISKS_AFTER_UPGRADE, "membership.bootstrap.NewDiskSwitchesFormatMutant",
+            "membership.bootstrap.Forming#learn"),
     /** A corrupt row accepts any ballot, as if it had promised nothing. */
     DAMAGED_WITHOUT_PROMISE(Shape.PROMISE_LOST_WITH_A_ROW, "storage.DamagedWithoutPromiseMutant",
             "storage.Row#damaged"),

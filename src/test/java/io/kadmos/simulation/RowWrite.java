@@ -14,6 +14,9 @@ record RowWrite(int machine, RowName row, byte @Nullable [] before, byte @Nullab
     /** Describes one entry of a batch. A row precedes its value in the batch, so the disk still has the old value. */
     static RowWrite of(int machine, Edit edit, List<Edit> batch, Map<RowName, byte[]> disk) {
         RowName row = new RowName(edit.key());
+        if (!row.isRecord()) {
+            return new RowWrite(machine, row, disk.get(row), edit.value(), null, null);
+        }
         RowName body = row.body();
         byte[] bodyAfter = disk.get(body);
         for (Edit other : batch) {

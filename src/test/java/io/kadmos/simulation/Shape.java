@@ -32,6 +32,12 @@ enum Shape {
     COPIED_WHILE_IT_RUNS(DiskStories::copiedWhileItRuns),
     /** A copy of a member's disk replaces the member while it is partitioned. */
     REPLACED_BY_A_COPY(DiskStories::replacedByACopyWhileCutOff),
+    /** A member has lost a value that only one other member has. */
+    BODY_LOST(DiskStories::bodyLost),
+    /** Two members opt in to large values while the third runs an older version or is down. */
+    ONE_MEMBER_BEHIND(UpgradeStories::oneMemberBehind),
+    /** An upgraded cluster gets a new disk and a new node. */
+    NEW_DISKS_AFTER_UPGRADE(UpgradeStories::newDisksAfterTheUpgrade),
     /** Members forget a decision in a crash. */
     DECREE_LOST(ChangeStories::decreeLost),
     /** Two members propose different reconfigurations concurrently. */

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.runtime.Disk;
@@ -195,7 +196,7 @@ final class SimulatedDisk {
         return altered;
     }
 
-    /** Flips one bit of a stored record or loses its separate value, if the ledger allows it. Returns whether it did. */
+    /** Flips one bit of a stored record or loses its separate value if the ledger allows; returns whether it did. */
     boolean rot() {
         List<RowName> records = durable.keySet().stream().filter(RowName::isRecord).toList();
         if (records.isEmpty()) {
@@ -223,6 +224,11 @@ final class SimulatedDisk {
         byte[] rotten = Objects.requireNonNull(durable.get(row)).clone();
         rotten[rotten.length / 2] ^= 1;
         put(row, rotten);
+    }
+
+    /** Removes all values that are stored apart from their rows; no process may be running. */
+    void loseBodies() {
+        Stream.of(durable, visible).forEach(entries -> entries.keySet().removeIf(RowName::isBody));
     }
 
     /** Writes a row as if an earlier process had written it; no process may be running. */

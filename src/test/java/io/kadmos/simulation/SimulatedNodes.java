@@ -18,13 +18,13 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;
 import io.kadmos.dht.node.NodeSettings;
-import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Transport;
 import io.kadmos.dht.slot.SlotSettings;
+import io.kadmos.simulation.Releases.Release;
 
 /** Assembles the production node on simulated ports, with intervals short enough for a one-minute run. */
 final class SimulatedNodes {
@@ -48,7 +48,7 @@ final class SimulatedNodes {
     private final Cluster cluster;
     private final SimulationOptions options;
     private final SplittableRandom random;
-    private final SplittableRandom releases;
+    private final Releases releases;
     private final Keyring keyring = Keyring.insecure(Cluster.NAME);
     private final Map<Integer, Keyring> otherKeyrings = new HashMap<>();
 
@@ -57,7 +57,11 @@ final class SimulatedNodes {
         this.cluster = cluster;
         this.options = options;
         this.random = world.fork();
-        this.releases = new SplittableRandom(~options.seed());
+        this.releases = new Releases(world, cluster, options);
+    }
+
+    Releases releases() {
+        return releases;
     }
 
     /** Later starts of a machine use this secret instead of the cluster's. */
@@ -79,8 +83,9 @@ final class SimulatedNodes {
                 options.slots());
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
                 VALUES_UNDER_WAY, LARGE_VALUES);
-        return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(), registers,
-                SLOTS, NodeProfile.DEFAULT, inlineBodyBytes());
+        Release release = releases.start(machine);
+        return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(release), registers,
+                SLOTS, release.profile(), inlineBodyBytes());
     }
 
     /** So small that about half of all values are stored apart from their rows, or nearly all values and chunks. */
@@ -88,13 +93,10 @@ final class SimulatedNodes {
         return !options.faults().isEmpty() && options.seed() % 2 == 0 ? 4 : 64;
     }
 
-    /**
-     * The settings of the current release or, if the run mixes releases, of the next release with equal probability.
-     * Every start may then be an upgrade or a downgrade.
-     */
-    private ChannelSettings channel() {
+    /** If the run mixes releases, the newer release also has a newer wire version. */
+    private ChannelSettings channel(Release release) {
         WireVersions next = new WireVersions(WireVersions.CURRENT.newest(), WireVersions.CURRENT.newest() + 1);
-        boolean isNext = options.has(Fault.TWO_VERSIONS) && releases.nextBoolean();
+        boolean isNext = options.has(Fault.TWO_VERSIONS) && release != Release.OLD;
         return isNext ? ChannelSettings.DEFAULT.speaking(next) : ChannelSettings.DEFAULT;
     }
 

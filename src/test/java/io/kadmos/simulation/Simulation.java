@@ -85,10 +85,12 @@ final class Simulation {
         listings.start();
         followers.start();
         nemesis.start();
+        cluster.nodes().releases().start();
         until(SAFETY_BOUND, workload::isDone);
         workload.stop();
         counters.stop();
         listings.stop();
+        cluster.nodes().releases().heal();
         nemesis.heal();
         followers.heal();
         if (world.findings().isEmpty()) {
@@ -212,6 +214,7 @@ final class Simulation {
     }
 
     private Report judge() {
+        cluster.nodes().releases().checkFormats();
         LinearizabilityChecker checker = new LinearizabilityChecker(cluster.expiryWindow(certainFrom));
         for (Key key : workload.history().keys()) {
             switch (checker.check(workload.history().of(key), cluster.invariants().traces(key))) {

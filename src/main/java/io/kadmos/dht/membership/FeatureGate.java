@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +36,16 @@ public final class FeatureGate implements Features {
 
     private static final Logger LOG = LoggerFactory.getLogger(FeatureGate.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    /** A node that has just started needs this long to find the nodes that its slot table does not name. */
+    private static final Duration DISCOVERY = Duration.ofSeconds(3);
 
     private final Membership membership;
     private final MembershipContext context;
     private final Members members;
     private volatile Decision decision = new Decision(FeatureSet.NONE, FeatureSet.ALL);
     private boolean isPersisting;
+    /** The uptime at which this node first knew a peer. */
+    private @Nullable Duration connectedSince;
 
     /** A gate at which every feature is undecided until the first {@link #check}. */
     public FeatureGate(Membership membership, MembershipContext context, Members members) {
@@ -81,6 +87,7 @@ public final class FeatureGate implements Features {
         if (formation == null) {
             return;
         }
+        boolean knowsAllPeers = hasFinishedDiscovery();
         FeatureSet on = context.metadata().permanentFeatures();
         FeatureSet undecided = FeatureSet.NONE;
         for (Feature feature : context.profile().supported().list()) {
@@ -88,7 +95,7 @@ public final class FeatureGate implements Features {
                 continue;
             }
             boolean isUnopposed = isAnnouncedHere(feature) && opponents(feature).isEmpty();
-            boolean isAgreed = isUnopposed && unknownMembers().isEmpty();
+            boolean isAgreed = isUnopposed && unknownMembers().isEmpty() && (!feature.isPermanent() || knowsAllPeers);
             if (feature.isPermanent() && (isAgreed || isOnElsewhere(feature, formation.clusterId()))) {
                 persist(feature);
             } else if (isAgreed) {
@@ -103,21 +110,37 @@ public final class FeatureGate implements Features {
         decision = new Decision(on, undecided);
     }
 
-    /** Whether this node announces a feature. */
-    public boolean isAnnouncedHere(Feature feature) {
+    /** The sorted names of the nodes that keep a feature off, or their IDs if the names are unknown. */
+    public List<String> waitingFor(Feature feature) {
+        if (isOn(feature)) {
+            return List.of();
+        }
+        Stream<String> self = Stream.of(membership.introduction().nodeName()).filter(_ -> !isAnnouncedHere(feature));
+        return Stream.of(self, opponents(feature).stream().map(Peer::name), unknownMembers().stream().map(Id::hex))
+                .flatMap(names -> names).sorted().toList();
+    }
+
+    private boolean isAnnouncedHere(Feature feature) {
         return context.profile().announces(feature, defaults());
     }
 
     /** The known nodes that keep a feature off because they do not announce it. */
-    public List<Peer> opponents(Feature feature) {
+    List<Peer> opponents(Feature feature) {
         FeatureSet defaults = defaults();
         return membership.peers().stream().filter(peer -> !peer.profile().announces(feature, defaults))
                 .filter(peer -> !isGoneOrLost(peer) || members.others.get().contains(peer.id())).toList();
     }
 
     /** The members of slots with which this node has had no handshake since it started. */
-    public List<Id> unknownMembers() {
+    List<Id> unknownMembers() {
         return members.others.get().stream().filter(node -> membership.peer(node).isEmpty()).toList();
+    }
+
+    private boolean hasFinishedDiscovery() {
+        if (connectedSince == null && !membership.peers().isEmpty()) {
+            connectedSince = context.loop().uptime();
+        }
+        return connectedSince == null || context.loop().uptime().minus(connectedSince).compareTo(DISCOVERY) >= 0;
     }
 
     private FeatureSet defaults() {

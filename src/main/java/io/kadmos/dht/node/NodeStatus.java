@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TransferStatus;
 
@@ -18,12 +19,20 @@ import io.kadmos.dht.record.TransferStatus;
  * @param nodes every known node, including this node, nearest to this node first
  */
 public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, List<Peer> nodes, int replicationFactor,
-        Slots slots, Transfers transfers) {
+        Slots slots, Transfers transfers, List<FeatureState> features) {
 
-    /** Copies the nodes. */
+    /** Copies the lists. */
     public NodeStatus {
         nodes = List.copyOf(nodes);
+        features = List.copyOf(features);
     }
+
+    /**
+     * Whether a feature is on at this node.
+     *
+     * @param waitingFor the sorted names of the nodes that keep the feature off; the ID stands for an unknown name
+     */
+    public record FeatureState(Feature feature, boolean isOn, List<String> waitingFor) {}
 
     /** This node. */
     public record Self(String name, Id id, Endpoint endpoint, NodeState state) {}

@@ -66,7 +66,8 @@ final class RunningNode {
         HybridClock clock = new HybridClock(metadata.promiseCeiling());
         PromiseCeiling ceiling = new PromiseCeiling(metadata, loop);
         Rows rows = new Rows(disk, ceiling, settings.registers().rowCacheBytes(), events);
-        rows.bodies().use(settings.inlineBodyBytes(), () -> metadata.permanentFeatures().contains(Feature.LARGE_VALUES));
+        rows.bodies().use(settings.inlineBodyBytes(),
+                () -> metadata.permanentFeatures().contains(Feature.LARGE_VALUES));
         SlotTable table = new SlotTable(self.asMember(), new SlotStates(disk), rows,
                 new DiskTrust(self.asMember(), metadata.unconfirmedEdits()));
         stored = new StoredState(rows, table, new PeerWriteWatermarks(disk, loop));
@@ -94,7 +95,7 @@ final class RunningNode {
                 new PreferredMembers(self.id(), calls, rpc, membership::isSuspect), ceiling, settings.registers(),
                 membership);
         StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
-                new StatusReport.Watches(wrongSecrets, disk));
+                new StatusReport.Watches(wrongSecrets, disk, features));
         operations = new NodeOperations(self, membership, rpc, slots, registers, report);
         membership.registerHandlers(rpc);
         slots.register(rpc);

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.membership.FeatureGate;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.MembershipStatus;
 import io.kadmos.dht.membership.bootstrap.FormingPlan;
@@ -23,6 +24,7 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DrainStatus;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
@@ -50,8 +52,8 @@ final class StatusReport {
     private final Rpc rpc;
     private final Watches watches;
 
-    /** Monitors for problems that the other parts of the node do not detect. */
-    record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk) {}
+    /** Monitors of conditions that the other parts of the node do not track. */
+    record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk, FeatureGate features) {}
 
     StatusReport(LocalNode self, FormingPlan plan, Membership membership, SlotParts parts, Rpc rpc,
             Watches watches) {
@@ -78,7 +80,14 @@ final class StatusReport {
         }
         return new NodeStatus(self.clusterName(), membership.formation().map(Formation::clusterId), self(),
                 nodes(slotsByNode), replicationFactor(), slots(),
-                new NodeStatus.Transfers(parts.incoming(), parts.outgoing()));
+                new NodeStatus.Transfers(parts.incoming(), parts.outgoing()), features());
+    }
+
+    private List<NodeStatus.FeatureState> features() {
+        FeatureGate gate = watches.features();
+        return FeatureSet.ALL.list().stream()
+                .map(feature -> new NodeStatus.FeatureState(feature, gate.isOn(feature), gate.waitingFor(feature)))
+                .toList();
     }
 
     Measurements measurements(long reclaimableBytes) {

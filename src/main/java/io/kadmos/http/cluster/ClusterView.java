@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,9 @@ import io.kadmos.dht.record.TransferStatus;
  * @param settled whether this node knows of no reconfiguration or state transfer in progress
  */
 public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, Slots slots,
-        Transfers transfers) {
+        Transfers transfers, List<Feature> features) {
+
+    record Feature(String name, boolean on, List<String> waitingFor) {}
 
     record Cluster(String name, @Nullable String id) {}
 
@@ -34,7 +37,9 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
                 (int) status.nodes().stream().filter(ClusterView::belongs).count(), status.replicationFactor(),
                 isSettled(status),
                 new Slots(slots.total(), slots.active(), slots.moving(), slots.underReplicated()),
-                new Transfers(status.transfers().incoming(), status.transfers().outgoing()));
+                new Transfers(status.transfers().incoming(), status.transfers().outgoing()),
+                status.features().stream()
+                        .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList());
     }
 
     private static boolean belongs(NodeStatus.Peer node) {

@@ -298,7 +298,7 @@ public final class Forming {
      * Handles another node's record: a blank node adopts it, the coordinator's own record is confirmed, and a different
      * record is a conflict.
      */
-    private void learn(Id from, Formation theirs) {
+    void learn(Id from, Formation theirs) {
         Formation ours = formation != null ? formation : decided;
         if (isBlank()) {
             adopt(theirs, () -> {});
