@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,11 +82,12 @@ public final class LargeValues {
      * Stores all bytes of a stream, which must have at least one, and then commits them as the value of a key. If the
      * stream throws, the key keeps its value. The caller must enforce the {@link #limit}.
      *
+     * @param commit is called after the last chunk is stored
      * @param progress runs after each wait for the node
      * @throws Problem if the upload fails
      */
-    public WriteOutcome write(Key key, InputStream in, Commit commit, Operations traced, Runnable progress)
-            throws IOException {
+    public WriteOutcome write(Key key, InputStream in, Supplier<Commit> commit, Operations traced,
+            Runnable progress) throws IOException {
         Call call = traced.callWithin(STEP_TIMEOUT);
         try (ChunkWindow<Optional<NotApplied>> window = admit(progress); Upload upload = node.upload(key)) {
             awaitStored(upload.open(call), traced, progress);
@@ -97,7 +99,7 @@ public final class LargeValues {
                     awaitStored(window.remove(), traced, progress);
                 }
             }
-            return traced.commit(upload, commit, call);
+            return traced.commit(upload, commit.get(), call);
         }
     }
 

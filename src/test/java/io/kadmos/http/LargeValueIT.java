@@ -201,7 +201,8 @@ final class LargeValueIT {
         assertThat(IntStream.range(0, 4).boxed().gather(Gatherers.mapConcurrent(4, i -> {
             try {
                 return scarce.write(Key.of("queued/" + i), new ByteArrayInputStream(new byte[2 * MIB]),
-                        new Commit(OpId.once(i), Conditions.NONE, "a/b", "", null), gateway.bean(Operations.class),
+                        () -> new Commit(OpId.once(1), Conditions.NONE, "a/b", "", null),
+                        gateway.bean(Operations.class),
                         () -> {});
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

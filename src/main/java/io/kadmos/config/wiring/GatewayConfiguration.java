@@ -61,8 +61,9 @@ class GatewayConfiguration {
     }
 
     @Bean
-    Backups backups(GatewaySettings settings, HeapShares shares, Operations operations, JsonMapper json) {
-        return new Backups(operations, new BackupFormat(json, settings), new RetryPolicy(Backups.RETRY_TIMEOUT),
+    Backups backups(GatewaySettings settings, HeapShares shares, Operations operations, LargeValues large,
+            JsonMapper json) {
+        return new Backups(operations, large, new BackupFormat(json, settings), new RetryPolicy(Backups.RETRY_TIMEOUT),
                 shares.backupValues());
     }
 

@@ -14,13 +14,18 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.JsonInput;
+import io.kadmos.http.backup.BackupLine.Aborted;
 import io.kadmos.http.backup.BackupLine.Broken;
+import io.kadmos.http.backup.BackupLine.Chunk;
 import io.kadmos.http.backup.BackupLine.End;
 import io.kadmos.http.backup.BackupLine.Entry;
 import io.kadmos.http.backup.BackupLine.Header;
+import io.kadmos.http.backup.BackupLine.LargeEntry;
+import io.kadmos.http.backup.BackupLine.SecondVersion;
 import io.kadmos.http.kv.ContentEncodings;
 import io.kadmos.http.kv.ContentTypes;
 import io.kadmos.http.kv.KeyPath;
@@ -33,13 +38,20 @@ import io.kadmos.http.problem.Problem.Kind;
  * then {@code {"key","contentType","contentEncoding","etag","expiresAt","value"}} for each key with the value in
  * Base64, then {@code {"keys":3}}, and there {@code "missing"} and {@code "damaged"} if keys could not be read. What a
  * value does not have is left out. A backup without the last line is incomplete. The parser ignores unknown names, so
- * that later versions may add some. Callable from any thread.
+ * that later versions may add some.
+ *
+ * <p>
+ * Version 2 adds large values: a key's line has {@code "length"} instead of {@code "value"}, and is followed by
+ * {@code {"chunk"}} lines, or ends early with {@code {"aborted"}}. The line {@code {"kadmos":2}} precedes the first
+ * such value. A backup without large values therefore remains in version 1, which every release imports, and older
+ * releases reject any other backup at that line. Callable from any thread.
  */
 public final class BackupFormat {
 
     static final String CONTENT_TYPE = "application/x-ndjson";
 
     private static final int VERSION = 1;
+    private static final int VERSION_OF_LARGE_VALUES = 2;
 
     private final JsonMapper json;
     private final KeyPath keys;
@@ -72,6 +84,28 @@ public final class BackupFormat {
         return line(members);
     }
 
+    byte[] secondVersion() {
+        return line(Map.of("kadmos", VERSION_OF_LARGE_VALUES));
+    }
+
+    byte[] largeEntry(Key key, Value value, Manifest manifest) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        members.put("key", key.text());
+        Body label = new Body(manifest.contentType(), manifest.contentEncoding(), Bytes.EMPTY);
+        ValueMembers.add(new Value(value.version(), label, value.expiresAt()), members);
+        members.remove("value");
+        members.put("length", manifest.length());
+        return line(members);
+    }
+
+    byte[] chunk(byte[] bytes, int offset, int length) {
+        return line(Map.of("chunk", Arrays.copyOfRange(bytes, offset, offset + length)));
+    }
+
+    byte[] aborted(String reason) {
+        return line(Map.of("aborted", reason));
+    }
+
     byte[] end(End end) {
         Map<String, Object> members = new LinkedHashMap<>();
         members.put("keys", end.keys());
@@ -98,6 +132,12 @@ public final class BackupFormat {
         if (members.has("kadmos")) {
             return header(members);
         }
+        if (members.has("chunk")) {
+            return new Chunk(bytes(members, "chunk"));
+        }
+        if (members.has("aborted")) {
+            return new Aborted(text(members, "aborted"));
+        }
         if (members.has("error")) {
             return new Broken(text(members, "error"));
         }
@@ -121,14 +161,19 @@ public final class BackupFormat {
         throw bad("a line must be a JSON object");
     }
 
-    private static Header header(JsonNode members) {
-        if (members.path("kadmos").asInt(0) != VERSION) {
-            throw bad("the format version of this backup is not supported; \"kadmos\" must be " + VERSION);
+    private static BackupLine header(JsonNode members) {
+        int version = members.path("kadmos").asInt(0);
+        if (version == VERSION_OF_LARGE_VALUES && !members.has("cluster")) {
+            return new SecondVersion();
+        }
+        if (version != VERSION) {
+            throw bad("the format version of this backup is not supported; \"kadmos\" must be " + VERSION
+                    + " in the header, and " + VERSION_OF_LARGE_VALUES + " before the first large value");
         }
         return new Header(text(members, "cluster"), text(members, "clusterId"), time(members, "startedAt"));
     }
 
-    private Entry entry(JsonNode members) {
+    private BackupLine entry(JsonNode members) {
         // Version 0.1.0 exports an encoding that a later version stored as part of the type, after this separator.
         String[] label = text(members, "contentType").split("\\x1f", 2);
         String contentType = label[0];
@@ -141,19 +186,33 @@ public final class BackupFormat {
             throw bad("\"contentEncoding\" must be a list of content codings, such as gzip");
         }
         Instant expiresAt = members.has("expiresAt") ? time(members, "expiresAt") : null;
-        Body body = new Body(contentType, contentEncoding, value(text(members, "value")));
+        if (members.has("length") && !members.has("value")) {
+            return new LargeEntry(keys.of(text(members, "key")), contentType, contentEncoding, length(members),
+                    expiresAt);
+        }
+        Body body = new Body(contentType, contentEncoding, bytes(members, "value"));
         return new Entry(keys.of(text(members, "key")), body, expiresAt);
     }
 
-    private Bytes value(String base64) {
+    private static int length(JsonNode members) {
+        JsonNode length = members.path("length");
+        if (!length.isInt() || length.intValue() <= Body.MAX_VALUE_BYTES
+                || length.intValue() > Manifest.MAX_VALUE_BYTES) {
+            throw bad("\"length\" must be a number of bytes above 1 MiB and at most 1 GiB");
+        }
+        return length.intValue();
+    }
+
+    private Bytes bytes(JsonNode members, String name) {
+        String base64 = text(members, name);
         try {
             byte[] bytes = Base64.getDecoder().decode(base64);
             if (bytes.length > maxValueBytes) {
-                throw bad("a value must be at most " + maxValueBytes + " bytes");
+                throw bad("a " + name + " must be at most " + maxValueBytes + " bytes");
             }
             return Bytes.wrap(bytes);
         } catch (IllegalArgumentException e) {
-            throw bad("\"value\" must be Base64");
+            throw bad("\"" + name + "\" must be Base64");
         }
     }
 

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
 
 /** A line of a backup: first a header, then an entry for each key, last the end with the number of keys. */
 sealed interface BackupLine {
@@ -16,11 +17,24 @@ sealed interface BackupLine {
     /** A key and its value. */
     record Entry(Key key, Body body, @Nullable Instant expiresAt) implements BackupLine {}
 
+    /** Precedes the first large value, and raises the version of the format to 2. */
+    record SecondVersion() implements BackupLine {}
+
+    /** A key whose value follows in chunks. */
+    record LargeEntry(Key key, String contentType, String contentEncoding, int length,
+            @Nullable Instant expiresAt) implements BackupLine {}
+
+    /** The next part of a large value. */
+    record Chunk(Bytes bytes) implements BackupLine {}
+
+    /** Replaces the remaining chunks of a large value that the export could not read. */
+    record Aborted(String reason) implements BackupLine {}
+
     /**
      * The last line of a finished export.
      *
      * @param keys the number of keys exported
-     * @param missing the number of keys omitted because too many copies are corrupt
+     * @param missing the number of keys omitted because too many copies are corrupt, or a chunk is unreadable
      * @param damaged the first {@value #MAX_DAMAGED} omitted keys
      * @param gaps slots that may have had more keys, in corrupt disk blocks
      */

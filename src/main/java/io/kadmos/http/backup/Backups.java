@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,11 +17,15 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Read.Value;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.Operations;
 import io.kadmos.http.Outcomes;
 import io.kadmos.http.backup.BackupLine.Header;
@@ -39,6 +44,7 @@ public final class Backups {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
     private final Operations operations;
+    private final LargeValues largeValues;
     private final BackupFormat format;
     private final RetryPolicy retries;
     private final int values;
@@ -46,7 +52,9 @@ public final class Backups {
     private final Semaphore imports = new Semaphore(1);
 
     /** Backs up through these operations; {@code values} is the most values in memory at once. */
-    public Backups(Operations operations, BackupFormat format, RetryPolicy retries, int values) {
+    public Backups(Operations operations, LargeValues largeValues, BackupFormat format, RetryPolicy retries,
+            int values) {
+        this.largeValues = largeValues;
         this.operations = operations;
         this.format = format;
         this.retries = retries;
@@ -79,8 +87,10 @@ public final class Backups {
             out.close();
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
             if (!isWhole) {
-                LOG.warn("export is partial because values are corrupt: missingKeys={} incompleteSlots={}; see GET"
-                        + " /cluster/damaged", export.missing(), export.gaps().size());
+                LOG.warn(
+                        "export is partial because values are corrupt or incomplete: missingKeys={} incompleteSlots={}; see GET"
+                                + " /cluster/damaged",
+                        export.missing(), export.gaps().size());
             }
             LOG.debug("export complete: keys={}", keys); // an export changes nothing
             return isWhole;
@@ -103,7 +113,7 @@ public final class Backups {
     /** Reads a backup and writes its keys. @throws Problem if not all of them were written */
     Import.Tally importFrom(Intake intake, Import.Rules rules) throws IOException {
         enter(imports, "import");
-        Import running = new Import(rules, operations::write, retries, values, operations::time);
+        Import running = new Import(rules, operations::write, this::upload, retries, values, operations::time);
         try {
             Id own = clusterId(operations.status());
             LOG.debug("import started");
@@ -122,6 +132,14 @@ public final class Backups {
         } finally {
             imports.release();
         }
+    }
+
+    private WriteOutcome upload(Key key, int length, InputStream value, Supplier<Commit> commit) throws IOException {
+        if (length > largeValues.limit().bytes()) {
+            throw largeValues.limit().exceeded();
+        }
+        largeValues.requireSpace(length, operations);
+        return largeValues.write(key, value, commit, operations, () -> {});
     }
 
     /** Resources that the other cluster protected reject every token below its own (protocol.md R24). */
@@ -164,6 +182,11 @@ public final class Backups {
                     case Read(var value) -> value;
                     case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
                 };
+            }
+
+            @Override
+            public void download(Manifest manifest, LargeValues.Sink sink) throws IOException {
+                largeValues.read(manifest, 0, manifest.length(), sink, operations, () -> {});
             }
         };
     }

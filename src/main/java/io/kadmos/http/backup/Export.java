@@ -10,9 +10,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.Read.Value;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.backup.BackupLine.Broken;
 import io.kadmos.http.backup.BackupLine.End;
 import io.kadmos.http.backup.BackupLine.Header;
@@ -33,6 +35,7 @@ final class Export {
     private final OutputStream out;
     private long written;
     private long missing;
+    private boolean hasLargeValues;
     private final List<String> damaged = new ArrayList<>();
     private final Set<Integer> gaps = new TreeSet<>();
 
@@ -54,6 +57,9 @@ final class Export {
 
         /** Reads a key that has a corrupt copy, without retries. @throws Problem if it cannot be read */
         Optional<Value> getDamaged(Key key);
+
+        /** Passes the chunks of a large value to a sink. @throws Problem if one cannot be read */
+        void download(Manifest manifest, LargeValues.Sink sink) throws IOException;
     }
 
     /** Writes the whole backup and returns the number of keys. @throws Problem of an operation that failed */
@@ -81,7 +87,7 @@ final class Export {
         return gaps;
     }
 
-    /** The number of keys omitted because too many copies are corrupt. */
+    /** The number of keys omitted because too many copies are corrupt, or a chunk is unreadable. */
     long missing() {
         return missing;
     }
@@ -129,14 +135,47 @@ final class Export {
 
     private void write(Found found) throws IOException {
         if (found.isDamaged()) {
-            missing++;
-            if (damaged.size() < End.MAX_DAMAGED) {
-                damaged.add(found.key().text());
-            }
+            omit(found.key());
         }
-        if (found.value().isPresent()) {
-            out.write(format.entry(found.key(), found.value().get()));
+        boolean isLarge = found.value().filter(value -> Manifest.isIn(value.body())).isPresent();
+        Optional<Value> value = isLarge ? readAgain(found.key()) : found.value();
+        Optional<Manifest> manifest = value.flatMap(each -> Manifest.of(each.body()));
+        if (manifest.isPresent()) {
+            writeLarge(found.key(), value.orElseThrow(), manifest.get());
+        } else if (value.isPresent()) {
+            out.write(format.entry(found.key(), value.get()));
             written++;
+        }
+    }
+
+    /** A large value may have been replaced and collected while it waited for the earlier values to be sent. */
+    private Optional<Value> readAgain(Key key) {
+        try {
+            return source.get(key);
+        } catch (InterruptedException e) {
+            throw Pipeline.interrupted();
+        }
+    }
+
+    private void writeLarge(Key key, Value value, Manifest manifest) throws IOException {
+        if (!hasLargeValues) {
+            out.write(format.secondVersion());
+            hasLargeValues = true;
+        }
+        out.write(format.largeEntry(key, value, manifest));
+        try {
+            source.download(manifest, (bytes, offset, length) -> out.write(format.chunk(bytes, offset, length)));
+            written++;
+        } catch (Problem problem) {
+            out.write(format.aborted(String.valueOf(problem.getMessage())));
+            omit(key);
+        }
+    }
+
+    private void omit(Key key) {
+        missing++;
+        if (damaged.size() < End.MAX_DAMAGED) {
+            damaged.add(key.text());
         }
     }
 }

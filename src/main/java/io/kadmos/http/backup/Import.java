@@ -1,15 +1,18 @@
 package io.kadmos.http.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -20,10 +23,14 @@ import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.http.Outcomes;
+import io.kadmos.http.backup.BackupLine.Aborted;
 import io.kadmos.http.backup.BackupLine.Broken;
+import io.kadmos.http.backup.BackupLine.Chunk;
 import io.kadmos.http.backup.BackupLine.End;
 import io.kadmos.http.backup.BackupLine.Entry;
 import io.kadmos.http.backup.BackupLine.Header;
+import io.kadmos.http.backup.BackupLine.LargeEntry;
+import io.kadmos.http.backup.BackupLine.SecondVersion;
 import io.kadmos.http.kv.OperationIds;
 import io.kadmos.http.kv.TimeToLive;
 import io.kadmos.http.problem.Problem;
@@ -40,15 +47,17 @@ final class Import {
 
     private final Rules rules;
     private final Target target;
+    private final Uploads uploads;
     private final RetryPolicy retries;
     /** The most values in memory at once, besides the one that is being read. */
     private final int values;
     private final InstantSource clock;
     private final Tally tally = new Tally();
 
-    Import(Rules rules, Target target, RetryPolicy retries, int values, InstantSource clock) {
+    Import(Rules rules, Target target, Uploads uploads, RetryPolicy retries, int values, InstantSource clock) {
         this.rules = rules;
         this.target = target;
+        this.uploads = uploads;
         this.retries = retries;
         this.values = values;
         this.clock = clock;
@@ -67,6 +76,18 @@ final class Import {
 
         /** Applies a mutation once. */
         WriteOutcome write(Key key, Mutation mutation);
+    }
+
+    /** Where the import stores large values. */
+    @FunctionalInterface
+    interface Uploads {
+
+        /**
+         * Stores all bytes of a stream, and then applies the commit.
+         *
+         * @throws Problem of kind {@code VALUE_TOO_LARGE} if the length exceeds the limit, or if the upload fails
+         */
+        WriteOutcome write(Key key, int length, InputStream value, Supplier<Commit> commit) throws IOException;
     }
 
     /** The number of keys by outcome. */
@@ -155,16 +176,22 @@ final class Import {
     private void readKeys(BackupReader lines, Pipeline<Ending> writes) throws IOException {
         long keys = 0;
         BackupLine line = lines.next();
-        while (line instanceof Entry entry && tally.failed < MAX_FAILURES) {
-            if (isTooFar(entry.expiresAt())) {
-                throw lines.bad("\"expiresAt\" must be at most 10 years in the future");
+        while (tally.failed < MAX_FAILURES) {
+            if (line instanceof Entry entry) {
+                checkExpiry(entry.expiresAt(), lines);
+                keys++;
+                writes.add(() -> write(entry));
+            } else if (line instanceof LargeEntry entry) {
+                checkExpiry(entry.expiresAt(), lines);
+                keys += upload(entry, lines) ? 1 : 0;
+            } else if (!(line instanceof SecondVersion)) {
+                break;
             }
-            keys++;
-            writes.add(() -> write(entry));
             line = lines.next();
         }
         switch (line) {
-            case Entry _ -> {} // too many failures
+            case Entry _, LargeEntry _, SecondVersion _ -> {} // too many failures
+            case Chunk _, Aborted _ -> throw lines.bad("a chunk must follow the key of a large value");
             case End end -> {
                 end(lines, keys, end.keys());
                 tally.end = end;
@@ -175,9 +202,55 @@ final class Import {
         }
     }
 
-    /** Whether an expiry exceeds the maximum TTL, allowing for clock differences between clusters. */
-    private boolean isTooFar(@Nullable Instant expiresAt) {
-        return expiresAt != null && expiresAt.isAfter(clock.instant().plus(TimeToLive.MAX).plus(CLOCK_DIFFERENCE));
+    /** Rejects an expiry that exceeds the maximum TTL, allowing for clock differences between clusters. */
+    private void checkExpiry(@Nullable Instant expiresAt, BackupReader lines) {
+        if (expiresAt != null && expiresAt.isAfter(clock.instant().plus(TimeToLive.MAX).plus(CLOCK_DIFFERENCE))) {
+            throw lines.bad("\"expiresAt\" must be at most 10 years in the future");
+        }
+    }
+
+    /** Stores a large value on this thread, as its lines arrive. Returns false if the export aborted the value. */
+    private boolean upload(LargeEntry entry, BackupReader lines) throws IOException {
+        OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
+        ChunkLines value = new ChunkLines(lines, entry.length());
+        Ending ending;
+        try {
+            ending = ending(uploads.write(entry.key(), entry.length(), value, () -> commit(entry, op)), op);
+        } catch (ExpiredException _) {
+            ending = new Ending.Skipped();
+        } catch (Problem problem) {
+            if (value.isMalformed()) {
+                throw problem;
+            }
+            if (problem.kind() == Problem.Kind.VALUE_TOO_LARGE) {
+                throw lines.bad(String.valueOf(problem.getMessage()));
+            }
+            ending = new Ending.Failed(String.valueOf(problem.getMessage()));
+        }
+        value.skipRest();
+        if (!value.isAborted()) {
+            tally.count(ending);
+        }
+        return !value.isAborted();
+    }
+
+    /** Runs after the last chunk, so that the duration of the upload does not extend the TTL. */
+    private Commit commit(LargeEntry entry, OpId op) {
+        Duration left = timeLeft(entry.expiresAt());
+        if (left != null && !left.isPositive()) {
+            throw new ExpiredException();
+        }
+        return new Commit(op, rules.conditions(), entry.contentType(), entry.contentEncoding(), left);
+    }
+
+    /** Abandons the upload of a value that has expired. */
+    private static final class ExpiredException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+    }
+
+    private @Nullable Duration timeLeft(@Nullable Instant expiresAt) {
+        return expiresAt == null ? null : Duration.between(clock.instant(), expiresAt);
     }
 
     private static void end(BackupReader lines, long keys, long count) {
@@ -199,12 +272,16 @@ final class Import {
     }
 
     private Ending write(Entry entry, OpId op) {
-        Duration left = entry.expiresAt() == null ? null : Duration.between(clock.instant(), entry.expiresAt());
+        Duration left = timeLeft(entry.expiresAt());
         if (left != null && !left.isPositive()) {
             return new Ending.Skipped();
         }
         Mutation mutation = new Mutation(op, rules.conditions(), new Effect.Put(entry.body(), left));
-        return switch (target.write(entry.key(), mutation)) {
+        return ending(target.write(entry.key(), mutation), op);
+    }
+
+    private static Ending ending(WriteOutcome outcome, OpId op) {
+        return switch (outcome) {
             case Written _ -> new Ending.Imported();
             case PreconditionFailed _ -> new Ending.Skipped();
             case Refused _ -> throw new IllegalStateException("an import must not apply an update function");

@@ -107,7 +107,7 @@ final class KeyWrites {
             }
         }
         large.requireSpace(request.getContentLengthLong(), traced);
-        return large.write(key, body, commit, traced, body::renew);
+        return large.write(key, body, () -> commit, traced, body::renew);
     }
 
     /** A POST without a function stores like PUT, unless anything suggests that the client meant something else. */

@@ -23,11 +23,13 @@ import tools.jackson.databind.json.JsonMapper;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.http.GatewaySettings;
+import io.kadmos.http.LargeValues;
 import io.kadmos.http.backup.BackupLine.End;
 import io.kadmos.http.backup.BackupLine.Header;
 import io.kadmos.http.problem.Problem;
@@ -161,6 +163,11 @@ final class ExportTest {
         @Override
         public Optional<Value> getDamaged(Key key) {
             return get(key);
+        }
+
+        @Override
+        public void download(Manifest manifest, LargeValues.Sink sink) {
+            throw new AssertionError("the shelf has no large values");
         }
     }
 }

@@ -169,7 +169,10 @@ final class ImportTest {
     }
 
     private static Import running(Import.Target target, Duration waitLimit) {
-        return new Import(new Import.Rules("name", Conditions.NONE), target, new RetryPolicy(waitLimit), 4,
+        Import.Uploads none = (_, _, _, _) -> {
+            throw new AssertionError("the backup has no large values");
+        };
+        return new Import(new Import.Rules("name", Conditions.NONE), target, none, new RetryPolicy(waitLimit), 4,
                 InstantSource.fixed(NOW));
     }
 
