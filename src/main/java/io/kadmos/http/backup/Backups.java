@@ -88,7 +88,7 @@ public final class Backups {
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
             if (!isWhole) {
                 LOG.warn(
-                        "export is partial because values are corrupt or incomplete: missingKeys={} incompleteSlots={}; see GET"
+                        "export is partial because values are corrupt: missingKeys={} incompleteSlots={}; see GET"
                                 + " /cluster/damaged",
                         export.missing(), export.gaps().size());
             }

@@ -6,7 +6,6 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.http.backup.BackupLine.Aborted;
 import io.kadmos.http.backup.BackupLine.Broken;
 import io.kadmos.http.backup.BackupLine.Chunk;
-import io.kadmos.http.problem.Problem;
 
 /**
  * The bytes of one large value, read from the chunk lines that follow its key. If the lines do not hold exactly the

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -57,7 +58,7 @@ final class LargeBackupIT {
     void aLargeValueIsRestoredWithItsTypeAndExpiry() {
         assertThat(backup).hasSize(7).endsWith("{\"keys\":1}");
         assertThat(backup.get(1)).isEqualTo("{\"kadmos\":2}");
-        Instant expiry = stored().expiresAt();
+        Instant expiry = Objects.requireNonNull(stored().expiresAt());
         gateway.put("/kv/large", "small");
         assertThat(restore().body()).contains("\"imported\":1");
         HttpResponse<String> restored = gateway.get("/kv/large");
