@@ -102,9 +102,10 @@ class DepartureTest {
         scenario.pass(Duration.ofMillis(100));
         assertThat(status(scenario, 3).endangered()).isEqualTo((int) slotsOf(scenario, 3, 4).count()).isPositive();
         scenario.until(() -> sealed(scenario, 3, true) > 0);
-        assertThat(status(scenario, 3).underReplicated()).isEqualTo(sealed(scenario, 3, false));
+        // The count comes first, because time passes while the status is requested.
+        assertThat(sealed(scenario, 3, false)).isEqualTo(status(scenario, 3).underReplicated());
         scenario.until(() -> sealed(scenario, 3, false) > 0);
-        assertThat(status(scenario, 3).underReplicated()).isEqualTo(sealed(scenario, 3, false));
+        assertThat(sealed(scenario, 3, false)).isEqualTo(status(scenario, 3).underReplicated());
     }
 
     @Test
