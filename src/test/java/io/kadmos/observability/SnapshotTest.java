@@ -1,5 +1,6 @@
 package io.kadmos.observability;
 
+import io.kadmos.dht.node.PlacementStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -17,7 +18,7 @@ final class SnapshotTest {
 
     private static final Measurements NUMBERS = new Measurements(Readiness.Reason.READY, Map.of(),
             new Measurements.Contacts(1, 0, 0), new NodeStatus.Slots(4096, 4096, 0, 0), 7, 0,
-            new Measurements.Rows(3, 1, 1, false, false, 0), 0, Duration.ZERO);
+            new Measurements.Rows(3, 1, 1, false, false, 0), 0, Duration.ZERO, PlacementStatus.NONE);
 
     @Test
     void asksTheNodeOnceForManyGaugesAndAgainASecondLater() {

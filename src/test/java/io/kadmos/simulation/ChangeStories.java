@@ -54,15 +54,20 @@ final class ChangeStories {
     }
 
     /**
-     * Two members consider each other lost and see different joining replicas; the third member accepts the proposals
-     * of both.
+     * Two members cannot reach each other and see different joining replicas. The third member drains, has only just
+     * heard from them after a long absence, and accepts the proposals of both.
      */
     static Ending twoWills(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3).withSpares(2, COPIES), story -> {
+            Partition alone = story.isolate(1);
+            story.pass(SimulatedNodes.SLOTS.replaceAfter().plusSeconds(10));
+            story.heal(alone);
             story.cut((from, to) -> !isPair(from, to, 0, 1) && !isPair(from, to, 1, 2) && !isPair(from, to, 0, 3)
                     && !isPair(from, to, 2, 4));
-            story.pass(SimulatedNodes.SLOTS.replaceAfter().plusSeconds(5));
+            story.restart(0);
+            story.restart(2);
             story.boot(3, 4);
+            story.drain(1);
             story.slowNetwork(Duration.ofMillis(50));
             story.within(Duration.ofSeconds(30), hasAccepted(1));
             int proposer = hasAccepted(1, 3).isTrueIn(story) ? 0 : 2;

@@ -1,5 +1,6 @@
 package io.kadmos.simulation;
 
+import java.util.function.Function;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,6 +46,7 @@ final class Cluster {
     private final ReplicaInvariants invariants;
     private final ChunkInvariants chunks;
     private final SlotInvariants slotInvariants;
+    private final PlacementInvariants placement;
     private final RandomGenerator disks;
     private final Formation formation;
     /** How long replicas were unavailable because their slots were reconfigured. */
@@ -61,6 +63,7 @@ final class Cluster {
         this.chunks = new ChunkInvariants(world, this);
         this.invariants = new ReplicaInvariants(world.findings(), this::hasSay, chunks);
         this.slotInvariants = new SlotInvariants(world.findings(), new DiskStates());
+        this.placement = new PlacementInvariants(world, this, options);
         SplittableRandom ids = world.fork();
         this.disks = ids;
         this.nodes = new SimulatedNodes(world, this, options);
@@ -120,6 +123,10 @@ final class Cluster {
 
     ReplicaInvariants invariants() {
         return invariants;
+    }
+
+    PlacementInvariants placement() {
+        return placement;
     }
 
     /** The names of the initial members. */
@@ -251,16 +258,20 @@ final class Cluster {
     }
 
     /**
-     * Whether every slot is held by its nearest machines, all of them active. A member that disappeared without
+     * Whether every slot is held by the machines that should hold it, all of them active. A member that disappeared without
      * draining remains a member as long as no node can replace it.
      */
     boolean isSettled() {
-        return IntStream.range(0, options.slots().count()).mapToObj(Slot::new).allMatch(this::isSettled);
+        Function<Slot, List<Member>> expected = placement.expected();
+        return IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
+                .allMatch(slot -> isSettled(slot, expected.apply(slot)));
     }
 
     /** Describes the slots that are not on the machines where they belong, for a failure message. */
     List<String> unsettled() {
-        return IntStream.range(0, options.slots().count()).mapToObj(Slot::new).filter(slot -> !isSettled(slot))
+        Function<Slot, List<Member>> expected = placement.expected();
+        return IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
+                .filter(slot -> !isSettled(slot, expected.apply(slot)))
                 .map(slot -> slot.index() + ": " + configurations(slot).stream().map(each -> each.epoch() + " "
                         + machines(each).stream().map(Machine::index).toList() + " and " + lostCopies(each)
                         + " lost").toList() + " "
@@ -269,14 +280,11 @@ final class Cluster {
                 .toList();
     }
 
-    private boolean isSettled(Slot slot) {
+    private boolean isSettled(Slot slot, List<Member> expected) {
         Configuration newest = configurations(slot).getFirst();
-        Comparator<Id> nearestFirst = options.slots().point(slot).nearestFirst();
-        List<Member> nearest = present().stream().map(Machine::member)
-                .sorted(Comparator.comparing(Member::node, nearestFirst)).limit(options.copies()).toList();
         List<Member> alive = newest.members().stream()
                 .filter(member -> present().stream().anyMatch(machine -> machine.member().equals(member))).toList();
-        return alive.equals(nearest) && (newest.epoch() == Formation.EPOCH
+        return alive.equals(expected) && (newest.epoch() == Formation.EPOCH
                 || machines(newest).stream().filter(machine -> !machine.hasDeparted())
                         .allMatch(machine -> state(machine,
                                 slot).filter(state -> state.isActiveIn(newest.epoch())).isPresent()));

@@ -56,6 +56,8 @@ enum Fault {
     WORN_DISKS,
     /** At startup, a bit has flipped in a disk entry that is not a record. */
     SPOILED_STARTS,
+    /** Machines cannot reach each other for longer than {@code replace-after}. */
+    LONG_PARTITIONS,
     /** All traffic to a process shares a low-bandwidth link, which drops datagrams when its queue is full. */
     NARROW_LINKS
 }

@@ -151,6 +151,30 @@ enum Mutant {
     SENT_FORGOTTEN(Shape.ORDINARY, "register.gateway.SentForgottenMutant", "register.gateway.Write#isSent"),
     /** A promise is lost when its row is evicted from memory. */
     DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
+    /** A zone may hold any number of copies of a slot. */
+    ZONE_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.ZoneIgnoredMutant",
+            "slot.placement.Shares#zoneLimit"),
+    /** A node may hold any number of slots. */
+    BOUND_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.BoundIgnoredMutant",
+            "slot.placement.Shares#bound"),
+    /** A joining replica replaces the farthest member, whatever its zone. */
+    LEAVER_OF_ANOTHER_ZONE(Shape.GROWS_IN_THREE_ZONES, "slot.change.LeaverOfAnotherZoneMutant",
+            "slot.change.TargetMoves#leaverFor"),
+    /** Targets are computed without a member that is restarting. */
+    SUSPECT_LEFT_OUT(Shape.BALANCED_RESTARTS, "slot.change.SuspectLeftOutMutant",
+            "slot.change.OwnView#suspectHolders"),
+    /** Balanced placement applies before every node has announced it. */
+    RULE_BEFORE_ALL_HAVE_IT(Shape.LAST_NODE_OPTS_IN, "slot.change.RuleBeforeAllHaveItMutant",
+            "slot.change.OwnView#isBalanced"),
+    /** Epoch 1 is computed by balanced placement. */
+    FORMATION_REPLACED(Shape.FIRST_EPOCH, "record.FormationReplacedMutant",
+            "record.Formation#configuration"),
+    /** A member moves a slot whatever the other members see. */
+    VIEWS_NOT_COMPARED(Shape.CUT_FROM_ITS_SLOT, "slot.change.ViewsNotComparedMutant",
+            "slot.change.PeerViews#agree"),
+    /** A member is replaced although another member still reaches it. */
+    LOSS_DECIDED_ALONE(Shape.ONE_BROKEN_LINK, "slot.change.LossDecidedAloneMutant",
+            "slot.change.PeerReport#hasLostAll"),
     /** A member votes before it has finished its state transfer. */
     SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.change.SayOfAnyMemberMutant",
             "slot.change.ChangeAcceptor#hasSay"),

@@ -40,6 +40,7 @@ final class Nemesis {
     private final Map<Fault, Integer> injected = new TreeMap<>();
     private final DiskCopies copies;
     private boolean active;
+    private long longPartitionEndsNanos;
 
     Nemesis(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
@@ -106,7 +107,8 @@ final class Nemesis {
         switch (fault) {
             case LOSS, DUPLICATION, BIT_FLIPS, SLOW_DATAGRAMS -> inject(fault, "the network has " + changeWeather());
             case SLOW_SYNCS, READ_ERRORS -> inject(fault, "the disk of node-" + changeDisks().index() + " changes");
-            case PARTITIONS -> partition();
+            case PARTITIONS -> partition(fault, Duration.ofMillis(random.nextLong(100, 6_000)));
+            case LONG_PARTITIONS -> longPartition();
             case CRASHES -> crash(victim);
             case SHUTDOWNS, NEW_ADDRESSES -> shutDown(fault, victim);
             case PAUSES -> pause(victim);
@@ -161,12 +163,28 @@ final class Nemesis {
         return options.has(fault) ? rate : 0;
     }
 
-    private void partition() {
+    /** One at a time, because several would soon cut every link. */
+    private void longPartition() {
+        if (world.scheduler().nowNanos() >= longPartitionEndsNanos) {
+            long replaceAfterMillis = SimulatedNodes.SLOTS.replaceAfter().toMillis();
+            Duration duration = Duration.ofMillis(random.nextLong(replaceAfterMillis, 3 * replaceAfterMillis));
+            longPartitionEndsNanos = world.scheduler().nowNanos() + duration.toNanos();
+            partition(Fault.LONG_PARTITIONS, duration);
+        }
+    }
+
+    /** Cuts some links permanently. Every shape but the last one, which flaps, is stable. */
+    void breakLinks() {
+        Partition.Shape shape = Partition.Shape.values()[random.nextInt(Partition.Shape.FLAPPING.ordinal())];
+        inject(Fault.LONG_PARTITIONS, "partition " + shape + " until the end");
+        world.network().cut(Partition.draw(shape, cluster.machines().size(), world.scheduler(), random));
+    }
+
+    private void partition(Fault fault, Duration duration) {
         Partition.Shape[] shapes = Partition.Shape.values();
         Partition.Shape shape = shapes[random.nextInt(shapes.length)];
         Partition partition = Partition.draw(shape, cluster.machines().size(), world.scheduler(), random);
-        Duration duration = Duration.ofMillis(random.nextLong(100, 6_000));
-        inject(Fault.PARTITIONS, "partition " + shape + " for " + duration);
+        inject(fault, "partition " + shape + " for " + duration);
         world.network().cut(partition);
         world.scheduler().after(duration.toNanos(), () -> world.network().heal(partition));
     }

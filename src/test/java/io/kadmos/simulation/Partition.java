@@ -13,7 +13,7 @@ interface Partition {
 
     /** The kinds of network partition. */
     enum Shape {
-        HALVES, ONE_ISOLATED, BRIDGE, ONE_WAY, RING, FLAPPING
+        HALVES, ONE_ISOLATED, BRIDGE, ONE_WAY, RING, ONE_LINK, SOME_LINKS, ONE_OF_THREE_ZONES, FLAPPING
     }
 
     /** Generates a partition of this shape for the given number of machines. */
@@ -27,8 +27,18 @@ interface Partition {
                     && order.get(from) % 2 != order.get(to) % 2;
             case ONE_WAY -> (from, to) -> order.get(from) < half && order.get(to) >= half;
             case RING -> (from, to) -> !neighbours(order.get(from), order.get(to), machines);
+            case ONE_LINK -> (from, to) -> order.get(from) + order.get(to) == 1;
+            case SOME_LINKS -> someLinks(machines, random);
+            case ONE_OF_THREE_ZONES -> (from, to) -> from % 3 == half % 3 != (to % 3 == half % 3);
             case FLAPPING -> flapping(order, half, 1 + random.nextInt(2_000), scheduler);
         };
+    }
+
+    /** Cuts each direction of each link independently. */
+    private static Partition someLinks(int machines, RandomGenerator random) {
+        double share = random.nextDouble(0.05, 0.3);
+        List<Boolean> isCut = random.doubles(machines * (long) machines).mapToObj(each -> each < share).toList();
+        return (from, to) -> isCut.get(from * machines + to);
     }
 
     private static boolean neighbours(int a, int b, int machines) {

@@ -27,6 +27,6 @@ final class RollingUpgradeTest {
                 EnumSet.of(Fault.TWO_VERSIONS, Fault.CRASHES, Fault.SHUTDOWNS, Fault.LOSS, Fault.SLOW_DATAGRAMS,
                         Fault.JOINS,
                         Fault.DRAINS),
-                true, 4, 200, seed % 8 == 0, Duration.ofMillis(400), 1L << 20, false);
+                true, 4, 200, seed % 8 == 0, Duration.ofMillis(400), 1L << 20, false, Topology.NEAREST);
     }
 }

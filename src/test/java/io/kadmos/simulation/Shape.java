@@ -58,6 +58,20 @@ enum Shape {
     NEWCOMER_UNTOLD(ChangeStories::newcomerUntold),
     /** Two members consider each other lost, and each sees a joining replica. */
     TWO_HALVES(ChangeStories::twoHalves),
+    /** A cluster in three zones grows, and then loses each zone in turn. */
+    GROWS_IN_THREE_ZONES(PlacementStories::growsInThreeZones),
+    /** The nodes of a balanced cluster restart. */
+    BALANCED_RESTARTS(PlacementStories::restartsMoveNothing),
+    /** One node is the last to switch to balanced placement. */
+    LAST_NODE_OPTS_IN(PlacementStories::lastNodeOptsIn),
+    /** Two members cannot reach each other. */
+    ONE_BROKEN_LINK(PlacementStories::oneBrokenLink),
+    /** A member cannot send to the other members of a slot, but reaches all other nodes. */
+    CUT_FROM_ITS_SLOT(PlacementStories::memberCutFromItsSlot),
+    /** A node joins with a full disk. */
+    FULL_DISK_JOINS(PlacementStories::fullDiskJoins),
+    /** Values are written in the first epoch of a cluster of nine. */
+    FIRST_EPOCH(PlacementStories::firstEpochIsNearest),
     /** Only one of the members that accepted a write survives a disaster. */
     KEPT_BY_ONE_SURVIVOR(RecoveryStories::keptByOneSurvivor),
     /** A gateway retries a write whose value was deleted. */

@@ -1,5 +1,6 @@
 package io.kadmos.simulation;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,10 @@ final class SimulatedNodes {
     private final Releases releases;
     private final Keyring keyring = Keyring.insecure(Cluster.NAME);
     private final Map<Integer, Keyring> otherKeyrings = new HashMap<>();
+    private final Map<Integer, Topology> topologies = new HashMap<>();
+    /** The profile with which each machine last started. */
+    private final Map<Integer, NodeProfile> profiles = new HashMap<>();
+    private @Nullable SlotSettings production;
 
     SimulatedNodes(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
@@ -69,6 +74,21 @@ final class SimulatedNodes {
         otherKeyrings.put(machine.index(), Keyring.of(secret));
     }
 
+    /** Later starts of a machine take their zone and placement setting from this topology. */
+    void useTopology(Machine machine, Topology topology) {
+        topologies.put(machine.index(), topology);
+    }
+
+    /** Later starts use the intervals of production, except for {@code replace-after}. */
+    void useProductionIntervals(Duration replaceAfter) {
+        production = SlotSettings.DEFAULT.replacingAfter(replaceAfter);
+    }
+
+    /** The profile with which a machine last started. */
+    NodeProfile profile(Machine machine) {
+        return profiles.getOrDefault(machine.index(), NodeProfile.NONE);
+    }
+
     /** Creates a node on a machine, without starting it. */
     Node node(Machine machine, SimulatedLoop loop, Transport transport, Disk disk) {
         NodePorts ports = new NodePorts(loop, transport, disk, found -> resolve(loop, found), random.split());
@@ -84,8 +104,15 @@ final class SimulatedNodes {
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
                 VALUES_UNDER_WAY, LARGE_VALUES);
         Release release = releases.start(machine);
+        NodeProfile profile = topologies.getOrDefault(machine.index(), options.topology())
+                .applyTo(release.profile(), machine.index());
+        profiles.put(machine.index(), profile);
+        if (production != null) {
+            return new NodeSettings(forming, KademliaSettings.DEFAULT, MembershipSettings.DEFAULT, channel(release),
+                    RegisterSettings.DEFAULT, production, profile, inlineBodyBytes());
+        }
         return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(release), registers,
-                SLOTS, release.profile(), inlineBodyBytes());
+                SLOTS, profile, inlineBodyBytes());
     }
 
     /** So small that about half of all values are stored apart from their rows, or nearly all values and chunks. */

@@ -121,6 +121,7 @@ final class Simulation {
                     + cluster.unsettled());
             return;
         }
+        cluster.placement().checkAtRest();
         until(TO_HEAR_THE_TIME, () -> false);
         certainFrom = world.scheduler().nowNanos() - 1;
         for (Key key : workload.history().keys()) {
@@ -137,6 +138,10 @@ final class Simulation {
         }
         if (!until(LIVENESS_BOUND, () -> cluster.chunks().garbage().isEmpty()) && world.findings().isEmpty()) {
             world.findings().add("unused chunks remain after " + LIVENESS_BOUND + ": " + cluster.chunks().garbage());
+        }
+        if (options.endsWithBrokenLinks() && cluster.present().size() > options.copies()) {
+            nemesis.breakLinks();
+            cluster.placement().awaitRest();
         }
     }
 

@@ -26,7 +26,7 @@ import io.kadmos.dht.record.SlotSpace;
  */
 record SimulationOptions(long seed, int machines, int spares, int copies, SlotSpace slots, Set<Fault> faults,
         boolean formsInPeace, int clients, int attempts, boolean bigValues, Duration trouble, long rowCacheBytes,
-        boolean restartsAtTheEnd) {
+        boolean restartsAtTheEnd, Topology topology) {
 
     static final SlotSpace FEW_SLOTS = new SlotSpace(4);
     private static final int USUAL_MACHINES = 5;
@@ -59,7 +59,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
                 random.nextInt(4) > 0,
                 random.nextInt(2, 7), random.nextInt(200, 400), random.nextInt(8) == 0,
                 Duration.ofMillis(random.nextInt(300, 3_000)), random.nextBoolean() ? TINY_CACHE : LARGE_CACHE,
-                random.nextBoolean());
+                random.nextBoolean(), Topology.of(seed));
     }
 
     /** The faults of a seed in a cluster of five machines that all have a copy. */
@@ -67,14 +67,14 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
         SimulationOptions any = of(seed);
         return new SimulationOptions(seed, USUAL_MACHINES, any.spares, USUAL_MACHINES, FEW_SLOTS, any.faults,
                 any.formsInPeace, any.clients, any.attempts, any.bigValues, any.trouble, any.rowCacheBytes,
-                any.restartsAtTheEnd);
+                any.restartsAtTheEnd, any.topology);
     }
 
     /** A fault-free cluster for step-by-step scenarios. */
     static SimulationOptions calm(long seed, int machines) {
         return new SimulationOptions(seed, machines, 0, Math.min(machines, USUAL_COPIES), FEW_SLOTS, Set.of(), true, 0,
                 0, false,
-                Duration.ofSeconds(1), LARGE_CACHE, false);
+                Duration.ofSeconds(1), LARGE_CACHE, false, Topology.NEAREST);
     }
 
     /**
@@ -94,41 +94,52 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     SimulationOptions withTinyCache() {
         return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
                 bigValues,
-                trouble, 1, restartsAtTheEnd);
+                trouble, 1, restartsAtTheEnd, topology);
     }
 
     /** These options with machines that may join later, and a different replication factor. */
     SimulationOptions withSpares(int count, int copiesOfEach) {
         return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, formsInPeace, clients,
                 attempts,
-                bigValues, trouble, rowCacheBytes, restartsAtTheEnd);
+                bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
+    }
+
+    /** These options with another placement rule and other zones. */
+    SimulationOptions with(Topology other) {
+        return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
+                bigValues, trouble, rowCacheBytes, restartsAtTheEnd, other);
+    }
+
+    /** Whether the run ends with links that stay broken, under which the slots must come to rest. */
+    boolean endsWithBrokenLinks() {
+        return seed % 5 == 2 && slots.equals(FEW_SLOTS);
     }
 
     /** These options with 2^{@code bits} slots. */
     SimulationOptions withSlotBits(int bits) {
         return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, formsInPeace, clients,
-                attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd);
+                attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 
     /** Three machines that crash and restart continually, while datagrams are delayed and lost. */
     static SimulationOptions restarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 0, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.SLOW_SYNCS), true, 8, 400, false,
-                Duration.ofMillis(100), LARGE_CACHE, false);
+                Duration.ofMillis(100), LARGE_CACHE, false, Topology.NEAREST);
     }
 
     /** Like {@link #restarting}, but another machine joins early, so that most slots are in a later epoch. */
     static SimulationOptions joinedAndRestarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 1, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.SLOW_SYNCS, Fault.JOINS), true, 8,
-                600, false, Duration.ofMillis(100), LARGE_CACHE, false);
+                600, false, Duration.ofMillis(100), LARGE_CACHE, false, Topology.NEAREST);
     }
 
     /** Machines join and leave continually, while datagrams are delayed and lost and machines are partitioned. */
     static SimulationOptions moving(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 2, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.PARTITIONS, Fault.JOINS, Fault.DRAINS), true, 8,
-                300, false, Duration.ofMillis(400), LARGE_CACHE, false);
+                300, false, Duration.ofMillis(400), LARGE_CACHE, false, Topology.NEAREST);
     }
 
     boolean has(Fault fault) {
@@ -184,6 +195,9 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
         }
         if (new SplittableRandom(seed ^ 0x6e6172726f77L).nextInt(6) == 0) {
             faults.add(Fault.NARROW_LINKS);
+        }
+        if (new SplittableRandom(seed ^ 0x6c6f6e67L).nextInt(6) == 0) {
+            faults.add(Fault.LONG_PARTITIONS);
         }
         if (faults.contains(Fault.DISK_COPIES)) {
             faults.remove(Fault.TWO_VERSIONS); // a copy on an older release hears no peer and serves nothing

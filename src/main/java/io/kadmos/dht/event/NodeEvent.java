@@ -145,7 +145,7 @@ public sealed interface NodeEvent {
 
     /** The reason for a reconfiguration. */
     enum ChangeReason {
-        /** A nearer node joined. */
+        /** A node joined, or the target of the slots changed for another reason. */
         JOIN,
         /** A member drains. */
         DRAIN,

@@ -1,5 +1,6 @@
 package io.kadmos.dht.membership;
 
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -30,16 +31,18 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
  * A node is pinged when it has not been heard from for one ping interval. A node with constant traffic is still pinged
  * every {@code HEARD_INTERVALS} intervals, to measure its clock. A suspect node is pinged every
  * {@code SUSPECT_INTERVALS} intervals, and a node that is gone is never pinged. At most {@link #MAX_PINGS} nodes are
- * pinged per interval, least recently pinged first.
+ * pinged per interval, least recently pinged first, so idle traffic does not grow with the cluster. A node that has just
+ * missed a ping is pinged again at once, outside that limit.
  *
  * <p>
- * A node becomes suspect when it misses several consecutive pings or other requests. It is no longer suspect once it
+ * A node becomes suspect when it misses several consecutive pings or other requests. Its own requests excuse it, but
+ * only for twice as many pings, because the link may be cut in one direction. A node is no longer suspect once it
  * responds to a ping or a handshake.
  */
 final class Liveness {
 
     /** The most pings in one interval. In a cluster with more nodes, each is pinged less often. */
-    static final int MAX_PINGS = 256;
+    static final int MAX_PINGS = 12;
     /** After how many intervals a suspect node is pinged again. */
     private static final int SUSPECT_INTERVALS = 4;
     /** After how many intervals a node that is heard anyway is pinged, so that its clock is measured. */
@@ -90,6 +93,7 @@ final class Liveness {
 
     /** Records that a node completed a handshake. */
     void met(Peer peer) {
+        watch(peer).timedOut = 0;
         heard(peer.id());
         if (needsTime.getAsBoolean()) {
             ping(peer.contact(), _ -> {});
@@ -109,7 +113,7 @@ final class Liveness {
     void missed(Id id) {
         Watch watch = watches.computeIfAbsent(id, _ -> new Watch(Duration.ZERO));
         watch.missed++;
-        if (watch.missed >= settings.missedPings()) {
+        if (watch.missed >= settings.missedPings() || watch.timedOut >= 2 * settings.missedPings()) {
             book.suspect(id).ifPresent(peer -> signs.accept(new Sign.Silent(peer)));
         }
     }
@@ -121,6 +125,11 @@ final class Liveness {
                 result -> isThere.accept(take(contact, result)));
     }
 
+    /** How much longer than one interval it takes to ping every node once; zero in a small cluster. */
+    Duration delay() {
+        return settings.pingInterval().multipliedBy(Math.max(0, book.size() - 1) / MAX_PINGS);
+    }
+
     private void tick() {
         watches.keySet().removeIf(id -> book.peer(id).isEmpty());
         due().forEach(this::ask);
@@ -130,8 +139,14 @@ final class Liveness {
     private List<Peer> due() {
         int heardIntervals = needsTime.getAsBoolean() ? 1 : HEARD_INTERVALS;
         Comparator<Peer> askedLongestAgo = Comparator.comparing(peer -> watch(peer).lastAsked);
-        return book.peers().stream().filter(peer -> isDue(peer, heardIntervals)).sorted(askedLongestAgo)
-                .limit(MAX_PINGS).toList();
+        List<Peer> due = book.peers().stream().filter(peer -> isDue(peer, heardIntervals)).sorted(askedLongestAgo)
+                .toList();
+        return Stream.concat(due.stream().filter(this::isDoubtful),
+                due.stream().filter(peer -> !isDoubtful(peer)).limit(MAX_PINGS)).toList();
+    }
+
+    private boolean isDoubtful(Peer peer) {
+        return !peer.isSuspect() && watch(peer).timedOut > 0;
     }
 
     private boolean isDue(Peer peer, int heardIntervals) {
@@ -141,7 +156,7 @@ final class Liveness {
         }
         return peer.isSuspect()
                 ? isOver(SUSPECT_INTERVALS, watch.lastAsked)
-                : isOver(1, peer.lastHeard().uptime()) || isOver(heardIntervals, watch.lastAsked);
+                : isDoubtful(peer) || isOver(1, peer.lastHeard().uptime()) || isOver(heardIntervals, watch.lastAsked);
     }
 
     private boolean isOver(int intervals, Duration since) {
@@ -162,6 +177,8 @@ final class Liveness {
     }
 
     private boolean take(Contact contact, CallResult result) {
+        book.peer(contact.id()).filter(peer -> peer.contact().equals(contact)).map(this::watch)
+                .ifPresent(watch -> watch.timedOut = result instanceof CallResult.TimedOut ? watch.timedOut + 1 : 0);
         if (result instanceof CallResult.Answered(Response.Pong pong, Duration roundTrip)) {
             heard(contact.id());
             book.peer(contact.id())
@@ -175,6 +192,8 @@ final class Liveness {
     /** The state of the pings to one node: how many it missed in a row, and when it was pinged last. */
     private static final class Watch {
         private int missed;
+        /** Unlike {@code missed}, this count is not reset by a request from the node. */
+        private int timedOut;
         private boolean isBeingAsked;
         private Duration lastAsked;
 

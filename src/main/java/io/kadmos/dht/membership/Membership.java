@@ -1,5 +1,6 @@
 package io.kadmos.dht.membership;
 
+import io.kadmos.dht.lookup.LookupTrace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,8 @@ import io.kadmos.dht.rpc.HandlerRegistry;
 public final class Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    /** In a large cluster, a handshake is repeated after about this many pings, so that its rate is limited too. */
+    private static final int PINGS_PER_HANDSHAKE = 10;
 
     /** The other parts keep the initial value: only the advertised address changes, and this class announces it. */
     private LocalNode self;
@@ -210,6 +213,12 @@ public final class Membership {
         return book.peer(node).filter(Peer::isSuspect).isPresent();
     }
 
+    /** Whether another node is in this node's zone; false if either has no zone. */
+    public boolean isInOwnZone(Id node) {
+        String own = context.profile().zone();
+        return own != null && book.peer(node).filter(peer -> own.equals(peer.profile().zone())).isPresent();
+    }
+
     /** The bootstrap record; empty until it is durable on this node. */
     public Optional<Formation> formation() {
         return forming.formation();
@@ -228,6 +237,16 @@ public final class Membership {
     /** The lookups, which find nodes and configurations. */
     public LookupDriver lookups() {
         return lookups;
+    }
+
+    /** Looks up a node, which starts handshakes with it and with the unknown nodes near it. */
+    public void lookUp(Id node) {
+        lookups.closest(node, LookupTrace.NONE, _ -> {});
+    }
+
+    /** How much longer a live node may go unheard than in a small cluster, because pings are rationed. */
+    public Duration pingDelay() {
+        return liveness.delay();
     }
 
     /** The current moment on both clocks. */
@@ -328,7 +347,8 @@ public final class Membership {
             }
             case Liveness.Sign.Answered(Peer peer, Response.Pong pong, Duration roundTrip) -> {
                 time.told(peer.id(), pong, roundTrip);
-                if (context.now().since(peer.introduced()).compareTo(settings.introductionAge()) >= 0) {
+                Duration maxAge = settings.introductionAge().plus(pingDelay().multipliedBy(PINGS_PER_HANDSHAKE));
+                if (context.now().since(peer.introduced()).compareTo(maxAge) >= 0) {
                     hello.greet(peer.contact());
                 }
             }

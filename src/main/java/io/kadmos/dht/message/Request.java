@@ -376,6 +376,13 @@ public sealed interface Request extends Message {
      */
     record AskRelease(DiskId disk) implements Request {}
 
+    /**
+     * Asks how a node sees the other nodes (protocol.md C13). Response: {@link Response.View}.
+     *
+     * @param serving a digest of the members that serve in the caller's view
+     */
+    record AskView(long serving) implements Request {}
+
     /** Fetches another node's routing table for an operator. Response: {@link Response.RoutingTable}. */
     record AskRoutingTable() implements Request {}
 

@@ -5,6 +5,7 @@ import io.kadmos.dht.message.Request.Accept;
 import io.kadmos.dht.message.Request.AcceptChange;
 import io.kadmos.dht.message.Request.AskFormation;
 import io.kadmos.dht.message.Request.AskRelease;
+import io.kadmos.dht.message.Request.AskView;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Request.CompareConfigurations;
 import io.kadmos.dht.message.Request.CompareDisk;
@@ -67,6 +68,7 @@ final class RequestCodec {
             case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
             case AskRelease(var disk) -> out.disk(disk);
+            case AskView(var serving) -> out.u64(serving);
             case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
             case ProbePath(var paddingBytes) -> out.padding(paddingBytes);
             case ListSlots(var requests) -> out.list(requests, new QuestionsCodec()::write);
@@ -105,6 +107,7 @@ final class RequestCodec {
             case COMPARE_DISK -> new CompareDisk(in.disk(), in.disk(), in.u64());
             case ASK_ROUTING_TABLE -> new AskRoutingTable();
             case SURVEY_SLOTS -> new SurveySlots(in.slot());
+            case ASK_VIEW -> new AskView(in.u64());
             case ASK_RELEASE -> new AskRelease(in.disk());
             case GIVE_UP_DISKS -> new GiveUpDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());

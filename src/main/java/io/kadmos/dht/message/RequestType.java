@@ -38,7 +38,8 @@ public enum RequestType {
     LIST_SLOTS(0x19, "list-slots"),
     LIST_KEYS(0x1a, "list-keys"),
     FOLLOW_KEYS(0x1b, "follow-keys"),
-    ASK_RELEASE(0x1c, "ask-release");
+    ASK_RELEASE(0x1c, "ask-release"),
+    ASK_VIEW(0x1d, "ask-view");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -87,6 +88,7 @@ public enum RequestType {
             case Request.AskRoutingTable _ -> ASK_ROUTING_TABLE;
             case Request.SurveySlots _ -> SURVEY_SLOTS;
             case Request.AskRelease _ -> ASK_RELEASE;
+            case Request.AskView _ -> ASK_VIEW;
             case Request.GiveUpDisks _ -> GIVE_UP_DISKS;
             case Request.ProbePath _ -> PROBE_PATH;
             case Request.ListSlots _ -> LIST_SLOTS;

@@ -1,5 +1,7 @@
 package io.kadmos.dht.message;
 
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.Member;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -355,6 +357,28 @@ public sealed interface Response extends Message {
 
     /** Response to {@link Request.AskRelease}: no slot of the responder needs the caller, or will (protocol.md T12). */
     record Released() implements Response {}
+
+    /**
+     * Response to {@link Request.AskView}.
+     *
+     * @param placement a digest of the responder's placement rule and its input
+     * @param isFull whether the responder's disk is above its high watermark
+     * @param serving the members that serve in the responder's view; null if their digest equals the caller's
+     * @param unreachable the nodes that the responder cannot reach
+     */
+    record View(long placement, boolean isFull, @Nullable List<Member> serving, List<Id> unreachable)
+            implements
+                Response {
+
+        /** The maximum length of each list. A larger cluster reports the nodes nearest to the responder. */
+        public static final int MAX_NODES = 1_024;
+
+        /** Checks the length of both lists. */
+        public View {
+            serving = serving == null ? null : Bounds.atMost(MAX_NODES, serving, "serving members");
+            unreachable = Bounds.atMost(MAX_NODES, unreachable, "unreachable nodes");
+        }
+    }
 
     /** Response to {@link Request.GiveUpDisks}: the disks' write watermarks are durable (protocol.md B7). */
     record DisksGivenUp() implements Response {}

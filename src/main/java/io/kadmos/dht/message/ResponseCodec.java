@@ -22,6 +22,7 @@ import io.kadmos.dht.message.Response.Pong;
 import io.kadmos.dht.message.Response.Promised;
 import io.kadmos.dht.message.Response.Records;
 import io.kadmos.dht.message.Response.Released;
+import io.kadmos.dht.message.Response.View;
 import io.kadmos.dht.message.Response.RoutingTable;
 import io.kadmos.dht.message.Response.Rows;
 import io.kadmos.dht.message.Response.SalvagedRows;
@@ -83,6 +84,7 @@ final class ResponseCodec {
             case RoutingTable(var report) -> RoutingReportCodec.write(out, report);
             case Surveyed(var slots) -> out.list(slots, ResponseCodec::writeSurvey);
             case WrongEpoch(var newer) -> out.transition(newer);
+            case View view -> writeView(view, out);
             case Accepted(), Released(), DisksGivenUp(), NotActive(), Damaged(), Busy(), Unsupported() -> {
                 // These have no fields.
             }
@@ -124,6 +126,7 @@ final class ResponseCodec {
             case ROUTING_TABLE -> new RoutingTable(RoutingReportCodec.read(in));
             case SURVEYED -> new Surveyed(in.list(Request.MAX_BATCH, ResponseCodec::readSurvey));
             case RELEASED -> new Released();
+            case VIEW -> readView(in);
             case DISKS_GIVEN_UP -> new DisksGivenUp();
             case OUTBID -> new Outbid(in.ballot());
             case WRONG_EPOCH -> new WrongEpoch(in.transition());
@@ -197,5 +200,16 @@ final class ResponseCodec {
 
     private static KeyedRecord readRecord(Reader in) {
         return new KeyedRecord(in.key(), in.stored());
+    }
+
+    private static void writeView(View view, Writer out) {
+        out.u64(view.placement()).flag(view.isFull())
+                .optional(view.serving(), (writer, serving) -> writer.list(serving, Writer::member))
+                .list(view.unreachable(), Writer::id);
+    }
+
+    private static View readView(Reader in) {
+        return new View(in.u64(), in.flag(), in.optional(reader -> reader.list(View.MAX_NODES, Reader::member)),
+                in.list(View.MAX_NODES, Reader::id));
     }
 }

@@ -39,6 +39,7 @@ public enum ResponseType {
     KEYS_LISTED(0x9a, "keys-listed"),
     KEYS_CHANGED(0x9b, "keys-changed"),
     RELEASED(0x9c, "released"),
+    VIEW(0x9d, "view"),
     OUTBID(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -97,6 +98,7 @@ public enum ResponseType {
             case Response.RoutingTable _ -> ROUTING_TABLE;
             case Response.Surveyed _ -> SURVEYED;
             case Response.Released _ -> RELEASED;
+            case Response.View _ -> VIEW;
             case Response.DisksGivenUp _ -> DISKS_GIVEN_UP;
             case Response.Outbid _ -> OUTBID;
             case Response.WrongEpoch _ -> WRONG_EPOCH;

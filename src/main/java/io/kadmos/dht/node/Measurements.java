@@ -17,7 +17,7 @@ import io.kadmos.dht.record.NodeState;
  */
 public record Measurements(Readiness.Reason reason, Map<NodeState, Integer> nodes, Contacts contacts,
         NodeStatus.Slots slots, int slotsHeld, int slotsWithoutQuorum, Rows rows, int narrowPaths,
-        Duration clockSkew) {
+        Duration clockSkew, PlacementStatus placement) {
 
     /** Copies the nodes. */
     public Measurements {

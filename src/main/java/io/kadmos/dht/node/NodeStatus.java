@@ -19,7 +19,7 @@ import io.kadmos.dht.record.TransferStatus;
  * @param nodes every known node, including this node, nearest to this node first
  */
 public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, List<Peer> nodes, int replicationFactor,
-        Slots slots, Transfers transfers, List<FeatureState> features) {
+        Slots slots, Transfers transfers, List<FeatureState> features, PlacementStatus placement) {
 
     /** Copies the lists. */
     public NodeStatus {

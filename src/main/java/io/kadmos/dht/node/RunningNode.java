@@ -89,10 +89,10 @@ final class RunningNode {
                 new ClosedTimestamps(metadata, ceiling, clock, loop, settings.slots().forgetAfter()), calls, loop,
                 ports.random(),
                 clock, settings.slots(), events);
-        slots = new SlotParts(context, membership, rpc,
+        slots = new SlotParts(context, membership, features, rpc,
                 new RollbackDetector.OwnDisk(disk, metadata, stored.watermarks()), participation::rolledBack);
         registers = new RegisterParts(context, slots,
-                new PreferredMembers(self.id(), calls, rpc, membership::isSuspect), ceiling, settings.registers(),
+                new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone), ceiling, settings.registers(),
                 membership);
         StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
                 new StatusReport.Watches(wrongSecrets, disk, features));

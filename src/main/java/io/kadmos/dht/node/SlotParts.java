@@ -1,5 +1,9 @@
 package io.kadmos.dht.node;
 
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.record.Features;
+import io.kadmos.dht.slot.change.OwnView;
+import io.kadmos.dht.slot.change.PeerViews;
 import java.util.function.BiConsumer;
 
 import io.kadmos.dht.membership.Membership;
@@ -46,6 +50,9 @@ final class SlotParts {
     private final ConfigurationGossip gossip;
     private final SlotLocator locator;
     private final PeerWriteWatermarks watermarks;
+    private final EventLoop loop;
+    private final PlacementReport placement;
+    private final PeerViews peerViews;
     private final Rebalancing rebalancing;
     private final Releases releases;
     private final Drain drain;
@@ -62,7 +69,8 @@ final class SlotParts {
      * @param contradicted called with a member that has seen this node's disk with a higher write sequence number than
      *     it has now, and with that number
      */
-    SlotParts(SlotContext context, Membership membership, Caller rpc, RollbackDetector.OwnDisk storage,
+    SlotParts(SlotContext context, Membership membership, Features features, Caller rpc,
+            RollbackDetector.OwnDisk storage,
             BiConsumer<Member, Long> contradicted) {
         this.membership = membership;
         table = context.table();
@@ -76,7 +84,11 @@ final class SlotParts {
         gossip = new ConfigurationGossip(context, membership::contacts, rpc);
         locator = new SlotLocator(context.table(), membership);
         watermarks = storage.watermarks();
-        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, watermarks::isGivenUp);
+        loop = context.loop();
+        OwnView ownView = new OwnView(context, membership, features, watermarks::isGivenUp);
+        peerViews = new PeerViews(context, membership, ownView);
+        placement = new PlacementReport(membership, table, ownView, peerViews);
+        rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, ownView, peerViews);
         releases = new Releases(context, rebalancing::proposed);
         drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::checkSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
@@ -102,6 +114,7 @@ final class SlotParts {
         warmUps.register(server);
         gossip.register(server);
         locator.register(server);
+        peerViews.register(server);
         releases.register(server);
         witnesses.register(server);
         recoveryServer.register(server);
@@ -113,6 +126,8 @@ final class SlotParts {
         warmUps.start();
         retirement.start();
         gossip.start();
+        peerViews.start();
+        placement.watch(loop);
         rebalancing.start();
         witnesses.start();
         solitude.start();
@@ -140,6 +155,11 @@ final class SlotParts {
     /** Whether an operator has force-removed the disk of a member. */
     boolean isGivenUp(Member member) {
         return watermarks.isGivenUp(member);
+    }
+
+    /** How the slots are spread over nodes and zones. */
+    PlacementReport placement() {
+        return placement;
     }
 
     /** What this node knows of every slot. */

@@ -80,7 +80,7 @@ final class StatusReport {
         }
         return new NodeStatus(self.clusterName(), membership.formation().map(Formation::clusterId), self(),
                 nodes(slotsByNode), replicationFactor(), slots(),
-                new NodeStatus.Transfers(parts.incoming(), parts.outgoing()), features());
+                new NodeStatus.Transfers(parts.incoming(), parts.outgoing()), features(), parts.placement().status());
     }
 
     private List<NodeStatus.FeatureState> features() {
@@ -99,7 +99,7 @@ final class StatusReport {
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),
                 new Measurements.Rows(rows.values(), rows.tombstones(), rows.keyOrder().built(), rows.isFull(),
                         watches.disk().health() == Health.HANGING, reclaimableBytes),
-                membership.status().narrow().names().size(), membership.skew().offset());
+                membership.status().narrow().names().size(), membership.skew().offset(), parts.placement().status());
     }
 
     Readiness readiness() {
@@ -130,7 +130,8 @@ final class StatusReport {
             List<Placement.Replica> replicas = configuration.members().stream()
                     .sorted(Comparator.comparing(Member::node, nearestFirst))
                     .map(member -> replica(key, member, versions.getOrDefault(member, Optional.empty()))).toList();
-            return new Placement(key.id(), slot, configuration.epoch(), replicas);
+            return new Placement(key.id(), slot, configuration.epoch(), replicas,
+                    parts.placement().skipped(key, configuration));
         });
     }
 
@@ -166,11 +167,12 @@ final class StatusReport {
     private Placement.Replica replica(Key key, Member member, Optional<Version> version) {
         Id id = member.node();
         if (id.equals(self.id())) {
-            return new Placement.Replica(self.nodeName(), id, key.id().distanceTo(id), state(), version);
+            return new Placement.Replica(self.nodeName(), id, key.id().distanceTo(id), state(), version,
+                    parts.placement().zone(id));
         }
         Optional<Peer> peer = membership.peer(id);
         return new Placement.Replica(peer.map(Peer::name).orElse(""), id, key.id().distanceTo(id),
-                peer.map(Peer::state).orElse(NodeState.SUSPECT), version);
+                peer.map(Peer::state).orElse(NodeState.SUSPECT), version, parts.placement().zone(id));
     }
 
     private NodeStatus.Slots slots() {

@@ -1,5 +1,6 @@
 package io.kadmos.http.cluster;
 
+import io.kadmos.dht.node.PlacementStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class ClusterViewTest {
                 new NodeStatus.Self("self", Id.ofNode("kadmos", "self"), ENDPOINT, NodeState.ACTIVE), nodes, 3,
                 new NodeStatus.Slots(4096, active, moving, 17), new NodeStatus.Transfers(
                         new TransferStatus(incoming, 5, 6, 7), new TransferStatus(outgoing, 5, 6, 7)),
-                List.of()));
+                List.of(), PlacementStatus.NONE));
     }
 
     private static NodeStatus.Peer peer(String name, NodeState state, int slots) {

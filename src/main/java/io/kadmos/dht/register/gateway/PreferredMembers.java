@@ -27,21 +27,27 @@ public final class PreferredMembers {
     /** A response is always overdue after the remaining time divided by this number. */
     private static final int PATIENCE_DIVISOR = 4;
 
-    private static final int OVERDUE = 2;
-    private static final int SUSPECTED = 3;
+    private static final int SAME_ZONE = 1;
+    private static final int OTHER_ZONE = 2;
+    private static final int OVERDUE = 3;
+    private static final int SUSPECTED = 4;
 
     private final Id self;
     private final MemberCalls calls;
     private final Rpc rpc;
     private final Predicate<Id> suspected;
+    private final Predicate<Id> isInOwnZone;
 
     /**
      * Reaches members through {@code calls}.
      *
      * @param rpc provides the round-trip times of other nodes
      * @param suspected whether a node has been silent
+     * @param isInOwnZone whether a node is in this node's zone, where traffic is faster and usually free
      */
-    public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Predicate<Id> suspected) {
+    public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Predicate<Id> suspected,
+            Predicate<Id> isInOwnZone) {
+        this.isInOwnZone = isInOwnZone;
         this.self = self;
         this.calls = calls;
         this.rpc = rpc;
@@ -49,8 +55,8 @@ public final class PreferredMembers {
     }
 
     /**
-     * All members in order: this node, the others by expected round-trip time, those with overdue responses, and
-     * finally the suspect ones.
+     * All members in order: this node, those in its zone, the others, those with overdue responses, and finally the
+     * suspect ones. Each group is ordered by expected round-trip time.
      */
     List<Member> quickestFirst(Configuration configuration) {
         List<Member> ranked = new ArrayList<>(configuration.members());
@@ -109,6 +115,9 @@ public final class PreferredMembers {
         if (suspected.test(node)) {
             return SUSPECTED;
         }
-        return rpc.isOverdue(node) ? OVERDUE : 1;
+        if (rpc.isOverdue(node)) {
+            return OVERDUE;
+        }
+        return isInOwnZone.test(node) ? SAME_ZONE : OTHER_ZONE;
     }
 }

@@ -1,5 +1,6 @@
 package io.kadmos.dht.slot.change;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,14 +15,16 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Member;
 
 /**
- * Computes the members that a slot should have in its next epoch (protocol.md C9). It moves towards the nearest serving
- * nodes one member at a time, so that the quorums of consecutive epochs share live replicas. This class does no I/O.
+ * Computes the members that a slot should have in its next epoch (protocol.md C9, C12). It moves towards the nearest
+ * serving nodes, or towards a balanced target, one member at a time, so that the quorums of consecutive epochs share
+ * live replicas. This class does no I/O.
  */
 final class NextMembers {
 
     private final int replicationFactor;
     private final Map<Member, Condition> nodes;
     private final List<Member> ready;
+    private final Set<Member> full;
 
     /** The condition of a member as this node sees it, ordered by how urgently it must be replaced. */
     enum Condition {
@@ -42,8 +45,13 @@ final class NextMembers {
         }
     }
 
-    /** The rule for these nodes. A member that is not among them counts as suspect. */
-    NextMembers(int replicationFactor, Map<Member, Condition> nodes) {
+    /**
+     * The rule for these nodes. A member that is not among them counts as suspect.
+     *
+     * @param full the nodes above their disk watermark, which keep their slots and receive no more
+     */
+    NextMembers(int replicationFactor, Map<Member, Condition> nodes, Set<Member> full) {
+        this.full = full;
         this.replicationFactor = replicationFactor;
         this.nodes = nodes;
         this.ready = nodes.keySet().stream().filter(member -> nodes.get(member) == Condition.READY).toList();
@@ -52,16 +60,52 @@ final class NextMembers {
     /** The members after the next step towards the nearest nodes; empty if no step is needed or none is safe. */
     Optional<List<Member>> after(Configuration current, Comparator<Id> nearestFirst) {
         Comparator<Member> order = Comparator.comparing(Member::node, nearestFirst);
-        boolean isLeft = current.members().stream().map(this::condition)
-                .anyMatch(condition -> condition == Condition.LEAVING || condition == Condition.GONE);
+        boolean isLeft = isLeft(current);
         List<Member> wanted = wanted(current, order, isLeft);
         List<Member> joining = new ArrayList<>(wanted);
         joining.removeAll(current.members());
         List<Member> leaving = new ArrayList<>(current.members());
         leaving.removeAll(wanted);
-        leaving.sort(Comparator.comparing(this::condition).reversed().thenComparing(order.reversed()));
-        return step(current, joining, leaving, isLeft).map(next -> next.stream().sorted(order).toList())
+        return safeStep(current, joining, leaving, order);
+    }
+
+    /** The members after the next step that a balanced slot cannot do without: a replacement or a missing copy. */
+    Optional<List<Member>> required(Configuration current, TargetMoves moves) {
+        boolean isLeft = isLeft(current);
+        List<Member> leaving = current.members().stream().filter(member -> condition(member) != Condition.READY
+                && (isLeft || condition(member) != Condition.SUSPECT)).toList();
+        List<Member> staying = current.members().stream().filter(member -> !leaving.contains(member)).toList();
+        Optional<Member> joining = staying.size() < replicationFactor
+                ? moves.replacement(staying, ready.stream().filter(node -> mayJoin(node, current)).toList())
+                : Optional.empty();
+        return safeStep(current, joining.stream().toList(), leaving, moves.nearestFirst());
+    }
+
+    /** The members after the next step towards a balanced target; empty unless all current members are ready. */
+    Optional<List<Member>> optional(Configuration current, TargetMoves moves) {
+        return moves.target().stream().filter(node -> condition(node) == Condition.READY && mayJoin(node, current))
+                .findFirst().filter(_ -> again(current).isPresent())
+                .flatMap(joining -> moves.leaverFor(joining, current.members()).flatMap(
+                        leaving -> safeStep(current, List.of(joining), List.of(leaving), moves.nearestFirst())));
+    }
+
+    private Optional<List<Member>> safeStep(Configuration current, List<Member> joining, List<Member> leaving,
+            Comparator<Member> order) {
+        boolean isLeft = isLeft(current);
+        List<Member> mostUrgentFirst = leaving.stream()
+                .sorted(Comparator.comparing(this::condition).reversed().thenComparing(order.reversed())).toList();
+        return step(current, joining, mostUrgentFirst, isLeft).map(next -> next.stream().sorted(order).toList())
                 .filter(next -> isSafe(current, next, isLeft));
+    }
+
+    /** Whether a member wants to leave the slot. */
+    private boolean isLeft(Configuration current) {
+        return current.members().stream().map(this::condition)
+                .anyMatch(condition -> condition == Condition.LEAVING || condition == Condition.GONE);
+    }
+
+    private boolean mayJoin(Member node, Configuration current) {
+        return !current.contains(node) && !full.contains(node);
     }
 
     /** The same members for a new epoch; empty unless all of them serve (protocol.md G4). */
@@ -74,13 +118,15 @@ final class NextMembers {
     private List<Member> wanted(Configuration current, Comparator<Member> order, boolean isLeft) {
         Stream<Member> staying = current.members().stream()
                 .filter(member -> !isLeft && condition(member) == Condition.SUSPECT);
-        return Stream.concat(staying, ready.stream()).sorted(order).limit(replicationFactor).toList();
+        Stream<Member> available = ready.stream().filter(node -> current.contains(node) || mayJoin(node, current));
+        return Stream.concat(staying, available).sorted(order).limit(replicationFactor).toList();
     }
 
     /**
      * Adds the nearest joining node. It replaces the most urgent leaving member, unless the slot has space for both, or
      * that member is the only replica of a slot that should have several. Without a joining node, a slot that a member
-     * wants to leave first drops its lost members, and then that member.
+     * wants to leave first drops its lost members, and then that member. It does not shrink while a node is merely
+     * short of disk space.
      */
     private Optional<List<Member>> step(Configuration current, List<Member> joining, List<Member> leaving,
             boolean isLeft) {
@@ -95,7 +141,9 @@ final class NextMembers {
             next.add(joining.getFirst());
             return Optional.of(next);
         }
-        Optional<Member> going = leaving.stream().filter(_ -> isLeft)
+        boolean awaitsSpace = full.stream()
+                .anyMatch(node -> condition(node) == Condition.READY && !current.contains(node));
+        Optional<Member> going = leaving.stream().filter(_ -> isLeft && !awaitsSpace)
                 .filter(member -> condition(member) != Condition.SUSPECT).findFirst();
         return going.filter(member -> next.size() > 1 && next.remove(member)).map(_ -> next);
     }

@@ -16,7 +16,7 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
 
 /**
- * Determines the condition of every node that is, or may become, a member of this node's slots (protocol.md C9). Event
+ * Determines the condition of every node that is, or may become, a member of a slot (protocol.md C9). Event
  * loop only.
  */
 final class NodeConditions {
@@ -35,12 +35,11 @@ final class NodeConditions {
                 context.loop().uptime());
     }
 
-    /** Checks all nodes. Must be called once per tick, because downtime is accumulated between calls. */
+    /** Checks all nodes. Must be called at least once per tick, because downtime is accumulated between calls. */
     Map<Member, Condition> look() {
         Set<Member> members = new LinkedHashSet<>();
         membership.peers().forEach(peer -> members.add(peer.asMember()));
-        context.table().served().forEach(slot -> members
-                .addAll(context.table().configuration(slot).orElseThrow().members()));
+        context.table().roster().duties().forEach(duty -> members.add(duty.member()));
         members.remove(context.self());
         outages.look(members, context.loop().uptime());
         Map<Member, Condition> conditions = new HashMap<>();
@@ -77,7 +76,7 @@ final class NodeConditions {
     /** A node that has not been heard recently counts as down, even before it is suspect. */
     private Condition serving(Peer peer, Condition condition) {
         Duration silence = membership.now().since(peer.lastHeard());
-        if (silence.compareTo(context.settings().tick().multipliedBy(2)) > 0) {
+        if (silence.compareTo(context.settings().tick().multipliedBy(2).plus(membership.pingDelay())) > 0) {
             outages.isAway(peer.asMember());
             return outages.isTooLong(peer.asMember()) ? Condition.LOST : condition;
         }

@@ -1,5 +1,6 @@
 package io.kadmos.dht.slot.change;
 
+import io.kadmos.dht.id.Id;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Decree;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
@@ -35,12 +35,12 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
 
 /**
- * Moves every slot to the nodes that are nearest to it (protocol.md C9, C10, G4).
+ * Moves every slot to the nodes that should hold it (protocol.md C9, C10, C12, C13, G4).
  *
  * <p>
  * There is no leader, so every member does this for its own slots. At each tick it asks {@link NextMembers} whether a
- * slot should have other members, and starts a {@link ChangeRun} if that still holds at the next tick. Competing
- * proposals are safe but slow, so nearer members start earlier, and usually only one proposes. A draining member
+ * slot should have other members, and starts a {@link ChangeRun} if that still holds at the next tick and
+ * {@link PeerViews} finds no objection. Competing proposals are safe but slow, so nearer members start earlier, and usually only one proposes. A draining member
  * triggers an earlier check.
  *
  * <p>
@@ -65,16 +65,18 @@ public final class Rebalancing {
     private final SlotContext context;
     private final Membership membership;
     private final Predicate<Slot> wantsNewEpoch;
-    private final NodeConditions conditions;
+    private final OwnView own;
+    private final PeerViews peers;
     private final long proposer;
     private final Map<Slot, PendingReconfiguration> pendingReconfigurations = new HashMap<>();
     /** Never iterated. */
     private final Set<Slot> busy = new HashSet<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private final List<SlotChange> running = new ArrayList<>();
-    /** The slots that needed no change under the conditions of the last check, with their configurations. */
+    /** The slots that needed no change in the view of the last check, with their configurations. */
     private final Map<Slot, Configuration> satisfied = new HashMap<>();
-    private Map<Member, Condition> seen = Map.of();
+    private @Nullable ClusterView seen;
+    private Set<Member> full = Set.of();
     private @Nullable Timer nextLook;
     private boolean isSoon;
     private int activating;
@@ -117,14 +119,14 @@ public final class Rebalancing {
      * Rebalancing on this node.
      *
      * @param wantsNewEpoch whether a slot needs a new epoch even with the same members
-     * @param isGivenUp whether an operator has force-removed a member's disk
      */
     public Rebalancing(SlotContext context, Membership membership, Predicate<Slot> wantsNewEpoch,
-            Predicate<Member> isGivenUp) {
+            OwnView own, PeerViews peers) {
         this.context = context;
         this.membership = membership;
         this.wantsNewEpoch = wantsNewEpoch;
-        this.conditions = new NodeConditions(context, membership, isGivenUp);
+        this.own = own;
+        this.peers = peers;
         this.proposer = context.random().nextLong();
     }
 
@@ -159,25 +161,24 @@ public final class Rebalancing {
     private void tick() {
         isSoon = false;
         nextLook = context.loop().schedule(jittered(context.settings().tick()), this::tick);
-        Optional<Formation> formation = membership.formation();
-        if (formation.isPresent()) {
-            propose(formation.get().replicationFactor(), conditions.look());
-        }
+        own.refresh().ifPresent(this::propose);
     }
 
-    private void propose(int replicationFactor, Map<Member, Condition> conditions) {
-        NextMembers rule = new NextMembers(replicationFactor, conditions);
+    private void propose(ClusterView view) {
+        if (!view.equals(seen) || !peers.full().equals(full)) {
+            seen = view;
+            full = peers.full();
+            satisfied.clear();
+        }
+        Map<Member, Condition> conditions = view.conditions();
+        NextMembers rule = new NextMembers(membership.formation().orElseThrow().replicationFactor(), conditions, full);
         List<Slot> served = context.table().served();
         pendingReconfigurations.keySet()
                 .removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isEmpty());
-        if (!conditions.equals(seen)) {
-            seen = conditions;
-            satisfied.clear();
-        }
         Map<SlotChange, List<Slot>> due = new LinkedHashMap<>();
         for (Slot slot : served) {
             Configuration current = context.table().configuration(slot).orElseThrow();
-            Optional<List<Member>> next = step(rule, slot, current)
+            Optional<List<Member>> next = step(rule, view, slot, current)
                     .or(() -> rule.again(current).filter(_ -> wantsNewEpoch.test(slot)));
             if (next.isEmpty()) {
                 pendingReconfigurations.remove(slot);
@@ -190,15 +191,22 @@ public final class Rebalancing {
         due.entrySet().stream().sorted(Comparator.comparing(entry -> !isEndangered(entry.getKey(), conditions)))
                 .forEach(entry -> batches(entry.getValue()).forEach(batch -> waiting
                         .add(new Batch.Due(entry.getKey().of(batch), reason(entry.getKey(), conditions)))));
+        peers.consult(due.keySet(), view, this::next);
         next();
     }
 
-    /** The rule is deterministic, so its result is reused for the same configuration under the same conditions. */
-    private Optional<List<Member>> step(NextMembers rule, Slot slot, Configuration current) {
+    /** The rule is deterministic, so its result is reused for the same configuration in the same view. */
+    private Optional<List<Member>> step(NextMembers rule, ClusterView view, Slot slot, Configuration current) {
         if (current.equals(satisfied.get(slot))) {
             return Optional.empty();
         }
-        Optional<List<Member>> next = rule.after(current, context.table().space().point(slot).nearestFirst());
+        Comparator<Id> nearestFirst = context.table().space().point(slot).nearestFirst();
+        Optional<List<Member>> next = own.targets(view)
+                .map(all -> new TargetMoves(all.shares(), all.of(slot),
+                        Comparator.comparing(Member::node, nearestFirst)))
+                .map(moves -> rule.required(current, moves)
+                        .or(() -> rule.optional(current, moves).filter(_ -> view.isSteady())))
+                .orElseGet(() -> rule.after(current, nearestFirst));
         if (next.isEmpty()) {
             satisfied.put(slot, current);
         }
@@ -275,15 +283,29 @@ public final class Rebalancing {
         next();
     }
 
-    /** Starts waiting batches up to the limit. The rest wait until a run ends or the next tick replaces them. */
+    /**
+     * Starts the waiting batches on which the members agree, up to the limit. The rest wait until a run ends, a view
+     * arrives or the next tick replaces them.
+     */
     private void next() {
-        while (!waiting.isEmpty() && mayRun(waiting.getFirst())) {
-            Batch batch = waiting.remove();
+        for (Batch batch : List.copyOf(waiting)) {
+            if (!mayRun(batch)) {
+                return;
+            }
+            if (!isAgreed(batch)) {
+                continue;
+            }
+            waiting.remove(batch);
             List<Slot> free = batch.change().slots().stream().filter(slot -> !busy.contains(slot)).toList();
             if (!free.isEmpty()) {
                 run(batch.of(free));
             }
         }
+    }
+
+    /** A decree that may have been chosen must be completed whatever the views are. */
+    private boolean isAgreed(Batch batch) {
+        return batch instanceof Batch.Undecided || (seen != null && peers.agree(batch.change(), seen));
     }
 
     /** A batch of undecided slots needs only a decision, so it does not wait for another batch's state transfer. */
@@ -316,7 +338,7 @@ public final class Rebalancing {
         new ActivationWait(context, decided, () -> {
             activating--;
             context.loop().execute(this::next);
-            if (running.isEmpty() && activating == 0 && waiting.isEmpty() && !decided.isEmpty()) {
+            if (running.isEmpty() && activating == 0 && waiting.stream().noneMatch(this::isAgreed) && !decided.isEmpty()) {
                 checkSoon();
             }
         }).start();

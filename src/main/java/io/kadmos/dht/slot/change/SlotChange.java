@@ -35,6 +35,11 @@ record SlotChange(List<Slot> slots, List<Member> present, List<Member> next, Set
         return next.stream().filter(member -> !present.contains(member)).toList();
     }
 
+    /** The members that only the current epoch has. */
+    List<Member> leavers() {
+        return present.stream().filter(member -> !next.contains(member)).toList();
+    }
+
     /** The members of both epochs. */
     List<Member> concerned() {
         return Stream.concat(present.stream(), newcomers().stream()).toList();

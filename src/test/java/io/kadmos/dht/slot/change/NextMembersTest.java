@@ -1,5 +1,6 @@
 package io.kadmos.dht.slot.change;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
@@ -94,7 +95,7 @@ class NextMembersTest {
         Member nearest = member(0, 1);
         Member farthest = member(5, 1);
         ready(nearest, farthest);
-        assertThat(new NextMembers(5, nodes).after(configuration(A, B, C, D, farthest), Id.ZERO.nearestFirst()))
+        assertThat(new NextMembers(5, nodes, Set.of()).after(configuration(A, B, C, D, farthest), Id.ZERO.nearestFirst()))
                 .as("not even where a quorum is alive").isEmpty();
     }
 
@@ -149,15 +150,15 @@ class NextMembersTest {
         nodes.put(B, Condition.LEAVING);
         assertThat(after(B)).contains(List.of(A, B));
         assertThat(after(A, B)).contains(List.of(A));
-        assertThat(new NextMembers(1, nodes).after(configuration(B), Id.ZERO.nearestFirst())).contains(List.of(A));
+        assertThat(new NextMembers(1, nodes, Set.of()).after(configuration(B), Id.ZERO.nearestFirst())).contains(List.of(A));
     }
 
     @Test
     void theSameMembersBeginANewEpochOnlyIfAllOfThemTakePart() {
         ready(A, B, C);
-        assertThat(new NextMembers(3, nodes).again(configuration(A, B, C))).contains(List.of(A, B, C));
+        assertThat(new NextMembers(3, nodes, Set.of()).again(configuration(A, B, C))).contains(List.of(A, B, C));
         nodes.put(C, Condition.SUSPECT);
-        assertThat(new NextMembers(3, nodes).again(configuration(A, B, C))).isEmpty();
+        assertThat(new NextMembers(3, nodes, Set.of()).again(configuration(A, B, C))).isEmpty();
     }
 
     private void ready(Member... members) {
@@ -165,7 +166,7 @@ class NextMembersTest {
     }
 
     private Optional<List<Member>> after(Member... members) {
-        return new NextMembers(3, nodes).after(configuration(members), Id.ZERO.nearestFirst());
+        return new NextMembers(3, nodes, Set.of()).after(configuration(members), Id.ZERO.nearestFirst());
     }
 
     private static Configuration configuration(Member... members) {

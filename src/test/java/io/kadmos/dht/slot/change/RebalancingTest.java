@@ -32,8 +32,9 @@ class RebalancingTest {
     private final PlayedCluster cluster = new PlayedCluster();
     private final Set<Slot> toRenew = new HashSet<>();
     private final Set<Member> givenUp = new HashSet<>();
+    private final OwnView view = new OwnView(cluster.context, cluster.membership, _ -> false, givenUp::contains);
     private final Rebalancing rebalancing = new Rebalancing(cluster.context, cluster.membership, toRenew::contains,
-            givenUp::contains);
+            view, new PeerViews(cluster.context, cluster.membership, view));
 
     @Test
     void theNearestMemberProposesAtItsSecondTick() {

@@ -1,0 +1,45 @@
+package io.kadmos.dht.slot.change;
+
+import java.util.Comparator;
+import io.kadmos.dht.id.Id;
+import java.util.List;
+import java.util.Map;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.slot.placement.Shares;
+import io.kadmos.dht.slot.change.NextMembers.Condition;
+
+/**
+ * Everything from which one node derives the next members of its slots, at one moment (protocol.md C12, C13).
+ *
+ * @param conditions the condition of every known node and of every member of a slot
+ * @param shares the input of balanced placement: the ready nodes, and the suspect ones that hold slots
+ * @param isBalanced whether balanced placement applies
+ * @param isSteady whether no member of a slot is suspect. The input may be incomplete otherwise, because a node that
+ *     restarts does not know the zone of a member that is down
+ */
+record ClusterView(Map<Member, Condition> conditions, Shares shares, boolean isBalanced, boolean isSteady) {
+
+    private static final long NEAREST = 0;
+    private static final long UNSTEADY = 1;
+
+    /** A member that is not among the conditions counts as suspect. */
+    Condition condition(Member member) {
+        return conditions.getOrDefault(member, Condition.SUSPECT);
+    }
+
+    /** Equal on two nodes that would move a slot to the same members. Placement by distance needs no common input. */
+    long placement() {
+        if (!isBalanced) {
+            return NEAREST;
+        }
+        return isSteady ? shares.digest() : UNSTEADY;
+    }
+
+    /** The members that serve, nearest to a node first, up to the limit of a response. */
+    List<Member> serving(Id near) {
+        return conditions.keySet().stream().filter(member -> condition(member).isAlive())
+                .sorted(Comparator.comparing(Member::node, near.nearestFirst())).limit(Response.View.MAX_NODES)
+                .toList();
+    }
+}

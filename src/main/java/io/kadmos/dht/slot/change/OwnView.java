@@ -1,0 +1,126 @@
+package io.kadmos.dht.slot.change;
+
+import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.Features;
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import java.time.Duration;
+import io.kadmos.dht.record.Formation;
+import java.util.HashMap;
+import io.kadmos.dht.message.Introduction;
+import java.util.List;
+import java.util.Map;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.membership.Membership;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.kadmos.dht.membership.peer.Peer;
+import java.util.function.Predicate;
+import io.kadmos.dht.slot.Roster;
+import java.util.Set;
+import io.kadmos.dht.slot.placement.Shares;
+import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.placement.Targets;
+import io.kadmos.dht.slot.change.NextMembers.Condition;
+
+/**
+ * Keeps this node's {@link ClusterView} and the targets that follow from it. The targets are computed only when they
+ * are needed and their input has changed, because that occupies the event loop. Event loop only.
+ */
+public final class OwnView {
+
+    /** Balanced placement needs all nodes to know each other, which the overlay ensures only below this size. */
+    static final int MAX_NODES = 512;
+    /** For requests between two ticks, the view is refreshed at most this many times per tick. */
+    private static final int REFRESHES = 5;
+
+    private final SlotContext context;
+    private final Membership membership;
+    private final Features features;
+    private final NodeConditions conditions;
+    private @Nullable ClusterView view;
+    private Duration refreshed = Duration.ZERO;
+    private @Nullable Targets targets;
+
+    /** {@code isGivenUp} reports whether an operator has force-removed a member's disk. */
+    public OwnView(SlotContext context, Membership membership, Features features, Predicate<Member> isGivenUp) {
+        this.features = features;
+        this.context = context;
+        this.membership = membership;
+        this.conditions = new NodeConditions(context, membership, isGivenUp);
+    }
+
+    /** Checks all nodes. Empty until this node has the bootstrap record. */
+    Optional<ClusterView> refresh() {
+        refreshed = context.loop().uptime();
+        view = membership.formation().map(this::look).orElse(null);
+        return Optional.ofNullable(view);
+    }
+
+    /** A view that is at most a fraction of a tick old. */
+    Optional<ClusterView> recent() {
+        Duration age = context.loop().uptime().minus(refreshed);
+        return view == null || age.compareTo(context.settings().tick().dividedBy(REFRESHES)) > 0
+                ? refresh()
+                : Optional.of(view);
+    }
+
+    /** The fair shares, whichever rule applies; empty until this node has the bootstrap record. */
+    public Optional<Shares> shares() {
+        return recent().map(ClusterView::shares);
+    }
+
+    /** Whether a node may receive slots. */
+    public boolean isReady(Member node) {
+        return recent().filter(known -> known.condition(node) == Condition.READY).isPresent();
+    }
+
+    /** The targets of all slots; empty unless balanced placement applies. */
+    public Optional<Targets> targets() {
+        return recent().flatMap(this::targets);
+    }
+
+    Optional<Targets> targets(ClusterView of) {
+        if (!of.isBalanced()) {
+            return Optional.empty();
+        }
+        if (targets == null || !targets.shares().equals(of.shares())) {
+            targets = new Targets(of.shares());
+        }
+        return Optional.of(targets);
+    }
+
+    private ClusterView look(Formation formation) {
+        Map<Member, Condition> nodes = conditions.look();
+        Set<Member> suspects = suspectHolders(nodes);
+        Map<Member, String> zones = new HashMap<>();
+        nodes.forEach((member, condition) -> introduction(member)
+                .filter(_ -> condition == Condition.READY || suspects.contains(member))
+                .map(introduction -> Objects.requireNonNullElse(introduction.announcement().profile().zone(), ""))
+                .ifPresent(zone -> zones.put(member, zone)));
+        return new ClusterView(nodes, new Shares(zones, formation.replicationFactor(), formation.slots()),
+                isBalanced() && zones.size() < MAX_NODES, suspects.isEmpty());
+    }
+
+    /** These members remain in the input, so that a restart changes no target. */
+    private Set<Member> suspectHolders(Map<Member, Condition> nodes) {
+        return context.table().roster().duties().stream().map(Roster.Duty::member)
+                .filter(member -> nodes.get(member) == Condition.SUSPECT).collect(Collectors.toSet());
+    }
+
+    /**
+     * Balanced placement needs every node, because one that places by distance would move the slots back. It also
+     * applies while some member is merely unknown: otherwise a restart next to a dead node would switch the rule.
+     */
+    private boolean isBalanced() {
+        return features.isOn(Feature.BALANCED_PLACEMENT) || features.isUndecided(Feature.BALANCED_PLACEMENT);
+    }
+
+    private Optional<Introduction> introduction(Member member) {
+        return member.equals(context.self())
+                ? Optional.of(membership.introduction())
+                : membership.peer(member.node()).filter(peer -> peer.asMember().equals(member))
+                        .map(Peer::introduction);
+    }
+}

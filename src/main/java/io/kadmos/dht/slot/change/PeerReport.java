@@ -1,0 +1,20 @@
+package io.kadmos.dht.slot.change;
+
+import java.time.Duration;
+import io.kadmos.dht.id.Id;
+import java.util.List;
+import io.kadmos.dht.record.Member;
+import java.util.Set;
+/**
+ * Another node's view of the cluster; see {@link io.kadmos.dht.message.Response.View}.
+ *
+ * @param serving never iterated in an order that matters
+ * @param received the uptime at which the report arrived
+ */
+record PeerReport(long placement, boolean isFull, Set<Member> serving, List<Id> unreachable, Duration received) {
+
+    /** Whether none of these members serves in the reporter's view. */
+    boolean hasLostAll(List<Member> members) {
+        return members.stream().noneMatch(serving::contains);
+    }
+}

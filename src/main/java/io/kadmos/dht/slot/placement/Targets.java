@@ -1,0 +1,156 @@
+package io.kadmos.dht.slot.placement;
+
+import java.util.ArrayDeque;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Queue;
+import io.kadmos.dht.record.Member;
+import java.util.Optional;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
+/**
+ * The members that each slot should have under balanced placement: the nodes nearest to it by XOR, skipping those that
+ * have reached their bound and those whose zone has reached its limit (protocol.md C12).
+ *
+ * <p>
+ * The constructor visits all pairs of node and slot by rising distance, so its cost is proportional to nodes times
+ * slots. Without bounds and zones, the result would be the nearest nodes. Immutable after construction.
+ */
+public final class Targets {
+
+    private final Shares shares;
+    /** By slot index. */
+    private final List<List<Holder>> holders = new ArrayList<>();
+    /** In the order of the ID bits after the slot prefix, which decide between nodes with the same prefix. */
+    private final List<Holder> nodes;
+    /** By slot index. */
+    private final List<List<Member>> members;
+
+    /** A node and the slots that it has taken so far, nearest first. */
+    private static final class Holder {
+        private final Member member;
+        private final String zone;
+        private final int bound;
+        private final int home;
+        private final List<Integer> slots = new ArrayList<>();
+
+        private Holder(Member member, Shares shares) {
+            this.member = member;
+            this.zone = shares.zone(member);
+            this.bound = shares.bound(member);
+            this.home = shares.space().slotOf(member.node()).index();
+        }
+
+        private boolean hasCapacity() {
+            return slots.size() < bound;
+        }
+    }
+
+    /** A slot for a node, which the recipient of {@code cause} gives up in order to accept that earlier offer. */
+    private record Offer(Holder to, int slot, @Nullable Offer cause) {}
+
+    /** Assigns all slots. */
+    public Targets(Shares shares) {
+        this.shares = shares;
+        SlotSpace space = shares.space();
+        nodes = shares.members().stream()
+                .sorted(Comparator.comparing(member -> space.point(space.slotOf(member.node()))
+                        .distanceTo(member.node())))
+                .map(member -> new Holder(member, shares)).toList();
+        IntStream.range(0, space.count()).forEach(_ -> holders.add(new ArrayList<>(shares.copies())));
+        for (int distance = 0; distance < space.count(); distance++) {
+            for (Holder node : nodes) {
+                if (node.hasCapacity() && fits(node, holders.get(node.home ^ distance))) {
+                    take(node, node.home ^ distance);
+                }
+            }
+        }
+        for (int slot = 0; slot < space.count(); slot++) {
+            while (holders.get(slot).size() < shares.copies()) {
+                complete(slot);
+            }
+        }
+        members = IntStream.range(0, space.count()).mapToObj(Slot::new).map(this::nearestFirst).toList();
+    }
+
+    /** The shares from which the targets were computed. */
+    public Shares shares() {
+        return shares;
+    }
+
+    /** The members that a slot should have, nearest first. */
+    public List<Member> of(Slot slot) {
+        return members.get(slot.index());
+    }
+
+    private List<Member> nearestFirst(Slot slot) {
+        return holders.get(slot.index()).stream().map(holder -> holder.member)
+                .sorted(Comparator.comparing(Member::node, shares.space().point(slot).nearestFirst())).toList();
+    }
+
+    private boolean fits(Holder node, List<Holder> others) {
+        if (others.size() >= shares.copies() || others.contains(node)) {
+            return false;
+        }
+        int inZone = 0;
+        for (Holder other : others) {
+            inZone += other.zone.equals(node.zone) ? 1 : 0;
+        }
+        return inZone < shares.zoneLimit();
+    }
+
+    private void take(Holder node, int slot) {
+        holders.get(slot).add(node);
+        node.slots.add(slot);
+    }
+
+    /**
+     * Adds a member to a slot that the first pass left short, because all nodes that fit had reached their bounds. The
+     * nearest such node takes the slot and passes its farthest slot on to a node with capacity. If necessary, several
+     * nodes pass a slot on in a chain. This is a breadth-first search for an augmenting path in a flow network, and the
+     * fair shares are a fractional solution of that network, so a chain always exists.
+     */
+    private void complete(int slot) {
+        Queue<Offer> offers = nodes.stream().filter(node -> fits(node, holders.get(slot)))
+                .sorted(Comparator.comparingInt(node -> node.home ^ slot)).map(node -> new Offer(node, slot, null))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        List<Holder> unreached = new ArrayList<>(nodes);
+        offers.forEach(offer -> unreached.remove(offer.to));
+        List<Holder> heirs = nodes.stream().filter(Holder::hasCapacity).toList();
+        while (true) {
+            Offer offer = offers.remove();
+            Optional<Offer> last = offer.to.hasCapacity() ? Optional.of(offer) : passedOn(offer, heirs).findFirst();
+            if (last.isPresent()) {
+                accept(last.get());
+                return;
+            }
+            passedOn(offer, List.copyOf(unreached)).toList().stream().filter(next -> unreached.remove(next.to))
+                    .forEach(offers::add);
+        }
+    }
+
+    /** The ways in which the recipient of an offer can pass a slot to one of these nodes, farthest slot first. */
+    private Stream<Offer> passedOn(Offer offer, List<Holder> recipients) {
+        return offer.to.slots.reversed().stream().flatMap(slot -> {
+            List<Holder> rest = new ArrayList<>(holders.get(slot));
+            rest.remove(offer.to);
+            return recipients.stream().filter(node -> !node.equals(offer.to) && fits(node, rest))
+                    .map(node -> new Offer(node, slot, offer));
+        });
+    }
+
+    private void accept(Offer offer) {
+        Offer cause = offer.cause;
+        if (cause != null) {
+            holders.get(offer.slot).remove(cause.to);
+            cause.to.slots.remove(Integer.valueOf(offer.slot));
+            accept(cause);
+        }
+        take(offer.to, offer.slot);
+    }
+}

@@ -1,0 +1,14 @@
+package io.kadmos.dht.slot.change;
+
+import java.util.List;
+import io.kadmos.dht.record.Member;
+import java.util.Optional;
+/** Mutant: a joining replica replaces the farthest member, whatever its zone. */
+final class LeaverOfAnotherZoneMutant {
+
+    private LeaverOfAnotherZoneMutant() {}
+
+    static Optional<Member> leaverFor(TargetMoves moves, Member joining, List<Member> current) {
+        return current.stream().filter(member -> !moves.target().contains(member)).max(moves.nearestFirst());
+    }
+}
