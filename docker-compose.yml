@@ -1,4 +1,4 @@
-# Five nodes on this machine:
+# Five nodes in three zones on this machine:
 #
 #   docker compose up --build                                # gateways on localhost:8080 to 8084
 #   docker compose --profile observability up --build        # and Prometheus on 9090, Grafana on 3000
@@ -14,7 +14,7 @@ x-node: &node
   image: kadmos
   build: .
   restart: unless-stopped
-  environment:
+  environment: &settings
     # The node name defaults to the host name.
     KADMOS_CLUSTER_INITIALMEMBERS: kadmos-1,kadmos-2,kadmos-3
     KADMOS_PEER_SEEDS: kadmos-1:7400,kadmos-2:7400,kadmos-3:7400
@@ -35,18 +35,21 @@ services:
   kadmos-1:
     <<: *node
     hostname: kadmos-1
+    environment: { <<: *settings, KADMOS_NODE_ZONE: zone-a }
     ports: ["${KADMOS_HOST:-127.0.0.1}:8080:8080"]
     volumes: [data-1:/data, secret:/secret:ro]
 
   kadmos-2:
     <<: *node
     hostname: kadmos-2
+    environment: { <<: *settings, KADMOS_NODE_ZONE: zone-b }
     ports: ["${KADMOS_HOST:-127.0.0.1}:8081:8080"]
     volumes: [data-2:/data, secret:/secret:ro]
 
   kadmos-3:
     <<: *node
     hostname: kadmos-3
+    environment: { <<: *settings, KADMOS_NODE_ZONE: zone-c }
     ports: ["${KADMOS_HOST:-127.0.0.1}:8082:8080"]
     volumes: [data-3:/data, secret:/secret:ro]
 
@@ -55,12 +58,14 @@ services:
   kadmos-4:
     <<: *node
     hostname: kadmos-4
+    environment: { <<: *settings, KADMOS_NODE_ZONE: zone-a }
     ports: ["${KADMOS_HOST:-127.0.0.1}:8083:8080"]
     volumes: [data-4:/data, secret:/secret:ro]
 
   kadmos-5:
     <<: *node
     hostname: kadmos-5
+    environment: { <<: *settings, KADMOS_NODE_ZONE: zone-b }
     ports: ["${KADMOS_HOST:-127.0.0.1}:8084:8080"]
     volumes: [data-5:/data, secret:/secret:ro]
 

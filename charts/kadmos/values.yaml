@@ -46,6 +46,14 @@ replication:
   factor: 3
   # How long a node may be unresponsive before it is replaced. Must be longer than any restart.
   replaceAfter: 10m
+  # auto, balanced or nearest. With auto, a cluster that was bootstrapped before 0.3.0 keeps nearest and ignores zones.
+  placement: auto
+
+zones:
+  # Where a pod finds the zone of its Kubernetes node. podLabel needs Kubernetes 1.35 and no permission. endpointSlice
+  # needs the permission to list EndpointSlices in the namespace. auto uses podLabel from 1.35 on, and endpointSlice
+  # before that unless scaleDownDetection is off. none gives the pods no zone.
+  source: auto
 
 peer:
   encryption:
@@ -194,7 +202,7 @@ serviceAccount:
   name: ""
   annotations: {}
 rbac:
-  # Lets pods get their own StatefulSet, for scaleDownDetection.
+  # Lets pods get their own StatefulSet, for scaleDownDetection, and list EndpointSlices if zones.source needs that.
   create: true
 
 pdb:

@@ -23,6 +23,16 @@ groups:
           summary: '{{ $value }} slots are under-replicated.'
           description: A node is down, or there are too few nodes. An unresponsive replica is replaced after kadmos.replication.replace-after if another node is available.
           runbook_url: docs/troubleshooting.md#kadmosslotsunderreplicated
+      - alert: KadmosZonesUnprotected
+        expr: min by (job, namespace) (kadmos_slots_zone_unprotected and kadmos_zones > 0) > 0
+        # Longer than it usually takes to move the slots.
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The loss of one zone could leave {{ $value }} slots without a quorum.'
+          description: There are too few zones, a node has no zone, or placement is not balanced. The member placement.warning of /cluster names the cause.
+          runbook_url: docs/troubleshooting.md#kadmoszonesunprotected
       - alert: KadmosDamagedRecords
         expr: increase(kadmos_storage_damaged_records_total[15m]) > 0
         labels:
@@ -68,6 +78,15 @@ groups:
           summary: 'The path MTU between {{ $labels.instance }} and {{ $value }} other nodes is too small.'
           description: Large datagrams are lost, so large values and state transfers stall. Lower kadmos.peer.max-datagram-bytes on every node, or raise the MTU. The readiness message names the other nodes.
           runbook_url: docs/troubleshooting.md#kadmoslongdatagramslost
+      - alert: KadmosBrokenLink
+        expr: max by (job, namespace) (kadmos_broken_links) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} pairs of live nodes cannot reach each other.'
+          description: The member brokenLinks of /cluster names the nodes. Check that UDP traffic passes between them in both directions.
+          runbook_url: docs/troubleshooting.md#kadmosbrokenlink
       - alert: KadmosWrongSecret
         expr: sum by (job, namespace, instance) (increase(kadmos_datagrams_dropped_total{reason=~"unknown-key|not-authentic"}[5m])) > 10
         for: 1m

@@ -64,6 +64,17 @@ volumeMounts:
 - { name: KADMOS_CLUSTER_INITIALMEMBERS, value: {{ include "kadmos.initialMembers" . | quote }} }
 - { name: KADMOS_REPLICATION_FACTOR, value: {{ .Values.replication.factor | quote }} }
 - { name: KADMOS_REPLICATION_REPLACEAFTER, value: {{ .Values.replication.replaceAfter | quote }} }
+- { name: KADMOS_REPLICATION_PLACEMENT, value: {{ .Values.replication.placement | default "auto" | quote }} }
+{{- if ne (include "kadmos.zoneSource" .) "none" }}
+# Kubernetes 1.35 and later copy this label from the node. It is empty if the pod lacks the label.
+- name: KADMOS_NODE_ZONE
+  valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+{{- end }}
+{{- if eq (include "kadmos.zoneSource" .) "endpointSlice" }}
+- { name: KADMOS_KUBERNETES_ZONESERVICE, value: "{{ include "kadmos.fullname" . }}-headless" }
+- name: KADMOS_KUBERNETES_NODENAME
+  valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+{{- end }}
 - { name: SERVER_PORT, value: {{ .Values.containerPorts.http | quote }} }
 - { name: MANAGEMENT_SERVER_PORT, value: {{ .Values.containerPorts.management | quote }} }
 {{- if .Values.peer.encryption.enabled }}

@@ -116,3 +116,15 @@ cluster. Some offline renderers fail on lookup; they are recognized by the old K
 {{- end -}}
 {{- toJson $held -}}
 {{- end }}
+
+{{/* zones.source, with auto resolved. A release that keeps its pods away from the API server gets no new permission. */}}
+{{- define "kadmos.zoneSource" -}}
+{{- $source := (.Values.zones).source | default "auto" }}
+{{- if ne $source "auto" }}
+{{- $source }}
+{{- else if and .Values.scaleDownDetection.enabled (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) -}}
+endpointSlice
+{{- else -}}
+podLabel
+{{- end }}
+{{- end }}

@@ -6,18 +6,27 @@ metadata:
 # Pods mount a token explicitly if they need one.
 automountServiceAccountToken: false
 {{- end }}
-{{- if and .Values.rbac.create .Values.scaleDownDetection.enabled }}
+{{- $listsEndpoints := eq (include "kadmos.zoneSource" .) "endpointSlice" }}
+{{- if and .Values.rbac.create (or .Values.scaleDownDetection.enabled $listsEndpoints) }}
 ---
-# A pod only reads the replica count of its own StatefulSet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   {{- include "kadmos.metadata" (dict "root" . "suffix" "") | nindent 2 }}
 rules:
+  {{- if .Values.scaleDownDetection.enabled }}
+  # A pod reads the replica count of its own StatefulSet.
   - apiGroups: [apps]
     resources: [statefulsets]
     resourceNames: [{{ include "kadmos.fullname" . }}]
     verbs: [get]
+  {{- end }}
+  {{- if $listsEndpoints }}
+  # A pod reads its zone from the endpoints of the headless Service. Their generated names cannot be listed here.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -52,7 +52,7 @@ spec:
       {{- trim . | nindent 6 }}
       {{- end }}
       serviceAccountName: {{ include "kadmos.serviceAccountName" . }}
-      automountServiceAccountToken: {{ .Values.scaleDownDetection.enabled }}
+      automountServiceAccountToken: {{ or .Values.scaleDownDetection.enabled (eq (include "kadmos.zoneSource" .) "endpointSlice") }}
       # Service link variables could be mistaken for settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}

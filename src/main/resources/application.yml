@@ -5,6 +5,7 @@
 kadmos:
   node:
     name:
+    zone:
     data-dir: ./data
     stop-delay: 5s
   cluster:
@@ -22,6 +23,7 @@ kadmos:
   replication:
     factor: 3
     replace-after: 10m
+    placement: auto
   kademlia:
     k: 20
     alpha: 3
@@ -54,6 +56,8 @@ kadmos:
   kubernetes:
     scale-down-detection: false
     drain-timeout: 4m
+    zone-service:
+    node-name:
     api-server:
     service-account-dir: /var/run/secrets/kubernetes.io/serviceaccount
 

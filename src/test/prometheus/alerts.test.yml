@@ -78,6 +78,41 @@ tests:
               description: Large datagrams are lost, so large values and state transfers stall. Lower kadmos.peer.max-datagram-bytes on every node, or raise the MTU. The readiness message names the other nodes.
               runbook_url: docs/troubleshooting.md#kadmoslongdatagramslost
 
+  - name: unprotected zones and broken links alert, whatever a node that has not joined reports
+    interval: 1m
+    input_series:
+      - series: kadmos_slots_zone_unprotected{job="kadmos", instance="a"}
+        values: 2048x40
+      - series: kadmos_zones{job="kadmos", instance="a"}
+        values: 2x40
+      - series: kadmos_slots_zone_unprotected{job="kadmos", instance="b"}
+        values: 0x40
+      - series: kadmos_zones{job="kadmos", instance="b"}
+        values: 0x40
+      - series: kadmos_broken_links{job="kadmos", instance="a"}
+        values: 2x40
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: KadmosZonesUnprotected
+      - eval_time: 35m
+        alertname: KadmosZonesUnprotected
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos}
+            exp_annotations:
+              summary: 'The loss of one zone could leave 2048 slots without a quorum.'
+              description: There are too few zones, a node has no zone, or placement is not balanced. The member placement.warning of /cluster names the cause.
+              runbook_url: docs/troubleshooting.md#kadmoszonesunprotected
+      - eval_time: 1m
+        alertname: KadmosBrokenLink
+      - eval_time: 5m
+        alertname: KadmosBrokenLink
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos}
+            exp_annotations:
+              summary: '2 pairs of live nodes cannot reach each other.'
+              description: The member brokenLinks of /cluster names the nodes. Check that UDP traffic passes between them in both directions.
+              runbook_url: docs/troubleshooting.md#kadmosbrokenlink
+
   - name: a restart does not alert, a node that stays away does
     interval: 30s
     input_series:

@@ -28,12 +28,15 @@ function show(cluster, nodes) {
   document.title = `${cluster.self.name} · Kadmos`;
   if (slots.underReplicated > 0 || slots.moving > 0) {
     health(slots.underReplicated > 0 ? `${slots.underReplicated} slots under-replicated` : `${slots.moving} slots moving`, 'warn');
+  } else if (cluster.brokenLinks.length > 0) {
+    health('broken link', 'warn');
   } else {
     health(slots.active === slots.total ? 'healthy' : 'bootstrapping', slots.active === slots.total ? 'good' : 'warn');
   }
   face.show(cluster, nodes);
   keys.follow(nodes);
-  showNodes(nodes);
+  showZones(cluster);
+  showNodes(nodes, cluster.placement.nodes);
   fillRoutingChoice(nodes);
 }
 
@@ -42,15 +45,25 @@ function health(text, tone) {
   element('health').className = `pill ${tone}`;
 }
 
-function showNodes(nodes) {
+function showZones({ placement, brokenLinks }) {
+  const protection = placement.warning ?? (placement.survivesZoneLoss ? 'every slot survives the loss of any one zone' : 'no node has a zone');
+  const links = brokenLinks.map(([one, other]) => ` ${one} and ${other} cannot reach each other.`).join('');
+  element('zones').textContent = `Placement is ${placement.rule === 'balanced' ? 'balanced' : 'by distance alone'}; ${protection}.${links}`;
+  element('zones').classList.toggle('warn', placement.warning !== null || links !== '');
+}
+
+function showNodes(nodes, shares) {
   const rows = d3.select('#nodes tbody').selectAll('tr').data([...nodes].sort((a, b) => a.id < b.id ? -1 : 1), node => node.id).join('tr').order();
   rows.each(function (node) {
     const row = d3.select(this);
+    const share = shares.find(each => each.id === node.id);
     row.selectAll('*').remove();
     row.append('td').append('strong').text(node.name || '?');
     mark(row.append('td').node(), node.state);
+    row.append('td').text(share?.zone ?? '');
     row.append('td').append('code').text(node.id);
     row.append('td').attr('class', 'number').text(node.slots);
+    row.append('td').attr('class', 'number').text(share?.fairSlots ?? 0);
     row.append('td').attr('class', 'number').text(node.self ? 'this node' : node.rttMillis === null ? '' : `${node.rttMillis.toFixed(1)} ms`);
     row.append('td').append('code').text(node.address);
     row.append('td').text(node.version);

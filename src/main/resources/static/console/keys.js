@@ -3,6 +3,15 @@
 import { get, pathOf, send } from './api.js';
 import { mark } from './face.js';
 
+/** Why a nearer node does not hold a slot. */
+const SKIPPED = {
+  zone: 'its zone already has its copies',
+  share: 'it has reached its share with nearer slots',
+  'not-ready': 'it is not ready',
+  'disk-full': 'its disk is full',
+  pending: 'the slot has not moved yet',
+};
+
 const element = id => document.getElementById(id);
 
 export class KeyPanel {
@@ -104,15 +113,18 @@ export class KeyPanel {
     fact('id', placement.id);
     fact('slot', `${placement.slot}, epoch ${placement.epoch}`);
     const table = box.append('div').attr('class', 'scroll').append('table');
-    table.append('thead').append('tr').selectAll('th').data(['replica', 'state', 'distance', 'stored version'])
+    table.append('thead').append('tr').selectAll('th').data(['replica', 'state', 'zone', 'distance', 'stored version'])
       .join('th').attr('scope', 'col').text(name => name);
     table.append('tbody').selectAll('tr').data(placement.members).join('tr').each(function (member) {
       const row = d3.select(this);
       row.append('td').text(member.name || member.id.slice(0, 8));
       mark(row.append('td').node(), member.state);
+      row.append('td').text(member.zone ?? '');
       row.append('td').append('code').text(`${member.distance.slice(0, 8)}…`);
       row.append('td').append('code').text(member.version ?? 'none');
     });
+    box.selectAll('p').data(placement.skipped).join('p').attr('class', 'hint spaced skipped')
+      .text(node => `${node.name} is nearer, but ${SKIPPED[node.reason]}.`);
   }
 
   async lookup() {

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries the Kubernetes API server to find out why a pod is terminating. Makes at most {@value #ATTEMPTS} attempts,
- * each with a timeout; any failure yields {@link PodTerminationKind.Unknown}. Thread-safe; blocks, so it must not run
- * on the event loop.
+ * Queries the Kubernetes API server to find out why a pod is terminating, and in which zone it runs. Every request has
+ * a timeout, and a failure is a result, not an exception. Thread-safe; blocks, so it must not run on the event loop.
  */
 public final class ApiServer {
 
     /** A second attempt may reach another API server while one is being replaced. */
     private static final int ATTEMPTS = 2;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     /** More than etcd stores for one object. */
@@ -53,22 +54,84 @@ public final class ApiServer {
         return termination;
     }
 
-    /** The HTTP client's own timeout covers only the response headers; this timeout covers the body too. */
+    /**
+     * Finds the zone of a Kubernetes node in the EndpointSlices of a Service that selects a pod on that node. A new pod
+     * is listed only after a moment, so this polls for as long as {@code patience} allows.
+     */
+    public ZoneLookup zoneOf(String node, String service, Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (true) {
+            String problem;
+            try {
+                HttpResponse<String> response = get("discovery.k8s.io",
+                        "endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D" + service);
+                Optional<ZoneLookup> result = zone(node, response);
+                if (result.isPresent()) {
+                    return result.get();
+                }
+                problem = response.statusCode() == 200
+                        ? "the Service " + service + " has no endpoint on the Kubernetes node " + node
+                        : "the API server returned " + response.statusCode();
+            } catch (UnavailableException e) {
+                problem = e.reason;
+            }
+            if (System.nanoTime() - deadline >= 0 || !pause()) {
+                return new ZoneLookup.Failed(problem);
+            }
+        }
+    }
+
+    /** Empty if a later request may succeed. */
+    private static Optional<ZoneLookup> zone(String node, HttpResponse<String> response) {
+        return switch (response.statusCode()) {
+            case 200 -> EndpointSlices.zoneOf(node, response.body());
+            case 403 -> Optional.of(new ZoneLookup.Failed("the API server returned 403: the service account needs the"
+                    + " list permission on endpointslices in its namespace"));
+            default -> Optional.empty();
+        };
+    }
+
+    private static boolean pause() {
+        try {
+            Thread.sleep(POLL_INTERVAL);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     private PodTerminationKind attempt(Pod pod) {
+        try {
+            return termination(pod, get("apps", "statefulsets/" + pod.statefulSet()));
+        } catch (UnavailableException e) {
+            return new PodTerminationKind.Unknown(e.reason);
+        }
+    }
+
+    /**
+     * Reads a resource in the pod's namespace. The HTTP client's own timeout covers only the response headers; this
+     * timeout covers the body too.
+     */
+    private HttpResponse<String> get(String group, String resource) throws UnavailableException {
         HttpClient client = null;
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
-            return termination(pod, client.sendAsync(request(pod), BodyHandlers.limiting(BodyHandlers.ofString(),
-                    MAX_RESPONSE_BYTES)).get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+            HttpRequest request = HttpRequest
+                    .newBuilder(address.resolve(
+                            "/apis/" + group + "/v1/namespaces/" + account.namespace() + "/" + resource))
+                    .header("Authorization", "Bearer " + account.token()).header("Accept", "application/json").build();
+            return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IOException | GeneralSecurityException e) {
-            return unknown(e);
+            throw unavailable(e);
         } catch (ExecutionException e) {
-            return unknown(e.getCause() == null ? e : e.getCause());
+            throw unavailable(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            return new PodTerminationKind.Unknown("the API server at " + address + " did not respond");
+            throw new UnavailableException("the API server at " + address + " did not respond", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new PodTerminationKind.Unknown("the API server request was interrupted");
+            throw new UnavailableException("the API server request was interrupted", e);
         } finally {
             if (client != null) {
                 client.shutdownNow();
@@ -76,15 +139,19 @@ public final class ApiServer {
         }
     }
 
-    private PodTerminationKind unknown(Throwable failure) {
-        return new PodTerminationKind.Unknown("the API server at " + address + " cannot be queried: " + failure);
+    private UnavailableException unavailable(Throwable failure) {
+        return new UnavailableException("the API server at " + address + " cannot be queried: " + failure, failure);
     }
 
-    private HttpRequest request(Pod pod) throws IOException {
-        URI set = address.resolve("/apis/apps/v1/namespaces/" + account.namespace() + "/statefulsets/"
-                + pod.statefulSet());
-        return HttpRequest.newBuilder(set).header("Authorization", "Bearer " + account.token())
-                .header("Accept", "application/json").build();
+    /** A request got no response. */
+    private static final class UnavailableException extends Exception {
+
+        private final String reason;
+
+        private UnavailableException(String reason, Throwable cause) {
+            super(reason, cause);
+            this.reason = reason;
+        }
     }
 
     private static PodTerminationKind termination(Pod pod, HttpResponse<String> response) {

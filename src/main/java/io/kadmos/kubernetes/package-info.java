@@ -1,6 +1,7 @@
 /**
- * Scale-down detection. {@link ApiServer} finds out whether this node's pod is being removed permanently, by reading
- * its own StatefulSet with the pod's service account. Blocks; must not run on the event loop.
+ * Scale-down and zone detection. With the pod's service account, {@link ApiServer} reads the pod's StatefulSet to find
+ * out whether the pod is being removed permanently, and its EndpointSlices to find its zone. Blocks; must not run on
+ * the event loop.
  */
 @NullMarked
 package io.kadmos.kubernetes;

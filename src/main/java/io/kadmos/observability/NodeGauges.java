@@ -36,6 +36,7 @@ final class NodeGauges implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         bindNodes(registry);
         bindSlots(registry);
+        bindPlacement(registry);
         bindStorage(registry);
         gauge("kadmos.clock.skew", "Offset of this node's clock from the cluster median; positive if it is ahead",
                 now -> now.clockSkew().toNanos() / 1e9).baseUnit("seconds").register(registry);
@@ -77,6 +78,19 @@ final class NodeGauges implements MeterBinder {
     private void slots(MeterRegistry registry, String state, ToDoubleFunction<NodeStatus.Slots> count) {
         gauge("kadmos.slots", "Slots of the key space as this node sees them, by state",
                 now -> count.applyAsDouble(now.slots())).tag("state", state).register(registry);
+    }
+
+    private void bindPlacement(MeterRegistry registry) {
+        gauge("kadmos.slots.fair.share", "Slots that this node would hold if all were spread as evenly as zones allow",
+                now -> now.placement().ownFairSlots()).register(registry);
+        gauge("kadmos.slots.misplaced", "Slots that have yet to move to their balanced replicas",
+                now -> now.placement().misplaced()).register(registry);
+        gauge("kadmos.slots.zone.unprotected", "The most slots that the loss of one zone could leave without a quorum;"
+                + " 0 if no node has a zone", now -> now.placement().slotsAtRisk()).register(registry);
+        gauge("kadmos.zones", "Zones of the nodes that hold slots or can receive them",
+                now -> now.placement().zones().size()).register(registry);
+        gauge("kadmos.broken.links", "Pairs of live nodes that this node knows to be unable to reach each other",
+                now -> now.placement().brokenLinks().size()).register(registry);
     }
 
     private void bindStorage(MeterRegistry registry) {

@@ -170,7 +170,7 @@ final class ChartTest {
 
     @Test
     void letsPodsAskForTheirOwnStatefulSetAndNothingElse() throws IOException {
-        RenderedChart chart = RenderedChart.of(DEFAULTS);
+        RenderedChart chart = RenderedChart.of(Map.of("zones.source", "podLabel"));
         assertThat(chart.nodePod().getAutomountServiceAccountToken()).isTrue();
         assertThat(chart.one(V1Role.class, "kadmos").getRules()).containsExactly(new V1PolicyRule()
                 .apiGroups(List.of("apps")).resources(List.of("statefulsets")).resourceNames(List.of("kadmos"))
@@ -179,6 +179,33 @@ final class ChartTest {
         assertThat(without.nodePod().getAutomountServiceAccountToken()).isFalse();
         assertThat(without.all(V1Role.class)).isEmpty();
         assertThat(without.hasSetting("KADMOS_KUBERNETES_SCALEDOWNDETECTION")).isFalse();
+    }
+
+    @Test
+    void readsTheZoneFromThePodLabelFromKubernetes135On(@TempDir Path directory) throws IOException {
+        RenderedChart chart = RenderedChart.onKubernetes("v1.35.0-gke.1", directory);
+        assertThat(chart.setting("KADMOS_NODE_ZONE")).isEqualTo("metadata.labels['topology.kubernetes.io/zone']");
+        assertThat(chart.hasSetting("KADMOS_KUBERNETES_ZONESERVICE")).isFalse();
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(1);
+    }
+
+    @Test
+    void readsTheZoneFromEndpointSlicesOnEarlierVersions(@TempDir Path directory) throws IOException {
+        RenderedChart chart = RenderedChart.onKubernetes("v1.30.0", directory);
+        assertThat(chart.setting("KADMOS_KUBERNETES_ZONESERVICE")).isEqualTo("kadmos-headless");
+        assertThat(chart.setting("KADMOS_KUBERNETES_NODENAME")).isEqualTo("spec.nodeName");
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(2).contains(new V1PolicyRule()
+                .apiGroups(List.of("discovery.k8s.io")).resources(List.of("endpointslices")).verbs(List.of("list")));
+        assertThat(chart.names()).noneMatch(name -> name.startsWith("Cluster"));
+    }
+
+    @Test
+    void canLookUpTheZoneWithoutScaleDownDetectionOrNotAtAll() throws IOException {
+        RenderedChart chart = RenderedChart
+                .of(Map.of("scaleDownDetection.enabled", false, "zones.source", "endpointSlice"));
+        assertThat(chart.nodePod().getAutomountServiceAccountToken()).isTrue();
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(1);
+        assertThat(RenderedChart.of(Map.of("zones.source", "none")).hasSetting("KADMOS_NODE_ZONE")).isFalse();
     }
 
     @Test

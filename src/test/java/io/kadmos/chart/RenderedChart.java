@@ -51,6 +51,18 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
         return render(command);
     }
 
+    /**
+     * Renders the defaults from a copy of the chart that assumes a version of Kubernetes. The library's own option for
+     * the version would make {@code lookup} contact a cluster.
+     */
+    static RenderedChart onKubernetes(String version, Path copy) throws IOException {
+        copyTo(copy);
+        Path helpers = copy.resolve("templates").resolve("_helpers.tpl");
+        Files.writeString(helpers,
+                Files.readString(helpers).replace(" .Capabilities.KubeVersion.Version", " \"" + version + "\""));
+        return render(command(copy));
+    }
+
     /** Renders the defaults from a copy of the chart in which the {@code helm test} pod is an ordinary pod. */
     static RenderedChart withTestPod(Path copy) throws IOException {
         copyTo(copy);

@@ -1,6 +1,5 @@
 package io.kadmos.observability;
 
-import io.kadmos.dht.node.PlacementStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.node.Readiness;
 
 final class SnapshotTest {

@@ -51,6 +51,11 @@ final class ProcessCluster implements AutoCloseable {
         return initialMember(name, "--kadmos.cluster.secret=" + secret);
     }
 
+    /** Adds an initial member in a zone without starting it. */
+    ProcessNode addInitialMemberIn(String name, String zone) {
+        return initialMember(name, "--kadmos.cluster.secret=" + SECRET, "--kadmos.node.zone=" + zone);
+    }
+
     private ProcessNode initialMember(String name, String... credentials) {
         return add(name, seedPorts.get(initialMembers.indexOf(name)), Stream.concat(Stream.of(credentials),
                 Stream.of("--kadmos.cluster.initial-members=" + String.join(",", initialMembers))).toList());
@@ -85,25 +90,27 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every running node reports that it knows all slots, that no slot lacks a live replica or is moving,
-     * and that every running node holds slots.
+     * Waits until every running node reports that it knows all slots, that no slot lacks a live replica or has yet to
+     * move, and that every running node holds slots.
      */
     void awaitWhole() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (ProcessNode node : running()) {
-            JsonNode slots = node.cluster("").get("slots");
-            while (!isWhole(slots) || !everyNodeHoldsSlots(node)) {
+            JsonNode status = node.cluster("");
+            while (!isWhole(status) || !everyNodeHoldsSlots(node)) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError(node.name() + " still says " + slots + " " + node.cluster("/nodes"));
+                    throw new AssertionError(node.name() + " still says " + status + " " + node.cluster("/nodes"));
                 }
                 Thread.sleep(POLL_MILLIS);
-                slots = node.cluster("").get("slots");
+                status = node.cluster("");
             }
         }
     }
 
-    private static boolean isWhole(JsonNode slots) {
-        return slots.get("underReplicated").asInt() == 0 && slots.get("moving").asInt() == 0
+    private static boolean isWhole(JsonNode status) {
+        JsonNode slots = status.get("slots");
+        return status.at("/placement/misplacedSlots").asInt(0) == 0
+                && slots.get("underReplicated").asInt() == 0 && slots.get("moving").asInt() == 0
                 && slots.get("active").asInt() == slots.get("total").asInt();
     }
 

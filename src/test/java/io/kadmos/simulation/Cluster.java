@@ -1,6 +1,5 @@
 package io.kadmos.simulation;
 
-import java.util.function.Function;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -258,8 +258,8 @@ final class Cluster {
     }
 
     /**
-     * Whether every slot is held by the machines that should hold it, all of them active. A member that disappeared without
-     * draining remains a member as long as no node can replace it.
+     * Whether every slot is held by the machines that should hold it, all of them active. A member that disappeared
+     * without draining remains a member as long as no node can replace it.
      */
     boolean isSettled() {
         Function<Slot, List<Member>> expected = placement.expected();

@@ -23,7 +23,7 @@ final class FeatureGateTest {
 
     @Test
     void aNewClusterStoresItsFirstValueInTheNewFormat() {
-        Scenario scenario = new Scenario(1, 3);
+        Scenario scenario = new Scenario(SimulationOptions.calm(1, 3).with(Topology.UNSET));
         scenario.put(0, "key", VALUE);
 
         assertThat(scenario.machine(0).disk().visible().keySet()).anyMatch(RowName::isBody);

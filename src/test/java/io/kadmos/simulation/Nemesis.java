@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.kadmos.dht.channel.Link;
 import io.kadmos.dht.node.Node;
@@ -173,9 +174,11 @@ final class Nemesis {
         }
     }
 
-    /** Cuts some links permanently. Every shape but the last one, which flaps, is stable. */
+    /** Cuts some links permanently. */
     void breakLinks() {
-        Partition.Shape shape = Partition.Shape.values()[random.nextInt(Partition.Shape.FLAPPING.ordinal())];
+        List<Partition.Shape> stable = Stream.of(Partition.Shape.values())
+                .filter(each -> each != Partition.Shape.FLAPPING).toList();
+        Partition.Shape shape = stable.get(random.nextInt(stable.size()));
         inject(Fault.LONG_PARTITIONS, "partition " + shape + " until the end");
         world.network().cut(Partition.draw(shape, cluster.machines().size(), world.scheduler(), random));
     }

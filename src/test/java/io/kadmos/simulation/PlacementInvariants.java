@@ -1,24 +1,26 @@
 package io.kadmos.simulation;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.stream.Collectors;
 import java.util.Comparator;
-import java.time.Duration;
-import io.kadmos.dht.record.Feature;
-import io.kadmos.dht.record.FeatureSet;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
-import io.kadmos.dht.record.Member;
-import io.kadmos.dht.event.NodeEvent;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.kadmos.dht.slot.placement.Shares;
-import io.kadmos.dht.record.Slot;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.FeatureSet;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.slot.placement.Shares;
 import io.kadmos.dht.slot.placement.Targets;
+
 /** Where the slots must be once the cluster is at rest, and what must hold for them there (protocol.md C12, C13). */
 final class PlacementInvariants {
 

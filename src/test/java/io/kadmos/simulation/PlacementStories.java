@@ -1,13 +1,15 @@
 package io.kadmos.simulation;
 
-import java.util.Comparator;
-import io.kadmos.dht.record.Configuration;
 import java.time.Duration;
-import io.kadmos.dht.id.Id;
-import java.util.stream.IntStream;
-import io.kadmos.dht.id.Key;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Slot;
+
 /** Scripted scenarios about where slots are placed, and when they must stay where they are. */
 final class PlacementStories {
 
@@ -53,22 +55,23 @@ final class PlacementStories {
 
     /** Every machine restarts in turn, and then all restart while one is down, whose zone they have forgotten. */
     static Ending restartsMoveNothing(long seed) {
-        return ScriptedScenario.run(balanced(seed, 6).withSlotBits(6).with(new Topology(Topology.Rule.BALANCED, 4)), story -> {
-            story.within(TO_SETTLE, Facts.isSettled());
-            List<Integer> before = epochs(story);
-            for (int machine = 0; machine < 6; machine++) {
-                story.crash(machine);
-                story.pass(Duration.ofSeconds(10));
-                story.boot(machine);
-                story.untilReady();
-            }
-            story.crash(0, 1, 2, 3, 4, 5);
-            story.boot(0, 1, 2, 3, 4);
-            story.pass(Duration.ofSeconds(10));
-            story.boot(5);
-            story.pass(Duration.ofSeconds(10));
-            mustHaveEpochs(story, before, "a restart");
-        });
+        return ScriptedScenario.run(balanced(seed, 6).withSlotBits(6).with(new Topology(Topology.Rule.BALANCED, 4)),
+                story -> {
+                    story.within(TO_SETTLE, Facts.isSettled());
+                    List<Integer> before = epochs(story);
+                    for (int machine = 0; machine < 6; machine++) {
+                        story.crash(machine);
+                        story.pass(Duration.ofSeconds(10));
+                        story.boot(machine);
+                        story.untilReady();
+                    }
+                    story.crash(0, 1, 2, 3, 4, 5);
+                    story.boot(0, 1, 2, 3, 4);
+                    story.pass(Duration.ofSeconds(10));
+                    story.boot(5);
+                    story.pass(Duration.ofSeconds(10));
+                    mustHaveEpochs(story, before, "a restart");
+                });
     }
 
     /** One machine of an upgraded cluster still places by distance. The slots move only once it opts in, too. */

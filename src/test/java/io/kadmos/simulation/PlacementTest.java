@@ -1,20 +1,23 @@
 package io.kadmos.simulation;
 
-import io.kadmos.dht.call.Call;
-import io.kadmos.dht.node.Consistency;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
-import java.util.stream.IntStream;
-import io.kadmos.dht.id.Key;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Placement;
 import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.register.Read;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Tests placement, zones and broken links on whole nodes. {@link MutantTest} runs the remaining scenarios. */
 class PlacementTest {
 

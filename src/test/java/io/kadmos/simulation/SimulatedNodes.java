@@ -1,12 +1,12 @@
 package io.kadmos.simulation;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Keyring;
@@ -19,6 +19,7 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.dht.node.NodePorts;
 import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;

@@ -1,10 +1,12 @@
 package io.kadmos.simulation;
 
-import io.kadmos.dht.record.Feature;
 import java.util.List;
-import io.kadmos.dht.record.NodeProfile;
-import java.util.random.RandomGenerator;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+import io.kadmos.dht.record.Feature;
+import io.kadmos.dht.record.NodeProfile;
+
 /**
  * The placement rule and the zones of a run.
  *
@@ -14,11 +16,14 @@ record Topology(Rule rule, int zones) {
 
     /** Placement by distance alone, on which the scripted scenarios rely. */
     static final Topology NEAREST = new Topology(Rule.NEAREST, 0);
+    static final Topology UNSET = new Topology(Rule.AUTO, 0);
     static final Topology THREE_ZONES = new Topology(Rule.BALANCED, 3);
 
     /** What the machines' settings say. */
     enum Rule {
         NEAREST, BALANCED,
+        /** No setting: the bootstrap record decides. */
+        AUTO,
         /** Balanced, except on the first machine. The rule changes when that machine leaves or returns. */
         FIRST_DECLINES,
         /** Balanced, and the first machine has no zone. */
@@ -36,6 +41,9 @@ record Topology(Rule rule, int zones) {
 
     /** Adds a machine's zone and placement setting to its profile. */
     NodeProfile applyTo(NodeProfile profile, int machine) {
+        if (rule == Rule.AUTO) {
+            return profile;
+        }
         boolean declines = rule == Rule.NEAREST || (rule == Rule.FIRST_DECLINES && machine == 0);
         boolean isLabelled = zones > 0 && (rule != Rule.FIRST_UNLABELLED || machine > 0);
         return (declines

@@ -23,7 +23,8 @@ final class UpgradeStories {
 
     /** Runs a scenario on three ready machines with the old version, and one spare. */
     static Ending onOldCluster(long seed, Consumer<ScriptedScenario> tale) {
-        return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, MACHINES).withSpares(1, MACHINES),
+        return ScriptedScenario.runFromBootstrap(
+                SimulationOptions.calm(seed, MACHINES).withSpares(1, MACHINES).with(Topology.UNSET),
                 story -> {
                     story.cluster().nodes().releases().choose(Release.OLD, 0, 1, 2);
                     story.bootAll();

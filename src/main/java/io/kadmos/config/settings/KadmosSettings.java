@@ -55,18 +55,21 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     }
 
     /**
-     * The node's name, data directory and shutdown.
+     * The node's name, zone, data directory and shutdown.
      *
      * @param name Stable name of this node. Together with the cluster name it determines the node ID, and with that the
      *        node's position in the key space. If empty, the name stored in the data directory is used, or else the
      *        host name. Range: 1 to 253 letters, digits, dots, hyphens and underscores, beginning with a letter or
      *        digit.
+     * @param zone Failure domain of this node, such as an availability zone or a rack. With balanced placement, the
+     *        replicas of a slot are spread over zones once every node has one. Range: 1 to 63 letters, digits, dots,
+     *        hyphens and underscores, beginning with a letter or digit.
      * @param dataDir Data directory. Each node needs its own. The node makes it inaccessible to other users.
      * @param stopDelay How long the node keeps serving after SIGTERM while it reports not ready and closes each
      *        connection after the response. Range: between 0s and 10m. Reason: Covers two checks by a load balancer
      *        that polls every 2 seconds, and is half of Docker's stop timeout.
      */
-    public record NodeSection(@Nullable String name, Path dataDir, Duration stopDelay) {
+    public record NodeSection(@Nullable String name, @Nullable String zone, Path dataDir, Duration stopDelay) {
 
         private static final Duration MAX_STOP_DELAY = Duration.ofMinutes(10);
 
@@ -75,6 +78,10 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
             name = Setting.optional(name);
             if (name != null) {
                 Setting.name("kadmos.node.name", name);
+            }
+            zone = Setting.optional(zone);
+            if (zone != null) {
+                Setting.zone("kadmos.node.zone", zone);
             }
         }
     }
@@ -163,8 +170,18 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        between 1 and 15. Reason: If one replica fails, the other two are still a quorum.
      * @param replaceAfter How long a replica may be out of service before another node replaces it. Range: between 10s
      *        and 30d. Reason: Longer than a reboot, even of a large machine.
+     * @param placement How slots are assigned to nodes. The value balanced limits each node's share and spreads
+     *        replicas over zones, and applies once every node has it. The value nearest uses XOR distance alone. The
+     *        value auto means balanced in a cluster that was bootstrapped by 0.3.0 or later, and nearest otherwise.
+     *        Changing the rule moves data. Range: auto, balanced or nearest. Reason: An upgrade must not move data
+     *        unasked.
      */
-    public record Replication(int factor, Duration replaceAfter) {
+    public record Replication(int factor, Duration replaceAfter, Placement placement) {
+
+        /** The placement rules. */
+        public enum Placement {
+            AUTO, BALANCED, NEAREST
+        }
 
         private static final Duration MIN_SILENCE = Duration.ofSeconds(10);
         private static final Duration MAX_SILENCE = Duration.ofDays(30);
@@ -241,7 +258,7 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     }
 
     /**
-     * Scale-down detection. While it is off, the node never contacts the Kubernetes API server.
+     * Scale-down detection and zone detection. While both are off, the node never contacts the Kubernetes API server.
      *
      * @param scaleDownDetection At shutdown, ask the Kubernetes API server whether this pod is being removed
      *        permanently, and if so drain the node first. If the pod will return or the API server does not respond,
@@ -250,18 +267,28 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param drainTimeout How long a drain at shutdown may make no progress before the node stops. The node keeps
      *        waiting if slots need it for their quorum. A drain that makes progress may use the pod's whole grace
      *        period. Range: between 1s and 12h.
+     * @param zoneService Name of a Service that selects this pod even while it is not ready. If it is set and
+     *        kadmos.node.zone is empty, the node reads its zone from the Service's EndpointSlices at startup. Requires
+     *        a service account that may list EndpointSlices.
+     * @param nodeName Name of the Kubernetes node on which this pod runs. Required with kadmos.kubernetes.zone-service.
      * @param apiServer Kubernetes API server URL. Defaults to the in-cluster address (KUBERNETES_SERVICE_HOST). Range:
      *        a URL that begins with https://.
      * @param serviceAccountDir Directory with the token, namespace and CA certificate of the service account. Reason:
      *        Kubernetes mounts the service account there.
      */
-    public record Kubernetes(boolean scaleDownDetection, Duration drainTimeout, @Nullable String apiServer,
-            String serviceAccountDir) {
+    public record Kubernetes(boolean scaleDownDetection, Duration drainTimeout, @Nullable String zoneService,
+            @Nullable String nodeName, @Nullable String apiServer, String serviceAccountDir) {
 
         private static final Duration MIN_DRAIN = Duration.ofSeconds(1);
         private static final Duration MAX_DRAIN = Duration.ofHours(12);
 
         public Kubernetes {
+            zoneService = Setting.optional(zoneService);
+            nodeName = Setting.optional(nodeName);
+            if (zoneService != null) {
+                Setting.name("kadmos.kubernetes.zone-service", zoneService);
+                Setting.name("kadmos.kubernetes.node-name", nodeName == null ? "" : nodeName);
+            }
             apiServer = Setting.optional(apiServer);
             if (apiServer != null && !apiServer.startsWith("https://")) {
                 throw Setting.refusal("kadmos.kubernetes.api-server", apiServer,

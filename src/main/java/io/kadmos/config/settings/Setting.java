@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.unit.DataSize;
 
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.http.access.BrowserRules;
 import io.kadmos.platform.SeedAddress;
 
@@ -32,6 +33,14 @@ public final class Setting {
         if (!NAME.matcher(value).matches()) {
             throw refusal(key, value, "1 to 253 letters, digits, dots, hyphens and underscores,"
                     + " beginning with a letter or digit");
+        }
+    }
+
+    /** Requires a valid zone name. The value of any Kubernetes label is one. */
+    static void zone(String key, String value) {
+        if (!NAME.matcher(value).matches() || value.length() > NodeProfile.MAX_ZONE_BYTES) {
+            throw refusal(key, value, "1 to " + NodeProfile.MAX_ZONE_BYTES
+                    + " letters, digits, dots, hyphens and underscores, beginning with a letter or digit");
         }
     }
 

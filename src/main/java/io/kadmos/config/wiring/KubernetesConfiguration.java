@@ -31,28 +31,32 @@ class KubernetesConfiguration {
         Pod pod = Pod.named(identity.nodeName()).orElseThrow(() -> new SettingException(DETECTION
                 + "kadmos.node.name to be the name of a StatefulSet pod, such as kadmos-0, not "
                 + identity.nodeName()));
-        ApiServer server = new ApiServer(address(settings.kubernetes(), environment), account(settings.kubernetes()),
-                API_TIMEOUT);
+        ApiServer server = server(settings.kubernetes(), environment, DETECTION);
         return new PodDrain(node, () -> server.terminationKindOf(pod), settings.kubernetes().drainTimeout());
     }
 
-    private static ServiceAccount account(KadmosSettings.Kubernetes settings) {
+    /** The API server. {@code requires} begins the error message for a missing prerequisite. */
+    static ApiServer server(KadmosSettings.Kubernetes settings, Environment environment, String requires) {
+        return new ApiServer(address(settings, environment, requires), account(settings, requires), API_TIMEOUT);
+    }
+
+    private static ServiceAccount account(KadmosSettings.Kubernetes settings, String requires) {
         Path directory = Path.of(settings.serviceAccountDir());
         if (!Files.isReadable(directory.resolve("token"))) {
-            throw new SettingException(DETECTION + "a service account token in"
+            throw new SettingException(requires + "a service account token in"
                     + " kadmos.kubernetes.service-account-dir=" + directory);
         }
         return new ServiceAccount(directory);
     }
 
     /** Kubernetes sets the address in the environment of every pod. */
-    private static URI address(KadmosSettings.Kubernetes settings, Environment environment) {
+    private static URI address(KadmosSettings.Kubernetes settings, Environment environment, String requires) {
         if (settings.apiServer() != null) {
             return URI.create(settings.apiServer());
         }
         String host = environment.getProperty("KUBERNETES_SERVICE_HOST");
         if (host == null) {
-            throw new SettingException(DETECTION + "kadmos.kubernetes.api-server if KUBERNETES_SERVICE_HOST is not"
+            throw new SettingException(requires + "kadmos.kubernetes.api-server if KUBERNETES_SERVICE_HOST is not"
                     + " set");
         }
         String port = environment.getProperty("KUBERNETES_SERVICE_PORT", "443");

@@ -17,15 +17,17 @@ import io.kadmos.dht.node.Readiness;
 import io.kadmos.platform.OwnSecret;
 
 /**
- * Runs five nodes in one process for local trials, each with its own Spring context, ports and data directory. They
- * behave as they would in five processes, and keep their data across restarts. All ports are on loopback, and the nodes
- * share a random secret, so other machines and other local users cannot send them peer messages.
+ * Runs five nodes in three zones in one process for local trials, each with its own Spring context, ports and data
+ * directory. They behave as they would in five processes, and keep their data across restarts. All ports are on
+ * loopback, and the nodes share a random secret, so other machines and other local users cannot send them peer
+ * messages.
  */
 public final class LocalCluster {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
     private static final Path DIRECTORY = Path.of("target", "local-cluster");
     private static final int NODES = 5;
+    private static final int ZONES = 3;
     private static final int HTTP_PORT = 8080;
     private static final int MANAGEMENT_PORT = 9080;
     private static final int UDP_PORT = 7400;
@@ -66,6 +68,7 @@ public final class LocalCluster {
                 "--management.server.port=" + (MANAGEMENT_PORT + index),
                 "--kadmos.cluster.name=local",
                 "--kadmos.node.name=" + name(index),
+                "--kadmos.node.zone=zone-" + (char) ('a' + index % ZONES),
                 "--kadmos.node.data-dir=" + DIRECTORY.resolve(name(index)),
                 "--kadmos.cluster.initial-members=" + all().map(LocalCluster::name).collect(Collectors.joining(",")),
                 "--kadmos.peer.port=" + (UDP_PORT + index),

@@ -13,6 +13,7 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.KeyringSource;
@@ -177,8 +178,9 @@ class NodeConfiguration {
 
     @Bean(destroyMethod = "")
     Node node(KadmosSettings settings, HeapShares shares, NodePorts ports, NodeIdentity identity,
-            List<Consumer<NodeEvent>> listeners) {
-        return new Node(nodeSettings(settings, shares, identity.nodeName()), ports, identity,
+            List<Consumer<NodeEvent>> listeners, Environment environment) {
+        NodeProfile profile = profile(settings).inZone(NodeZone.of(settings, environment).orElse(null));
+        return new Node(nodeSettings(settings, shares, identity.nodeName(), profile), ports, identity,
                 listeners.stream().reduce(Consumer::andThen).orElseThrow());
     }
 
@@ -193,7 +195,8 @@ class NodeConfiguration {
                 + identity.advertised());
     }
 
-    private static NodeSettings nodeSettings(KadmosSettings settings, HeapShares shares, String nodeName) {
+    private static NodeSettings nodeSettings(KadmosSettings settings, HeapShares shares, String nodeName,
+            NodeProfile profile) {
         KademliaSettings paper = KademliaSettings.DEFAULT;
         ChannelSettings channel = ChannelSettings.DEFAULT;
         return new NodeSettings(
@@ -206,13 +209,18 @@ class NodeConfiguration {
                         shares.sendingBytes(), channel.largeMessageIdle(), channel.wireVersions()),
                 RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()).with(
                         new LargeValueSettings(LargeValueSettings.MAX_CHUNK_BYTES, settings.storage().reclaimAfter())),
-                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile(settings),
+                SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile,
                 BodyTable.INLINE_BYTES);
     }
 
     private static NodeProfile profile(KadmosSettings settings) {
         boolean optsIn = settings.limits().explicitValueBytes().orElse(0) > Body.MAX_VALUE_BYTES;
-        return optsIn ? NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES) : NodeProfile.DEFAULT;
+        NodeProfile profile = optsIn ? NodeProfile.DEFAULT.requesting(Feature.LARGE_VALUES) : NodeProfile.DEFAULT;
+        return switch (settings.replication().placement()) {
+            case AUTO -> profile;
+            case BALANCED -> profile.requesting(Feature.BALANCED_PLACEMENT);
+            case NEAREST -> profile.declining(Feature.BALANCED_PLACEMENT);
+        };
     }
 
     private static long maxValueBytes(KadmosSettings settings) {

@@ -1,6 +1,5 @@
 package io.kadmos.dht.membership;
 
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
@@ -31,8 +31,8 @@ import io.kadmos.dht.runtime.EventLoop.Timer;
  * A node is pinged when it has not been heard from for one ping interval. A node with constant traffic is still pinged
  * every {@code HEARD_INTERVALS} intervals, to measure its clock. A suspect node is pinged every
  * {@code SUSPECT_INTERVALS} intervals, and a node that is gone is never pinged. At most {@link #MAX_PINGS} nodes are
- * pinged per interval, least recently pinged first, so idle traffic does not grow with the cluster. A node that has just
- * missed a ping is pinged again at once, outside that limit.
+ * pinged per interval, least recently pinged first, so idle traffic does not grow with the cluster. A node that has
+ * just missed a ping is pinged again at once, outside that limit.
  *
  * <p>
  * A node becomes suspect when it misses several consecutive pings or other requests. Its own requests excuse it, but

@@ -1,6 +1,5 @@
 package io.kadmos.dht.membership;
 
-import io.kadmos.dht.lookup.LookupTrace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
+import io.kadmos.dht.lookup.LookupTrace;
 import io.kadmos.dht.membership.bootstrap.Forming;
 import io.kadmos.dht.membership.bootstrap.FormingPlan;
 import io.kadmos.dht.membership.clock.ClusterTime;

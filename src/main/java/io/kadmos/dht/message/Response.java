@@ -1,12 +1,11 @@
 package io.kadmos.dht.message;
 
-import io.kadmos.dht.id.Id;
-import io.kadmos.dht.record.Member;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
@@ -17,6 +16,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;

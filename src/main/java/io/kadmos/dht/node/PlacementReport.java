@@ -1,35 +1,36 @@
 package io.kadmos.dht.node;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import io.kadmos.dht.record.Configuration;
-import java.time.Duration;
-import io.kadmos.dht.runtime.EventLoop;
 import java.util.HashMap;
-import io.kadmos.dht.id.Id;
-import java.util.stream.IntStream;
-import io.kadmos.dht.message.Introduction;
-import io.kadmos.dht.id.Key;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.kadmos.dht.record.Member;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.record.NodeState;
-import java.util.Optional;
-import io.kadmos.dht.slot.change.OwnView;
 import io.kadmos.dht.membership.peer.Peer;
-import io.kadmos.dht.slot.change.PeerViews;
-import io.kadmos.dht.slot.placement.Shares;
-import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.slot.SlotTable;
-import java.util.stream.Stream;
-import io.kadmos.dht.slot.placement.Targets;
-import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.node.Placement.Skipped;
 import io.kadmos.dht.node.Placement.Skipped.Reason;
+import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.slot.change.OwnView;
+import io.kadmos.dht.slot.change.PeerViews;
+import io.kadmos.dht.slot.placement.Shares;
+import io.kadmos.dht.slot.placement.Targets;
 
 /** Describes the placement of slots for operators, and logs when it does not survive a zone. Event loop only. */
 final class PlacementReport {
@@ -82,7 +83,8 @@ final class PlacementReport {
         }
         List<PlacementStatus.Share> shares = slots.entrySet().stream()
                 .map(node -> new PlacementStatus.Share(node.getKey(), name(node.getKey()), zone(node.getKey()),
-                        node.getValue(), fairSlots.getOrDefault(node.getKey(), 0.0)))
+                        node.getValue(), fairSlots.getOrDefault(node.getKey(), 0.0),
+                        node.getKey().equals(table.self().node())))
                 .sorted(Comparator.comparing(PlacementStatus.Share::name)).toList();
         Optional<Targets> targets = own.targets();
         return new PlacementStatus(targets.isPresent(), shares, zones(shares), targets.map(this::misplaced).orElse(0),

@@ -1,9 +1,11 @@
 package io.kadmos.dht.node;
 
 import java.util.Comparator;
-import io.kadmos.dht.id.Id;
 import java.util.List;
 import java.util.Optional;
+
+import io.kadmos.dht.id.Id;
+
 /**
  * How the slots are spread over nodes and zones, as one node sees it. Immutable and thread-safe.
  *
@@ -32,7 +34,8 @@ public record PlacementStatus(boolean isBalanced, List<Share> shares, List<Zone>
      * @param zone empty if the node has none, or has not responded since this node started
      * @param fairSlots the node's fair share; 0 for a node that is draining or lost
      */
-    public record Share(Id id, String name, Optional<String> zone, int slots, double fairSlots) {}
+    public record Share(Id id, String name, Optional<String> zone, int slots, double fairSlots,
+            boolean isSelf) {}
 
     /**
      * One zone.
@@ -44,6 +47,11 @@ public record PlacementStatus(boolean isBalanced, List<Share> shares, List<Zone>
 
     /** The names of two nodes. */
     public record Link(String one, String other) {}
+
+    /** This node's fair share in slots; 0 while it is not ready. */
+    public double ownFairSlots() {
+        return shares.stream().filter(Share::isSelf).mapToDouble(Share::fairSlots).sum();
+    }
 
     /** The most slots that the loss of one zone could leave without a majority; 0 if no node has a zone. */
     public int slotsAtRisk() {

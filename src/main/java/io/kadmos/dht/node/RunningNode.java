@@ -92,7 +92,8 @@ final class RunningNode {
         slots = new SlotParts(context, membership, features, rpc,
                 new RollbackDetector.OwnDisk(disk, metadata, stored.watermarks()), participation::rolledBack);
         registers = new RegisterParts(context, slots,
-                new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone), ceiling, settings.registers(),
+                new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone), ceiling,
+                settings.registers(),
                 membership);
         StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
                 new StatusReport.Watches(wrongSecrets, disk, features));

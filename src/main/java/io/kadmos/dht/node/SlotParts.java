@@ -1,13 +1,10 @@
 package io.kadmos.dht.node;
 
-import io.kadmos.dht.runtime.EventLoop;
-import io.kadmos.dht.record.Features;
-import io.kadmos.dht.slot.change.OwnView;
-import io.kadmos.dht.slot.change.PeerViews;
 import java.util.function.BiConsumer;
 
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
@@ -15,11 +12,14 @@ import io.kadmos.dht.record.TransferStatus;
 import io.kadmos.dht.register.upkeep.TombstoneCollection;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.ConfigurationGossip;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.SlotLocator;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.change.ChangeAcceptor;
+import io.kadmos.dht.slot.change.OwnView;
+import io.kadmos.dht.slot.change.PeerViews;
 import io.kadmos.dht.slot.change.Rebalancing;
 import io.kadmos.dht.slot.departure.Drain;
 import io.kadmos.dht.slot.departure.Releases;

@@ -14,9 +14,10 @@ import io.kadmos.dht.record.TransferStatus;
  *
  * @param nodes the number of nodes, excluding those that have left and unreachable ones without slots
  * @param settled whether this node knows of no reconfiguration or state transfer in progress
+ * @param brokenLinks the names of each pair of live nodes that cannot reach each other
  */
 public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, Slots slots,
-        Transfers transfers, List<Feature> features) {
+        Transfers transfers, List<Feature> features, BalanceView placement, List<List<String>> brokenLinks) {
 
     record Feature(String name, boolean on, List<String> waitingFor) {}
 
@@ -39,7 +40,9 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
                 new Slots(slots.total(), slots.active(), slots.moving(), slots.underReplicated()),
                 new Transfers(status.transfers().incoming(), status.transfers().outgoing()),
                 status.features().stream()
-                        .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList());
+                        .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList(),
+                BalanceView.of(status.placement()),
+                status.placement().brokenLinks().stream().map(link -> List.of(link.one(), link.other())).toList());
     }
 
     private static boolean belongs(NodeStatus.Peer node) {

@@ -1,8 +1,10 @@
 package io.kadmos.dht.record;
 
 import java.util.stream.Collectors;
+
 import io.kadmos.dht.slot.placement.Shares;
 import io.kadmos.dht.slot.placement.Targets;
+
 /** Mutant: epoch 1 is computed by balanced placement. */
 final class FormationReplacedMutant {
 

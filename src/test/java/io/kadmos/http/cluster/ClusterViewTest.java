@@ -1,6 +1,5 @@
 package io.kadmos.http.cluster;
 
-import io.kadmos.dht.node.PlacementStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -14,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TransferStatus;

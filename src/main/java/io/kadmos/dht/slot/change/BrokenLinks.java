@@ -1,18 +1,20 @@
 package io.kadmos.dht.slot.change;
 
-import java.util.Comparator;
 import java.time.Duration;
-import io.kadmos.dht.id.Id;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.kadmos.dht.record.Member;
+
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.membership.peer.Peer;
-import java.util.stream.Stream;
-import java.util.TreeMap;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeState;
+
 /**
  * Finds pairs of live nodes that cannot reach each other, by comparing other nodes' reports with this node's own
  * failure detector (protocol.md C13). A request needs both directions, so a link that is cut in one direction is

@@ -1,13 +1,14 @@
 package io.kadmos.dht.slot.change;
 
 import java.util.Comparator;
-import io.kadmos.dht.id.Id;
 import java.util.List;
 import java.util.Map;
-import io.kadmos.dht.record.Member;
+
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.slot.placement.Shares;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
+import io.kadmos.dht.slot.placement.Shares;
 
 /**
  * Everything from which one node derives the next members of its slots, at one moment (protocol.md C12, C13).

@@ -1,11 +1,11 @@
 package io.kadmos.dht.slot.change;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.id.Id;

@@ -1,28 +1,27 @@
 package io.kadmos.dht.slot.change;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.membership.Membership;
+import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.message.Introduction;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Features;
-import java.util.Objects;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import io.kadmos.dht.record.Formation;
-import java.util.HashMap;
-import io.kadmos.dht.message.Introduction;
-import java.util.List;
-import java.util.Map;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.membership.Membership;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.kadmos.dht.membership.peer.Peer;
-import java.util.function.Predicate;
 import io.kadmos.dht.slot.Roster;
-import java.util.Set;
-import io.kadmos.dht.slot.placement.Shares;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.placement.Targets;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
+import io.kadmos.dht.slot.placement.Shares;
+import io.kadmos.dht.slot.placement.Targets;
 
 /**
  * Keeps this node's {@link ClusterView} and the targets that follow from it. The targets are computed only when they

@@ -1,10 +1,12 @@
 package io.kadmos.dht.slot.change;
 
 import java.time.Duration;
-import io.kadmos.dht.id.Id;
 import java.util.List;
-import io.kadmos.dht.record.Member;
 import java.util.Set;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.Member;
+
 /**
  * Another node's view of the cluster; see {@link io.kadmos.dht.message.Response.View}.
  *

@@ -1,24 +1,26 @@
 package io.kadmos.dht.slot.change;
 
-import java.util.ArrayList;
-import io.kadmos.dht.rpc.CallResult;
-import java.util.Collection;
-import java.util.stream.Collectors;
 import java.time.Duration;
-import io.kadmos.dht.rpc.HandlerRegistry;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
-import io.kadmos.dht.id.Id;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.kadmos.dht.record.Member;
-import io.kadmos.dht.membership.Membership;
 import java.util.Objects;
-import io.kadmos.dht.message.Response;
 import java.util.Set;
-import io.kadmos.dht.slot.SlotContext;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.message.Request.AskView;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
 
 /**
@@ -79,7 +81,7 @@ public final class PeerViews {
 
     /** The nodes that are known to be above their disk watermark, which may include this node. */
     public Set<Member> full() {
-        Stream<Member> others = reports.keySet().stream().filter(member -> reports.get(member).isFull());
+        Stream<Member> others = reporters((_, report) -> report.isFull());
         return Stream.concat(others, Stream.of(context.self()).filter(_ -> context.rows().isFull()))
                 .collect(Collectors.toSet());
     }
@@ -123,20 +125,23 @@ public final class PeerViews {
 
     private void poll(ClusterView view) {
         Duration oldest = context.loop().uptime().minus(context.settings().tick().multipliedBy(KEPT_TICKS));
-        List<Member> expired = reports.keySet().stream()
-                .filter(member -> reports.get(member).received().compareTo(oldest) < 0).toList();
+        List<Member> expired = reporters((_, report) -> report.received().compareTo(oldest) < 0).toList();
         expired.forEach(reports::remove);
         expired.forEach(consulted::remove);
         links.check(reports, context.loop().uptime());
         List<Member> peers = view.serving(context.self().node()).stream()
                 .filter(member -> !member.equals(context.self())).toList();
         turn = peers.isEmpty() ? 0 : (turn + 1) % peers.size();
-        Stream<Member> followUps = reports.keySet().stream()
-                .filter(member -> reports.get(member).isFull() || links.isReportedBy(member, reports.get(member)))
+        Stream<Member> followUps = reporters((member, report) -> report.isFull() || links.isReportedBy(member, report))
                 .limit(MAX_FOLLOW_UPS);
         Stream.concat(followUps, peers.stream().skip(turn).limit(1)).distinct().toList()
                 .forEach(member -> ask(member, view, () -> {}));
         lookUpUnknownNodes();
+    }
+
+    private Stream<Member> reporters(BiPredicate<Member, PeerReport> matches) {
+        return reports.entrySet().stream().filter(each -> matches.test(each.getKey(), each.getValue()))
+                .map(Map.Entry::getKey);
     }
 
     /** The overlay would find these nodes only after minutes, and the views would differ until then. */

@@ -1,6 +1,5 @@
 package io.kadmos.dht.slot.change;
 
-import io.kadmos.dht.id.Id;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.ChangeReason;
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Configuration;
@@ -40,8 +40,8 @@ import io.kadmos.dht.slot.change.NextMembers.Condition;
  * <p>
  * There is no leader, so every member does this for its own slots. At each tick it asks {@link NextMembers} whether a
  * slot should have other members, and starts a {@link ChangeRun} if that still holds at the next tick and
- * {@link PeerViews} finds no objection. Competing proposals are safe but slow, so nearer members start earlier, and usually only one proposes. A draining member
- * triggers an earlier check.
+ * {@link PeerViews} finds no objection. Competing proposals are safe but slow, so nearer members start earlier, and
+ * usually only one proposes. A draining member triggers an earlier check.
  *
  * <p>
  * A proposer can crash after it has sealed a slot, which leaves the slot unavailable. So this class also checks several
@@ -338,7 +338,8 @@ public final class Rebalancing {
         new ActivationWait(context, decided, () -> {
             activating--;
             context.loop().execute(this::next);
-            if (running.isEmpty() && activating == 0 && waiting.stream().noneMatch(this::isAgreed) && !decided.isEmpty()) {
+            if (running.isEmpty() && activating == 0 && waiting.stream().noneMatch(this::isAgreed)
+                    && !decided.isEmpty()) {
                 checkSoon();
             }
         }).start();

@@ -2,9 +2,11 @@ package io.kadmos.dht.slot.change;
 
 import java.util.Comparator;
 import java.util.List;
-import io.kadmos.dht.record.Member;
 import java.util.Optional;
+
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.slot.placement.Shares;
+
 /**
  * Chooses which node joins a slot and which member leaves it, on the way to the slot's balanced target
  * (protocol.md C12). This class does no I/O.

@@ -1,20 +1,22 @@
 package io.kadmos.dht.slot.placement;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import io.kadmos.dht.id.Id;
-import java.util.stream.IntStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.kadmos.dht.record.Member;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.kadmos.dht.record.SlotSpace;
-import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.SlotSpace;
+
 /**
  * How many slots each node should hold, and how many copies of a slot one zone may hold (protocol.md C12). Shares are
  * equal, except in a zone whose nodes would otherwise exceed the zone limit. Zones count only if every node names one:

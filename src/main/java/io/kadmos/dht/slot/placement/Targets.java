@@ -1,18 +1,20 @@
 package io.kadmos.dht.slot.placement;
 
 import java.util.ArrayDeque;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.stream.IntStream;
 import java.util.List;
-import java.util.Queue;
-import io.kadmos.dht.record.Member;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
+
 /**
  * The members that each slot should have under balanced placement: the nodes nearest to it by XOR, skipping those that
  * have reached their bound and those whose zone has reached its limit (protocol.md C12).

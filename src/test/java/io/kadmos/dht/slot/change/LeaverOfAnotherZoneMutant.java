@@ -1,8 +1,10 @@
 package io.kadmos.dht.slot.change;
 
 import java.util.List;
-import io.kadmos.dht.record.Member;
 import java.util.Optional;
+
+import io.kadmos.dht.record.Member;
+
 /** Mutant: a joining replica replaces the farthest member, whatever its zone. */
 final class LeaverOfAnotherZoneMutant {
 

@@ -1,7 +1,9 @@
 package io.kadmos.dht.slot.change;
 
 import java.util.List;
+
 import io.kadmos.dht.record.Member;
+
 /** Mutant: a member is replaced although another member still reaches it. */
 final class LossDecidedAloneMutant {
 

@@ -1,12 +1,12 @@
 package io.kadmos.dht.slot.change;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Id;
@@ -95,7 +95,8 @@ class NextMembersTest {
         Member nearest = member(0, 1);
         Member farthest = member(5, 1);
         ready(nearest, farthest);
-        assertThat(new NextMembers(5, nodes, Set.of()).after(configuration(A, B, C, D, farthest), Id.ZERO.nearestFirst()))
+        assertThat(
+                new NextMembers(5, nodes, Set.of()).after(configuration(A, B, C, D, farthest), Id.ZERO.nearestFirst()))
                 .as("not even where a quorum is alive").isEmpty();
     }
 
@@ -150,7 +151,8 @@ class NextMembersTest {
         nodes.put(B, Condition.LEAVING);
         assertThat(after(B)).contains(List.of(A, B));
         assertThat(after(A, B)).contains(List.of(A));
-        assertThat(new NextMembers(1, nodes, Set.of()).after(configuration(B), Id.ZERO.nearestFirst())).contains(List.of(A));
+        assertThat(new NextMembers(1, nodes, Set.of()).after(configuration(B), Id.ZERO.nearestFirst()))
+                .contains(List.of(A));
     }
 
     @Test

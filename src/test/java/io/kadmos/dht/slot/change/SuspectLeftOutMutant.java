@@ -1,8 +1,10 @@
 package io.kadmos.dht.slot.change;
 
 import java.util.Map;
-import io.kadmos.dht.record.Member;
 import java.util.Set;
+
+import io.kadmos.dht.record.Member;
+
 /** Mutant: targets are computed without a member that is restarting. */
 final class SuspectLeftOutMutant {
 

@@ -1,6 +1,7 @@
 package io.kadmos.dht.slot.placement;
 
 import io.kadmos.dht.record.Member;
+
 /** Mutant: a node may hold any number of slots. */
 final class BoundIgnoredMutant {
 

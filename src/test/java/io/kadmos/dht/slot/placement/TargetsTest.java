@@ -1,26 +1,28 @@
 package io.kadmos.dht.slot.placement;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import io.kadmos.dht.record.DiskId;
-import java.util.function.Function;
 import java.util.HashMap;
-import io.kadmos.dht.id.Id;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
-import io.kadmos.dht.record.Member;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.random.RandomGenerator;
-import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.SlotSpace;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.DoubleStream;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
 
 /** Tests the placement function with the node names of a StatefulSet, and prints the figures of the manual. */
 class TargetsTest {
@@ -65,7 +67,8 @@ class TargetsTest {
             int zones = random.nextInt(1, 6);
             int copies = random.nextInt(1, 8);
             Map<Member, String> labels = IntStream.range(0, random.nextInt(1, 13)).boxed()
-                    .collect(Collectors.toMap(i -> member("c" + random.nextInt(), i), _ -> "z" + random.nextInt(zones)));
+                    .collect(
+                            Collectors.toMap(i -> member("c" + random.nextInt(), i), _ -> "z" + random.nextInt(zones)));
             Shares shares = new Shares(labels, copies, new SlotSpace(random.nextInt(4, 7)));
             Targets targets = new Targets(shares);
             for (List<Member> members : placed(targets)) {

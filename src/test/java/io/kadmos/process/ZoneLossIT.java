@@ -1,0 +1,74 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Kills each of three zones in turn while clients read and write. No acknowledged write may be lost, the history must
+ * be linearizable, and every slot must be served without the zone. The printed line of each phase has the longest
+ * operation with its retries, which is the time until every key was served again.
+ */
+@Order(1)
+@Tag("long")
+final class ZoneLossIT {
+
+    private static final int ZONES = 3;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 9})
+    void anyOneZoneMayFail(int size) throws Exception {
+        List<String> names = IntStream.range(0, size).mapToObj(i -> "kadmos-" + i).toList();
+        try (ProcessCluster cluster = new ProcessCluster(directory, names)) {
+            for (int i = 0; i < size; i++) {
+                cluster.addInitialMemberIn(names.get(i), "zone-" + i % ZONES).start();
+            }
+            for (ProcessNode node : cluster.nodes()) {
+                node.awaitReady();
+            }
+            cluster.awaitWhole();
+            JsonNode placement = cluster.nodes().getFirst().cluster("").get("placement");
+            assertThat(placement.get("survivesZoneLoss").asBoolean()).as("%s", placement).isTrue();
+            assertThat(placement.get("nodes")).hasSize(size).allSatisfy(node -> assertThat(
+                    node.get("slots").asDouble()).isLessThanOrEqualTo(1.10 * (node.get("fairSlots").asInt() + 1)));
+            for (int zone = 0; zone < ZONES; zone++) {
+                lose(cluster, zone);
+            }
+            assertThat(cluster.nodes().getFirst().cluster("").get("placement")).isEqualTo(placement);
+        }
+    }
+
+    private static void lose(ProcessCluster cluster, int zone) throws Exception {
+        List<ProcessNode> victims = IntStream.range(0, cluster.nodes().size()).filter(i -> i % ZONES == zone)
+                .mapToObj(cluster.nodes()::get).toList();
+        try (Phase phase = new Phase(cluster.nodes().size() + " nodes lose zone " + zone, cluster)) {
+            victims.parallelStream().forEach(ProcessNode::kill);
+            for (ProcessNode victim : victims) {
+                cluster.awaitState(victim.name(), "suspect");
+            }
+            for (ProcessNode survivor : cluster.running()) {
+                survivor.awaitMetric("kadmos_slots_without_quorum(\\{.*})? 0\\.0");
+            }
+            phase.end();
+            System.out.println(phase);
+        }
+        for (ProcessNode victim : victims) {
+            victim.start();
+        }
+        for (ProcessNode victim : victims) {
+            victim.awaitReady();
+        }
+        cluster.awaitWhole();
+    }
+}
