@@ -159,6 +159,16 @@ public final class Channel {
         return sending;
     }
 
+    /** Whether the memory budgets allow sending a message of this length to a peer now (protocol.md W10). */
+    public boolean hasCapacity(Id peer, int messageBytes) {
+        return messageBytes <= smallMessageBytes() || outbound.hasCapacity(peer, messageBytes);
+    }
+
+    /** The memory budget of all outgoing large messages, in bytes. */
+    public int sendingBytes() {
+        return outbound.maxBytes();
+    }
+
     /**
      * Sends a message that was triggered only by a datagram from the recipient: a response or a handshake. Fails if the
      * address is not validated and its anti-amplification allowance is used up (protocol.md W15). See {@link #send}.

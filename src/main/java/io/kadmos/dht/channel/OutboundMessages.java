@@ -43,15 +43,25 @@ final class OutboundMessages {
 
     /** Begins to send a message to a node, or queues it. The caller calls {@link #advance} next. */
     Sending start(Contact to, byte[] message) {
-        OutboundQueue known = queues.get(to.id());
-        int peerBytes = known == null ? 0 : known.bytes();
-        int bytes = queues.values().stream().mapToInt(OutboundQueue::bytes).sum();
-        if (bytes + message.length > maxBytes || peerBytes + message.length > maxBytesPerPeer) {
+        if (!hasCapacity(to.id(), message.length)) {
             return Sending.FAILED;
         }
         Path path = paths.computeIfAbsent(to.id(), _ -> new Path());
         OutboundQueue queue = queues.computeIfAbsent(to.id(), _ -> new OutboundQueue(to, path, outboxes));
         return queue.add(nextId++, message, maxPartBytes, to);
+    }
+
+    /** Whether a message of this length is within the limits. */
+    boolean hasCapacity(Id peer, int length) {
+        OutboundQueue known = queues.get(peer);
+        int peerBytes = known == null ? 0 : known.bytes();
+        int bytes = queues.values().stream().mapToInt(OutboundQueue::bytes).sum();
+        return bytes + length <= maxBytes && peerBytes + length <= maxBytesPerPeer;
+    }
+
+    /** The maximum total size of the messages. */
+    int maxBytes() {
+        return maxBytes;
     }
 
     /** Processes an ACK. The caller must call {@link #advance} next. */

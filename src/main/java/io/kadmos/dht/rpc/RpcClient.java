@@ -42,7 +42,8 @@ import io.kadmos.dht.runtime.EventLoop;
  * <p>
  * The channel retransmits the parts of a large request itself, so the client does not resend such a request while its
  * parts are in flight. Once the peer has acknowledged all parts, only the response can be missing, and the client sends
- * a short reminder instead of the request.
+ * a short reminder instead of the request. A large request for which the channel has no memory waits in
+ * {@link WaitingCalls}, which does not count as a transmission.
  *
  * <p>
  * Every call completes exactly once. A timeout or refusal does not mean that the request had no effect, because the
@@ -57,6 +58,8 @@ final class RpcClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcClient.class);
     private static final long MAX_DEADLINE_MILLIS = 3_600_000;
+    /** How often waiting calls are checked. The channel holds enough for a peer to stay busy meanwhile. */
+    private static final long POLL_NANOS = 5_000_000;
 
     private static final CallResult TOO_MANY = new CallResult.Refused("too many requests to the node are in flight");
     private static final CallResult BUSY = new CallResult.Refused("busy");
@@ -72,6 +75,7 @@ final class RpcClient {
     private final Map<Long, OpenCall> open = new LinkedHashMap<>();
     private final TreeSet<OpenCall> byDueTime = new TreeSet<>();
     private final Alarm alarm;
+    private final WaitingCalls waiting;
     private final PeerTimings peers = new PeerTimings();
     private Consumer<Contact> ignoredBy = node -> {};
     private long nextRequestId;
@@ -86,6 +90,7 @@ final class RpcClient {
         this.clock = clock;
         this.events = events;
         this.alarm = new Alarm(loop, this::wake);
+        this.waiting = new WaitingCalls(channel);
         this.nextRequestId = random.nextLong();
     }
 
@@ -197,6 +202,7 @@ final class RpcClient {
     private void end(OpenCall call, CallResult result) {
         if (open.remove(call.requestId(), call)) {
             byDueTime.remove(call);
+            waiting.remove(call);
             call.peer().callEnded();
             call.abandonSending();
             complete(call.request(), call.done(), result, elapsed(call));
@@ -226,6 +232,10 @@ final class RpcClient {
                 byDueTime.add(call);
             }
         }
+        if (!waiting.isEmpty()) {
+            waiting.release(this::sendWaiting, call -> end(call, TOO_MANY));
+            alarm.ringBy(nowNanos + POLL_NANOS, nowNanos);
+        }
         if (!byDueTime.isEmpty()) {
             alarm.ringBy(byDueTime.first().dueNanos(), nowNanos);
         }
@@ -248,7 +258,26 @@ final class RpcClient {
     }
 
     private void send(OpenCall call, long nowNanos) {
-        byte[] message = call.hasArrived() ? codec.encodeReminder(call.envelope()) : codec.encode(call.envelope());
+        byte[] message = encode(call);
+        if (waiting.holdBack(call, message.length)) {
+            call.waitForDeadline();
+            alarm.ringBy(nowNanos + POLL_NANOS, nowNanos);
+        } else {
+            transmit(call, message, nowNanos);
+        }
+    }
+
+    private void sendWaiting(OpenCall call) {
+        byDueTime.remove(call);
+        transmit(call, encode(call), nowNanos());
+        recheck(call);
+    }
+
+    private byte[] encode(OpenCall call) {
+        return call.hasArrived() ? codec.encodeReminder(call.envelope()) : codec.encode(call.envelope());
+    }
+
+    private void transmit(OpenCall call, byte[] message, long nowNanos) {
         call.sent(call.isReaction() ? channel.reply(call.to(), message) : channel.send(call.to(), message), nowNanos);
     }
 

@@ -30,10 +30,14 @@ final class Asker {
     private final Rpc rpc;
 
     Asker(FakeNetwork stage, int number) {
+        this(stage, number, ChannelSettings.DEFAULT);
+    }
+
+    Asker(FakeNetwork stage, int number, ChannelSettings settings) {
         contact = new Contact(Id.ofNode(CLUSTER, "node-" + number),
                 Endpoint.of(new byte[]{127, 0, 0, (byte) number}, 7400));
         clock = new HybridClock(number);
-        channel = new Channel(ChannelSettings.DEFAULT, new Credentials(CLUSTER, contact.id(), KEYRING), stage,
+        channel = new Channel(settings, new Credentials(CLUSTER, contact.id(), KEYRING), stage,
                 stage.wire(contact.endpoint()), stage.random(), events::add);
         rpc = new Rpc(channel, stage, stage.random(), clock, events::add);
         stage.neighbours().forEach(channel::prove);

@@ -6,9 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.FakeNetwork;
+import io.kadmos.dht.channel.WireVersions;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request;
@@ -97,6 +100,29 @@ class LargeCallTest {
         int sent = stage.sent().size();
         stage.run(Duration.ofSeconds(10));
         assertThat(stage.sent().size() - sent).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void aBurstBeyondTheSendingBudgetWaitsInsteadOfFailing() {
+        bob.rpc().on(Request.Accept.class, (_, _, reply) -> reply.accept(new Response.Accepted()));
+        Request accept = new Request.Accept(WHERE, KEY, record(Body.MAX_VALUE_BYTES));
+        stage.latency(Duration.ofMillis(50), Duration.ZERO);
+        List<List<CallResult>> results = Stream.generate(() -> alice.ask(bob, accept, Duration.ofMinutes(1)))
+                .limit(24).toList();
+        stage.run(Duration.ofMinutes(1));
+        assertThat(results)
+                .allSatisfy(each -> assertThat(each).singleElement().isInstanceOf(CallResult.Answered.class));
+    }
+
+    @Test
+    void theOldestRequestsForADeadPeerAreDroppedBeyondALimit() {
+        stage.wire(bob.contact().endpoint()).cut(true);
+        Request accept = new Request.Accept(WHERE, KEY, record(Body.MAX_VALUE_BYTES));
+        Asker small = new Asker(stage, 3, new ChannelSettings(1_200, 4 << 20, 4 << 20, TIMEOUT, WireVersions.CURRENT));
+        List<List<CallResult>> results = Stream.generate(() -> small.ask(bob, accept, TIMEOUT)).limit(20).toList();
+        stage.run(SECOND);
+        assertThat(results.get(1)).singleElement().isInstanceOf(CallResult.Refused.class);
+        assertThat(results.stream().filter(List::isEmpty)).as("one in flight, and 16 MiB that wait").hasSize(16);
     }
 
     private static StoredRecord record(int valueBytes) {
