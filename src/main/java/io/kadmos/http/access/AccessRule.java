@@ -12,6 +12,9 @@ record AccessRule(String prefix, Set<Right> allowed) {
 
     AccessRule {
         allowed = Set.copyOf(allowed);
+        if (allowed.contains(Right.BACKUP) && !prefix.isEmpty()) {
+            throw new IllegalArgumentException("the permission backup exports all keys, so its prefix must be \"\"");
+        }
         if (allowed.contains(Right.ADMIN) && !prefix.isEmpty()) {
             throw new IllegalArgumentException("the permission admin applies to the whole cluster, so its prefix must"
                     + " be \"\"");

@@ -31,8 +31,9 @@ record AccessToken(String name, Bytes sha256, List<AccessRule> rules) {
         return rules.stream().filter(rule -> rule.allowed().contains(Right.READ)).map(AccessRule::prefix).toList();
     }
 
-    boolean isAdmin() {
-        return rules.stream().anyMatch(rule -> rule.allowed().contains(Right.ADMIN));
+    /** Whether the token has a permission that applies to the whole cluster. */
+    boolean has(Right right) {
+        return rules.stream().anyMatch(rule -> rule.allowed().contains(right));
     }
 
     /** Omits the hash, which would let a reader of the log test guesses. */

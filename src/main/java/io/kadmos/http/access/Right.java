@@ -8,6 +8,8 @@ enum Right {
     WRITE,
     /** DELETE of a key. */
     DELETE,
+    /** The export of a backup, and nothing else. */
+    BACKUP,
     /** Every request that concerns the cluster and not a key, backups included. */
     ADMIN
 }

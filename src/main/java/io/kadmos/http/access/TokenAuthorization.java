@@ -55,8 +55,13 @@ public final class TokenAuthorization {
             return;
         }
         AccessToken token = find(Credentials.token(request));
+        if (path.equals("/cluster/export")) {
+            require(token.has(Right.BACKUP) || token.has(Right.ADMIN),
+                    "an export requires a token with the backup or admin permission");
+            return;
+        }
         if (!path.startsWith(KeyPath.PREFIX)) {
-            require(token.isAdmin(), "this path requires a token with the admin permission");
+            require(token.has(Right.ADMIN), "this path requires a token with the admin permission");
             return;
         }
         Right ofFolder = FOLDER_METHODS.get(request.getMethod());

@@ -89,7 +89,8 @@ final class TokensFormat {
             allowed.add(Stream.of(Right.values())
                     .filter(right -> asText(each).equals(Optional.of(right.name().toLowerCase(Locale.ROOT))))
                     .findFirst()
-                    .orElseThrow(() -> invalid(each, "allow must contain only read, write, delete and admin")));
+                    .orElseThrow(() -> invalid(each,
+                            "allow must contain only read, write, delete, backup and admin")));
         }
         try {
             return new AccessRule(prefix, allowed);

@@ -53,7 +53,7 @@ final class TokensFormatTest {
         assertThat(shop.allows(Right.WRITE, Key.of("carts/old/1"))).isTrue();
         assertThat(shop.allows(Right.READ, Key.of("carts"))).isFalse();
         assertThat(shop.allows(Right.READ, Key.of("Carts/1"))).isFalse();
-        assertThat(shop.isAdmin()).isFalse();
+        assertThat(shop.has(Right.ADMIN)).isFalse();
     }
 
     /** Each row replaces a part of a valid file. */
@@ -75,7 +75,7 @@ final class TokensFormatTest {
             "prefix: carts/   | prefix: /kv/| line 5, token shop: prefix must not begin with /kv/",
             "prefix: carts/   | prefix: \"\\ud800\" | line 5, token shop: prefix must be valid Unicode",
             "read, write      | admin       | line 5, token shop: the permission admin applies to the whole cluster",
-            "read, write      | READ        | line 6, token shop: allow must contain only read, write, delete and",
+            "read, write      | READ        | line 6, token shop: allow must contain only read, write, delete,",
             "[delete]         | delete      | line 8, token shop: allow must be a list"})
     void refusesEverythingElse(String part, String replacement, String message) {
         assertThat(FILE).contains(part);
