@@ -28,6 +28,9 @@ import io.kadmos.http.problem.Problem;
  */
 final class Export {
 
+    /** Enough to hide round trips. */
+    private static final int PAGES_IN_FLIGHT = 16;
+
     private final Source source;
     private final BackupFormat format;
     /** The most values in memory at once. */
@@ -66,7 +69,7 @@ final class Export {
     long write(Header header, int slots) throws IOException {
         out.write(format.header(header));
         try (Pipeline<Found> values = new Pipeline<>(most, this::write);
-                Pipeline<Page> pages = new Pipeline<>(Pipeline.MAX_IN_FLIGHT, page -> read(page, values))) {
+                Pipeline<Page> pages = new Pipeline<>(PAGES_IN_FLIGHT, page -> read(page, values))) {
             for (int i = 0; i < slots; i++) {
                 Slot slot = new Slot(i);
                 pages.add(() -> new Page(slot, source.list(slot, null)));

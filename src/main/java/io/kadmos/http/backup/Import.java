@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.Conditions;
@@ -43,13 +44,17 @@ final class Import {
 
     /** The number of failed keys at which the import stops. */
     static final int MAX_FAILURES = 100;
+    /** Enough small writes to share datagrams and disk syncs. */
+    static final int MAX_IN_FLIGHT = 128;
+    /** The memory of a write besides its value: the key, a thread and the messages. */
+    private static final int WRITE_BYTES = 8 << 10;
     private static final Duration CLOCK_DIFFERENCE = Duration.ofDays(1);
 
     private final Rules rules;
     private final Target target;
     private final Uploads uploads;
     private final RetryPolicy retries;
-    /** The most values in memory at once, besides the one that is being read. */
+    /** The memory for values, in values of 1 MiB, besides the one that is being read. */
     private final int values;
     private final InstantSource clock;
     private final Tally tally = new Tally();
@@ -164,7 +169,7 @@ final class Import {
             throw lines.bad("a backup must begin with its header");
         }
         beforeWrites.accept(header);
-        try (Pipeline<Ending> writes = new Pipeline<>(values, tally::count)) {
+        try (Pipeline<Ending> writes = new Pipeline<>(values * Body.MAX_VALUE_BYTES, tally::count)) {
             try {
                 readKeys(lines, writes);
             } finally {
@@ -180,7 +185,7 @@ final class Import {
             if (line instanceof Entry entry) {
                 checkExpiry(entry.expiresAt(), lines);
                 keys++;
-                writes.add(() -> write(entry));
+                writes.add(weight(entry), () -> write(entry));
             } else if (line instanceof LargeEntry entry) {
                 checkExpiry(entry.expiresAt(), lines);
                 keys += upload(entry, lines) ? 1 : 0;
@@ -200,6 +205,11 @@ final class Import {
             case Broken(var error) -> throw lines.bad("the export failed here: " + error);
             case null -> throw lines.bad("the backup is truncated after " + keys + " keys");
         }
+    }
+
+    private int weight(Entry entry) {
+        int bytes = Math.min(entry.body().value().length() + WRITE_BYTES, Body.MAX_VALUE_BYTES);
+        return Math.max(bytes, values * Body.MAX_VALUE_BYTES / MAX_IN_FLIGHT);
     }
 
     /** Rejects an expiry that exceeds the maximum TTL, allowing for clock differences between clusters. */

@@ -13,24 +13,22 @@ import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
- * Runs tasks on virtual threads, at most {@value #MAX_IN_FLIGHT} at a time or fewer if their
- * results are large, and passes their results to a sink on the
- * thread of the caller, in the order of the tasks. At the bound {@link #add} waits for the oldest task, so memory holds
- * only what is in flight. For one calling thread.
+ * Runs tasks on virtual threads, and passes their results to a sink on the thread of the caller, in the order of the
+ * tasks. Each task has a weight, and at the limit of the total weight {@link #add} waits for the oldest task, so memory
+ * holds only what is in flight. For one calling thread.
  */
 final class Pipeline<T> implements AutoCloseable {
 
-    /** Enough to hide round trips and disk syncs. Each task holds a value in memory. */
-    static final int MAX_IN_FLIGHT = 16;
-
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Queue<Future<T>> inFlight = new ArrayDeque<>();
-    private final int most;
+    private final Queue<Running<T>> inFlight = new ArrayDeque<>();
     private final Sink<T> sink;
+    private int freeWeight;
 
-    /** A pipeline with a limit on concurrent tasks. */
-    Pipeline(int inFlightAtMost, Sink<T> sink) {
-        this.most = Math.min(inFlightAtMost, MAX_IN_FLIGHT);
+    private record Running<T>(Future<T> result, int weight) {}
+
+    /** A pipeline with a limit on the total weight of concurrent tasks. */
+    Pipeline(int maxWeight, Sink<T> sink) {
+        this.freeWeight = maxWeight;
         this.sink = sink;
     }
 
@@ -42,12 +40,18 @@ final class Pipeline<T> implements AutoCloseable {
         void take(T result) throws IOException;
     }
 
-    /** Starts a task. @throws Problem of an earlier task */
+    /** Starts a task of weight 1. @throws Problem of an earlier task */
     void add(Callable<T> task) throws IOException {
-        if (inFlight.size() == most) {
+        add(1, task);
+    }
+
+    /** Starts a task. @throws Problem of an earlier task */
+    void add(int weight, Callable<T> task) throws IOException {
+        while (weight > freeWeight && !inFlight.isEmpty()) {
             takeOldest();
         }
-        inFlight.add(threads.submit(task));
+        freeWeight -= weight;
+        inFlight.add(new Running<>(threads.submit(task), weight));
     }
 
     /** Waits for all tasks. @throws Problem of one of them */
@@ -71,8 +75,10 @@ final class Pipeline<T> implements AutoCloseable {
     }
 
     private void takeOldest() throws IOException {
+        Running<T> oldest = inFlight.remove();
+        freeWeight += oldest.weight;
         try {
-            sink.take(inFlight.remove().get());
+            sink.take(oldest.result.get());
         } catch (InterruptedException e) {
             throw interrupted();
         } catch (ExecutionException e) {

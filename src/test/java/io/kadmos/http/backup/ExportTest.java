@@ -128,7 +128,7 @@ final class ExportTest {
             }
         };
         assertThatThrownBy(() -> new Export(shelf, format, 4, stuck).write(HEADER, SLOTS)).hasMessage("full");
-        assertThat(shelf.gets.get()).isLessThanOrEqualTo(Pipeline.MAX_IN_FLIGHT);
+        assertThat(shelf.gets.get()).isLessThanOrEqualTo(4);
     }
 
     private List<String> lines() {

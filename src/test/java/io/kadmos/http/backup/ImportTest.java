@@ -123,7 +123,7 @@ final class ImportTest {
         Import running = running((key, mutation) -> new NotApplied(NotApplied.Reason.STORAGE_FULL), Duration.ZERO);
         running.read(lines(HEADER + entries), _ -> {});
         assertThat(running.tally().failed()).isBetween((long) Import.MAX_FAILURES,
-                (long) Import.MAX_FAILURES + Pipeline.MAX_IN_FLIGHT);
+                (long) Import.MAX_FAILURES + Import.MAX_IN_FLIGHT);
     }
 
     @ParameterizedTest
