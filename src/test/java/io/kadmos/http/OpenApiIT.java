@@ -96,6 +96,7 @@ final class OpenApiIT {
             Call.get("/cluster/explain", "?key=a", 200),
             Call.get("/cluster/explain", "", 400),
             Call.get("/cluster/drain", "", 200),
+            Call.get("/cluster/drain", "?node=another", 400),
             Call.get(EVENTS, "", 200),
             Call.get("/cluster/damaged", "", 200),
             Call.get("/cluster/damaged", "?from=-1", 400),

@@ -61,7 +61,7 @@ final class ParametersIT {
                 new Route("GET", "/cluster/routing-table", ""), new Route("GET", "/cluster/placement?key=k", ""),
                 new Route("GET", "/cluster/lookup?key=k", ""), new Route("GET", "/cluster/explain?key=k", ""),
                 new Route("GET", "/cluster/drain", ""), new Route("GET", "/cluster/damaged?from=4095", ""),
-                new Route("GET", "/cluster/export", "partial"), new Route("POST", "/cluster/recover", "confirm"),
+                new Route("GET", "/cluster/export", "partial prefix"), new Route("POST", "/cluster/recover", "confirm"),
                 new Route("POST", "/cluster/nodes/" + NO_ID + "/give-up", "confirm"),
                 new Route("POST", "/cluster/import", "existing", LINES, "{\"kadmos\":1,\"cluster\":\"c\","
                         + "\"clusterId\":\"\",\"startedAt\":\"2026-01-01T00:00:00Z\"}\n{\"keys\":0}"));

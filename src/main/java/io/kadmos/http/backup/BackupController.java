@@ -47,17 +47,19 @@ final class BackupController {
     }
 
     @GetMapping("/cluster/export")
-    @Parameters("partial")
+    @Parameters({"partial", "prefix"})
     void export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (request.getMethod().equals("HEAD")) {
             throw new Problem(Kind.METHOD_NOT_ALLOWED, "an export must be requested with GET").withHeader("Allow",
                     "GET");
         }
-        boolean mayBePartial = new Query(request.getQueryString()).flag("partial");
+        Query query = new Query(request.getQueryString());
+        boolean mayBePartial = query.flag("partial");
+        String prefix = query.partOfKey("prefix");
         boolean succeeded = false;
         try {
             succeeded = spools.send(request, response,
-                    out -> backups.exportTo(header -> open(header, request, response, out)) || mayBePartial);
+                    out -> backups.exportTo(prefix, header -> open(header, request, response, out)) || mayBePartial);
         } catch (Problem problem) {
             if (!response.isCommitted()) {
                 response.setHeader("Content-Encoding", null);

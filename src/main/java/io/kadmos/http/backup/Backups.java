@@ -70,19 +70,20 @@ public final class Backups {
     }
 
     /**
-     * Writes a backup to a stream, which is opened after all checks have passed, and closed after the last line.
+     * Writes a backup of the keys with a prefix to a stream, which is opened after all checks have passed, and closed
+     * after the last line.
      *
      * @return whether the backup has every key; if not, its last line says what is missing
      * @throws Problem if the export failed before its last line
      */
-    boolean exportTo(Opening opening) throws IOException {
+    boolean exportTo(String prefix, Opening opening) throws IOException {
         enter(exports, "export");
         try {
             NodeStatus status = operations.status();
             Header header = new Header(status.clusterName(), clusterId(status).toString(), Instant.now());
             LOG.debug("export started");
             OutputStream out = opening.open(header);
-            Export export = new Export(source(), format, values, out);
+            Export export = new Export(source(prefix), format, values, out);
             long keys = export.write(header, status.slots().total());
             out.close();
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
@@ -160,13 +161,15 @@ public final class Backups {
         return tally;
     }
 
-    private Export.Source source() {
+    private Export.Source source(String prefix) {
         return new Export.Source() {
 
             @Override
             public KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException {
                 return retries.retry(() -> switch (operations.list(slot, after)) {
-                    case KeyPage page -> page;
+                    case KeyPage page -> new KeyPage(
+                            page.keys().stream().filter(key -> key.text().startsWith(prefix)).toList(), page.damaged(),
+                            page.hasGaps(), page.last());
                     case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
                 });
             }

@@ -66,13 +66,28 @@ final class ClusterController {
     }
 
     @GetMapping("/cluster/drain")
-    DrainView drainStatus() {
+    @Parameters("node")
+    DrainView drainStatus(HttpServletRequest request) {
+        requireAddressed(request);
         return DrainView.of(operations.drainStatus());
     }
 
     @PostMapping("/cluster/drain")
     @ResponseStatus(HttpStatus.ACCEPTED)
-    DrainView drain() {
+    @Parameters("node")
+    DrainView drain(HttpServletRequest request) {
+        requireAddressed(request);
         return DrainView.of(operations.drain());
+    }
+
+    /** Behind a load balancer, a request may reach another node than the one that the operator means. */
+    private void requireAddressed(HttpServletRequest request) {
+        new Query(request.getQueryString()).once("node").ifPresent(name -> {
+            String self = operations.status().self().name();
+            if (!name.equals(self)) {
+                throw new Problem(Kind.BAD_REQUEST, "this request reached " + self + "; it must be sent directly to"
+                        + " the node that \"node\" names");
+            }
+        });
     }
 }
