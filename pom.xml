@@ -35,6 +35,7 @@
         <opentelemetry.version>1.69.1</opentelemetry.version>
         <rocksdb.version>11.8.1</rocksdb.version>
 
+        <picocli.version>4.7.7</picocli.version>
         <d3.version>7.9.0</d3.version>
 
         <playwright.version>1.62.0</playwright.version>
@@ -132,6 +133,11 @@
         <dependency>
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+            <version>${picocli.version}</version>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>

@@ -44,6 +44,13 @@ for i in {1..50}; do
     ask "$HTTP" GET "/kv/training/$i"
     ask "$HTTP" DELETE "/kv/training/$i"
 done > /dev/null
+
+# The command line client needs few libraries, and gets a class archive of its own.
+echo "-cp $(printf '%s\n' "$PWD"/kadmos.jar "$PWD"/lib/{picocli,jackson-core,spring-boot,spring-core}-[0-9]*.jar \
+    | paste -sd :)" > cli.options
+java -XX:+UseSerialGC -XX:ArchiveClassesAtExit=cli.jsa -Xlog:disable @cli.options io.kadmos.cli.Cli \
+    put training/cli value --json > /dev/null
+
 ask "$HTTP" GET /cluster > /dev/null
 ask "$HTTP" GET /cluster/nodes > /dev/null
 ask "$MANAGEMENT" GET /actuator/health/liveness > /dev/null
@@ -53,4 +60,4 @@ kill -TERM "$node"
 wait "$node" || [ $? -eq 143 ]
 test -s kadmos.aot
 # The node creates private files, but the image runs as another user.
-chmod 444 kadmos.aot
+chmod 444 kadmos.aot cli.jsa

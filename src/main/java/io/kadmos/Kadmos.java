@@ -5,6 +5,7 @@ import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
+import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
 import io.kadmos.config.wiring.LocalCluster;
 import io.kadmos.platform.FatalErrorHandler;
@@ -12,7 +13,8 @@ import io.kadmos.platform.NativeHeap;
 import io.kadmos.platform.PrivateFiles;
 
 /**
- * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}. Spring scans only the
+ * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}, or runs a command
+ * of the client if the first argument names one. Spring scans only the
  * packages that contain beans: reading the hundreds of core classes would add 100 ms to every startup.
  */
 @SpringBootApplication(scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.observability",
@@ -22,7 +24,11 @@ public class Kadmos {
     /** Starts the process. Logging is not set up yet, so help and argument errors are printed directly. */
     @SuppressWarnings("checkstyle:ConsoleOutput")
     public static void main(String[] arguments) {
-        switch (CommandLine.read(List.of(arguments))) {
+        if (arguments.length > 0 && Cli.commands().contains(arguments[0])) {
+            Cli.main(arguments);
+            return;
+        }
+        switch (CommandLine.read(List.of(arguments), Cli.commands())) {
             case CommandLine.OneNode() -> {
                 prepare();
                 SpringApplication.run(Kadmos.class, arguments);

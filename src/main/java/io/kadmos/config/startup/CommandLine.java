@@ -32,6 +32,23 @@ public sealed interface CommandLine {
     /** Matches a security setting that the local cluster does not support. */
     Pattern PROTECTION = Pattern.compile("--(kadmos\\.http\\.auth|(management\\.)?server\\.ssl)\\..*");
 
+    /** Matches an option that only the commands of the client have. */
+    Pattern OF_CLIENT = Pattern.compile("--(url|token-file|ca-file|json)(=.*)?");
+
+    /**
+     * Like {@link #read(List)}, but does not start a node in place of a misspelled or misplaced command of the client.
+     */
+    static CommandLine read(List<String> arguments, Set<String> commands) {
+        String first = arguments.isEmpty() ? "" : arguments.getFirst();
+        if (OF_CLIENT.matcher(first).matches() && arguments.stream().anyMatch(commands::contains)) {
+            return new Refuse("the command must be the first argument, before " + first.split("=", 2)[0]);
+        }
+        return commands.stream().filter(command -> Similarity.isOneSlip(command, first)).findFirst()
+                .<CommandLine>map(command -> new Refuse(
+                        "unknown command \"" + printable(first) + "\"; did you mean " + command + "?"))
+                .orElseGet(() -> read(arguments));
+    }
+
     /** Parses the arguments. May block to read help text from the class path. */
     static CommandLine read(List<String> arguments) {
         if (arguments.contains("--help") || arguments.contains("-h")) {

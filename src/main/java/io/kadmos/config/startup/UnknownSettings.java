@@ -31,6 +31,9 @@ final class UnknownSettings {
             + "|(management[._])?server[._]ssl[._]|spring[._](ssl|security)[._]).*", Pattern.CASE_INSENSITIVE);
     /** A property source that Spring itself fills with information about the application. */
     private static final String APPLICATION_INFO = "applicationInfo";
+    /** The variables of the command line client, which may share the node's environment. */
+    private static final Set<String> OF_CLIENT = Set.of("KADMOS_URL", "KADMOS_TOKEN", "KADMOS_CA_FILE",
+            "KADMOS_CERT_FILE", "KADMOS_KEY_FILE");
     private static final String KADMOS = "kadmos";
 
     private final SettingNames names;
@@ -71,7 +74,7 @@ final class UnknownSettings {
 
     /** The environment is shared with other programs, so only a KADMOS_* variable can abort startup. */
     private void variables(EnumerablePropertySource<?> source) {
-        Stream.of(source.getPropertyNames()).filter(SettingNames::claims)
+        Stream.of(source.getPropertyNames()).filter(SettingNames::claims).filter(each -> !OF_CLIENT.contains(each))
                 .filter(each -> !isServiceLink(each, Objects.toString(source.getProperty(each), "")))
                 .filter(each -> each.indexOf('.') < 0 ? !names.knowsVariable(each) : !names.knows(each)).sorted()
                 .forEach(each -> report("unknown environment variable " + each, names.variableMeantBy(each),

@@ -1,0 +1,138 @@
+package io.kadmos.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.zip.GZIPOutputStream;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kadmos backup}. */
+@Command(description = "Export all keys to a file.", footer = {
+        "%nThe backup is verified and then renamed into place, so a failed backup leaves no file.",
+        "If a node fails, the export starts again on the next one.", "%nExamples:",
+        "  kadmos backup backup.ndjson.gz", "  kadmos backup /backups --keep 7"})
+final class BackupCommand implements Action {
+
+    @Parameters(paramLabel = "FILE", description = "The file to write, compressed if its name ends with .gz. In a"
+            + " directory, the file is named kadmos-TIME.ndjson.gz.")
+    Path target = Path.of("");
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Export only the keys with this prefix.")
+    String prefix = "";
+
+    @Option(names = "--keep", paramLabel = "N", description = "After a successful backup into a directory, delete all"
+            + " but the N newest backups that this command wrote there for the same cluster and prefix.")
+    @Nullable Integer keep;
+
+    @Option(names = "--allow-partial", description = "Keep the backup even if it lacks corrupt keys.")
+    boolean allowsPartial;
+
+    @Mixin
+    ClientOptions options = new ClientOptions();
+
+    @Override
+    public void run(Terminal terminal) {
+        boolean isDirectory = Files.isDirectory(target);
+        if (keep != null && (keep < 1 || !isDirectory)) {
+            throw Failure.usage("--keep must be at least 1, and FILE must then be an existing directory");
+        }
+        if (target.toString().equals("-") || (!isDirectory && Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+                && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {
+            throw Failure.usage("FILE must be a regular file or a directory, not " + target);
+        }
+        BackupSeries series = new BackupSeries(target, prefix);
+        Path file = isDirectory ? series.nextFile() : target;
+        BackupScan backup = write(options.connect(terminal), file, terminal);
+        String omissions = backup.omissions();
+        List<Path> deleted = keep == null || omissions != null
+                ? List.of()
+                : series.prune(file, backup.clusterId(), keep, terminal);
+        if (omissions != null) {
+            terminal.report("Warning: the backup lacks " + omissions + "; no older backup was deleted");
+        }
+        if (options.isJson) {
+            terminal.print(new Json().put("file", file).put("keys", backup.keys()).put("partial", omissions != null)
+                    .put("deleted", deleted).toString());
+        } else {
+            terminal.print("Wrote " + backup.keys() + " keys to " + file);
+            deleted.forEach(old -> terminal.print("Deleted " + old));
+        }
+    }
+
+    private BackupScan write(Nodes nodes, Path file, Terminal terminal) {
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        boolean compresses = file.toString().toLowerCase(Locale.ROOT).endsWith(".gz");
+        Request request = new Request("GET", "/cluster/export").parameter("partial", "").prefix(prefix).slow()
+                .header("Accept-Encoding", compresses ? "gzip" : "identity");
+        try (TemporaryFile temporary = BackupSeries.temporaryFileIn(directory)) {
+            BackupScan backup = nodes.send(request,
+                    response -> receive(response.successful(), temporary.path(), compresses, terminal));
+            if (backup.omissions() != null && !allowsPartial) {
+                throw new Failure("the backup lacks " + backup.omissions() + "; to keep it, add --allow-partial");
+            }
+            sync(temporary.path(), StandardOpenOption.WRITE);
+            Files.move(temporary.path(), file, StandardCopyOption.ATOMIC_MOVE);
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                sync(directory, StandardOpenOption.READ);
+            }
+            return backup;
+        } catch (IOException e) {
+            throw Failure.cannot("write " + file, e);
+        }
+    }
+
+    private static void sync(Path path, StandardOpenOption mode) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, mode)) {
+            channel.force(true);
+        }
+    }
+
+    /** Verifies the bytes while it stores them. A proxy may have removed the compression. */
+    private BackupScan receive(Response response, Path file, boolean compresses, Terminal terminal) throws IOException {
+        OutputStream plain = Files.newOutputStream(file);
+        boolean mustCompress = compresses && !"gzip".equals(response.header("Content-Encoding"));
+        try (OutputStream out = mustCompress ? new GZIPOutputStream(plain) : plain) {
+            InputStream stored = new ObservedStream(response.body(), (bytes, offset, length) -> {
+                try {
+                    out.write(bytes, offset, length);
+                } catch (IOException e) {
+                    throw Failure.cannot("write " + target, e);
+                }
+            });
+            BackupScan backup = new BackupScan(stored);
+            for (Json line = backup.next(); line != null; line = backup.next()) {
+                if (line.has("key")) {
+                    received(line.text("key"), backup.keys(), terminal);
+                }
+            }
+            return backup;
+        }
+    }
+
+    /** An export proceeds in the order of the keys' hashes, so the hash of a key is the fraction that is done. */
+    private void received(String key, long count, Terminal terminal) {
+        if (!key.startsWith(prefix)) {
+            throw new Failure("--prefix requires nodes of version 0.3.0 or later");
+        }
+        if (terminal.wantsProgress()) {
+            int position = Short.toUnsignedInt(ByteBuffer.wrap(TokenCommand.digest("SHA-1", key)).getShort());
+            terminal.progress(position / 65_536.0, count + " keys");
+        }
+    }
+}

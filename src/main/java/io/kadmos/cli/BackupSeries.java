@@ -1,0 +1,87 @@
+package io.kadmos.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The backups that {@code kadmos backup} has named in one directory, for one prefix. Only backups of the same cluster
+ * ID are ever deleted, so that the backups of a new, empty cluster cannot displace those of the cluster it replaces.
+ */
+record BackupSeries(Path directory, String prefix) {
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'")
+            .withZone(ZoneOffset.UTC);
+    private static final String SUFFIX = ".ndjson.gz";
+    private static final String TEMPORARY_PREFIX = ".kadmos-backup-";
+    private static final String TEMPORARY_SUFFIX = ".tmp";
+    /** A temporary file that has not grown for this long belongs to a process that was killed. */
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+    private static final int PREFIX_HASH_BYTES = 4;
+
+    /** Creates a file that only its owner can read, in the file system of the backup. */
+    static TemporaryFile temporaryFileIn(Path directory) throws IOException {
+        return new TemporaryFile(Files.createTempFile(directory, TEMPORARY_PREFIX, TEMPORARY_SUFFIX));
+    }
+
+    /** The name of a backup that starts now. Names sort by time. */
+    Path nextFile() {
+        return directory.resolve(namePrefix() + TIME.format(Instant.now()) + SUFFIX);
+    }
+
+    private String namePrefix() {
+        return prefix.isEmpty()
+                ? "kadmos-"
+                : "kadmos-" + HexFormat.of().formatHex(TokenCommand.digest("SHA-256", prefix), 0, PREFIX_HASH_BYTES)
+                        + "-";
+    }
+
+    /** Deletes all but the newest backups, and abandoned temporary files. The given backup always stays. */
+    List<Path> prune(Path newest, String clusterId, int keep, Terminal terminal) {
+        Pattern name = Pattern.compile(namePrefix() + "\\d{8}T\\d{6}\\.\\d{3}Z" + Pattern.quote(SUFFIX));
+        try (Stream<Path> listing = Files.list(directory)) {
+            List<Path> deleted = new ArrayList<>();
+            int kept = 1;
+            for (Path file : listing.filter(each -> Files.isRegularFile(each, LinkOption.NOFOLLOW_LINKS))
+                    .filter(each -> !each.equals(newest)).sorted(Comparator.reverseOrder()).toList()) {
+                boolean isOlderBackup = name.matcher(String.valueOf(file.getFileName())).matches()
+                        && isOf(clusterId, file, terminal);
+                if (isOlderBackup ? ++kept > keep : isAbandoned(file)) {
+                    Files.delete(file);
+                    deleted.add(file);
+                }
+            }
+            return deleted;
+        } catch (IOException e) {
+            throw Failure.cannot("delete older backups after writing " + newest, e);
+        }
+    }
+
+    private static boolean isOf(String clusterId, Path file, Terminal terminal) {
+        try (InputStream in = Files.newInputStream(file)) {
+            BackupScan backup = new BackupScan(in);
+            return backup.next() != null && backup.clusterId().equals(clusterId);
+        } catch (IOException e) {
+            terminal.report("Warning: " + file + " is kept because it is unreadable: " + Failure.describe(e));
+            return false;
+        }
+    }
+
+    private static boolean isAbandoned(Path file) throws IOException {
+        String name = String.valueOf(file.getFileName());
+        return name.startsWith(TEMPORARY_PREFIX) && name.endsWith(TEMPORARY_SUFFIX)
+                && Files.getLastModifiedTime(file).toInstant().isBefore(Instant.now().minus(ABANDONED_AFTER));
+    }
+}

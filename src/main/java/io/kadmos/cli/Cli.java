@@ -1,0 +1,127 @@
+package io.kadmos.cli;
+
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The entry point of the command line client: parses the arguments, runs one command and returns its exit code. */
+@Command(name = "kadmos", synopsisSubcommandLabel = "COMMAND",
+        description = "Reads and writes keys, backs up and operates a Kadmos cluster.", footer = {
+                "%nOptions follow the command. For details and an example, run: kadmos COMMAND --help",
+                "%nExit codes: 0 success, 1 failure, 2 usage, 3 not found, 4 condition failed"})
+public final class Cli {
+
+    private static final String COMPLETION = "completion";
+    private static final int HELP_WIDTH = 100;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
+    boolean wantsHelp;
+
+    private Cli() {}
+
+    /** Runs a command on the standard streams, and exits. */
+    public static void main(String[] arguments) {
+        System.exit(run(List.of(arguments), Terminal.ofProcess()));
+    }
+
+    /** The names of all commands. */
+    public static Set<String> commands() {
+        return factories().keySet();
+    }
+
+    private static Map<String, Supplier<Object>> factories() {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("status", StatusCommand::new);
+        commands.put("get", GetCommand::new);
+        commands.put("put", PutCommand::new);
+        commands.put("delete", DeleteCommand::new);
+        commands.put("list", ListCommand::new);
+        commands.put("watch", WatchCommand::new);
+        commands.put("backup", BackupCommand::new);
+        commands.put("restore", RestoreCommand::new);
+        commands.put("drain", DrainCommand::new);
+        commands.put("remove-node", RemoveNodeCommand::new);
+        commands.put("recover", RecoverCommand::new);
+        commands.put("token", TokenCommand::new);
+        commands.put(COMPLETION, Completion::new);
+        return commands;
+    }
+
+    /** Runs a command and returns its exit code. */
+    static int run(List<String> arguments, Terminal terminal) {
+        CommandLine parser = parser(arguments.isEmpty() ? "" : arguments.getFirst());
+        parser.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
+        try {
+            requireDecoded(arguments);
+            ParseResult parsed = parser.parseArgs(arguments.toArray(String[]::new));
+            if (!CommandLine.printHelpIfRequested(parsed)) {
+                execute(parsed.asCommandLineList().getLast(), terminal);
+            }
+            terminal.flush();
+            return 0;
+        } catch (ParameterException e) {
+            terminal.report("Error: " + e.getMessage());
+            if (e instanceof UnmatchedArgumentException unmatched && !unmatched.getSuggestions().isEmpty()) {
+                terminal.report("Did you mean " + String.join(" or ", unmatched.getSuggestions()) + "?");
+            }
+            terminal.report("For usage, run: " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
+            return Failure.USAGE;
+        } catch (Failure failure) {
+            terminal.fail(failure);
+            return failure.exitCode();
+        }
+    }
+
+    /** Inspects only the class of the requested command if possible, because reflection dominates the startup time. */
+    private static CommandLine parser(String first) {
+        CommandLine parser = new CommandLine(new Cli());
+        Map<String, Supplier<Object>> commands = factories();
+        boolean needsAll = !commands.containsKey(first) || first.equals(COMPLETION);
+        commands.forEach((name, factory) -> {
+            if (needsAll || name.equals(first)) {
+                parser.addSubcommand(name, factory.get());
+            }
+        });
+        // A key or value may start with @.
+        return parser.setExpandAtFiles(false).setUsageHelpWidth(HELP_WIDTH)
+                .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
+    }
+
+    private static void execute(CommandLine selected, Terminal terminal) {
+        switch (selected.<Object>getCommand()) {
+            case Action action -> action.run(terminal);
+            case Completion _ -> selected.getOut().println(AutoComplete.bash("kadmos", selected.getParent()));
+            default -> throw new ParameterException(selected,
+                    "a command is required: " + String.join(", ", selected.getSubcommands().keySet()));
+        }
+    }
+
+    /** Under an ASCII locale, Java replaces other characters before the program sees them. */
+    private static void requireDecoded(List<String> arguments) {
+        boolean isUtf8 = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
+        if (!isUtf8 && arguments.stream().anyMatch(each -> each.indexOf('\uFFFD') >= 0)) {
+            throw Failure.usage("an argument has characters that the locale cannot represent; set LC_ALL=C.UTF-8");
+        }
+    }
+
+    @Command(description = "Print a completion script for bash and zsh.", footer = {"%nExample:",
+            "  source <(kadmos completion)"})
+    static final class Completion {
+
+        @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
+        boolean wantsHelp;
+    }
+}

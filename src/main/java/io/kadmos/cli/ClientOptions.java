@@ -1,0 +1,113 @@
+package io.kadmos.cli;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+/** The options of every command that sends requests. An option takes precedence over its environment variable. */
+final class ClientOptions {
+
+    private static final String DEFAULT_URL = "http://localhost:8080";
+    private static final int MAX_TOKEN_FILE_BYTES = 8192;
+
+    @Option(names = "--url", paramLabel = "URLS", description = "Nodes to try in order, separated by commas. Default:"
+            + " KADMOS_URL, or " + DEFAULT_URL + ".")
+    @Nullable String urls;
+
+    @Option(names = "--token-file", paramLabel = "FILE",
+            description = "A file that contains the token. Default: the token in KADMOS_TOKEN.")
+    @Nullable Path tokenFile;
+
+    @Option(names = "--ca-file", paramLabel = "FILE",
+            description = "PEM certificates to trust instead of the system's. Default: KADMOS_CA_FILE.")
+    @Nullable Path caFile;
+
+    @Option(names = "--cert-file", paramLabel = "FILE",
+            description = "A PEM client certificate. Default: KADMOS_CERT_FILE.")
+    @Nullable Path certFile;
+
+    @Option(names = "--key-file", paramLabel = "FILE",
+            description = "The certificate's unencrypted PEM private key. Default: KADMOS_KEY_FILE.")
+    @Nullable Path keyFile;
+
+    @Option(names = "--retry-for", paramLabel = "SECONDS",
+            description = "How long to retry after a temporary failure, at most 600. Default: 30.")
+    int retrySeconds = 30;
+
+    @Option(names = "--json", description = "Print the result as JSON, one object per line.")
+    boolean isJson;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
+    boolean wantsHelp;
+
+    /** The client for these options. @throws Failure if an option is invalid */
+    Nodes connect(Terminal terminal) {
+        // Nodes recognize the retry of a write for ten minutes.
+        if (retrySeconds < 0 || Duration.ofSeconds(retrySeconds).compareTo(Duration.ofMinutes(10)) > 0) {
+            throw Failure.usage("--retry-for must be between 0 and 600 seconds, not " + retrySeconds);
+        }
+        String all = Optional.ofNullable(urls).or(() -> terminal.variable("KADMOS_URL")).orElse(DEFAULT_URL);
+        List<String> addresses = Stream.of(all.split(",")).map(String::strip).filter(url -> !url.isEmpty())
+                .map(ClientOptions::checked).toList();
+        if (addresses.isEmpty()) {
+            throw Failure.usage("--url must name at least one node");
+        }
+        Tls tls = new Tls(file(caFile, "KADMOS_CA_FILE", terminal), file(certFile, "KADMOS_CERT_FILE", terminal),
+                file(keyFile, "KADMOS_KEY_FILE", terminal));
+        boolean needsTls = addresses.stream().anyMatch(url -> url.toLowerCase(Locale.ROOT).startsWith("https:"));
+        return new Nodes(addresses, new Exchanges(needsTls ? tls.context() : Tls.unused(), token(terminal)),
+                Duration.ofSeconds(retrySeconds), terminal);
+    }
+
+    private static @Nullable Path file(@Nullable Path option, String variable, Terminal terminal) {
+        return option != null ? option : terminal.variable(variable).map(Path::of).orElse(null);
+    }
+
+    /** Returns the URL without a final slash. It may have a path, under which a proxy serves the API. */
+    private static String checked(String url) {
+        if (url.contains("@")) {
+            throw Failure.usage("a URL must not contain credentials; use --token-file or KADMOS_TOKEN");
+        }
+        try {
+            URI uri = new URI(url);
+            if (url.matches("(?i)https?://[^?#]+") && uri.getHost() != null && uri.getPort() <= 0xffff) {
+                return url.replaceFirst("/+$", "");
+            }
+        } catch (URISyntaxException _) { // reported below
+        }
+        throw Failure.usage("a URL must have the form http://host:8080 or https://host:8080, not \"" + url + "\"");
+    }
+
+    private @Nullable String token(Terminal terminal) {
+        String token = tokenFile == null ? terminal.variable("KADMOS_TOKEN").orElse(null) : read(tokenFile);
+        if (token != null && !token.matches("[!-~]+")) {
+            throw Failure.usage((tokenFile == null ? "KADMOS_TOKEN" : tokenFile)
+                    + " must contain only the token: one line of visible ASCII characters");
+        }
+        return token;
+    }
+
+    /** Accepts a byte order mark, UTF-16 and surrounding white space, which editors and shells add. */
+    private static String read(Path file) {
+        try (var in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_TOKEN_FILE_BYTES);
+            boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+            return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                    .replace("\uFEFF", "").strip();
+        } catch (IOException e) {
+            throw Failure.cannot("read " + file, e);
+        }
+    }
+}

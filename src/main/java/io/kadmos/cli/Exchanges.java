@@ -1,0 +1,166 @@
+package io.kadmos.cli;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one request to one node. The time limit counts only time without progress, so a transfer may take any time.
+ * Redirects are not followed, so the token reaches only the given URLs.
+ */
+final class Exchanges {
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    /** Above this size, the node may reject a body before it is sent. */
+    private static final int SMALL_BODY_BYTES = 1 << 20;
+    private static final long CHECK_MILLIS = 500;
+
+    private final HttpClient client;
+    private final @Nullable String token;
+
+    Exchanges(SSLContext tls, @Nullable String token) {
+        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT)
+                .sslContext(tls).build();
+        this.token = token;
+    }
+
+    /** Returns when the response headers have arrived. The caller must close the response. */
+    Response send(String url, Request request) throws IOException {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url + request.target()));
+        request.headers().forEach(builder::header);
+        if (token != null) {
+            builder.header("Authorization", "Bearer " + token);
+        }
+        Request.Body body = request.body();
+        IdleClock clock = new IdleClock(request.idleLimit());
+        builder.method(request.method(), publisher(body, clock))
+                .expectContinue(body != null && (body.length() < 0 || body.length() > SMALL_BODY_BYTES));
+        HttpResponse<InputStream> response = await(client.sendAsync(builder.build(), BodyHandlers.ofInputStream()),
+                clock);
+        return new Response(url, response.statusCode(), response.headers(), new WatchedBody(response.body(), clock));
+    }
+
+    private static BodyPublisher publisher(Request.@Nullable Body body, IdleClock clock) {
+        if (body == null || body.length() == 0) {
+            return BodyPublishers.noBody();
+        }
+        BodyPublisher stream = BodyPublishers
+                .ofInputStream(() -> new ObservedStream(body.open().get(), (_, _, _) -> clock.restart()));
+        return body.length() < 0 ? stream : BodyPublishers.fromPublisher(stream, body.length());
+    }
+
+    private static <T> T await(CompletableFuture<T> pending, IdleClock clock) throws IOException {
+        while (!clock.hasExpired()) {
+            try {
+                return pending.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) { // the clock decides
+            } catch (InterruptedException _) {
+                pending.cancel(true);
+                throw Nodes.interrupted();
+            } catch (ExecutionException e) {
+                throw switch (e.getCause()) {
+                    case Failure failure -> throw failure;
+                    case IOException cause -> cause;
+                    case null, default -> new IOException(e.getCause());
+                };
+            }
+        }
+        pending.cancel(true);
+        throw clock.timeout();
+    }
+
+    /** Measures the time since the latest progress. Thread-safe. */
+    private static final class IdleClock {
+
+        private final Duration limit;
+        private volatile long sinceNanos = System.nanoTime();
+
+        IdleClock(Duration limit) {
+            this.limit = limit;
+        }
+
+        void restart() {
+            sinceNanos = System.nanoTime();
+        }
+
+        boolean hasExpired() {
+            return System.nanoTime() - sinceNanos > limit.toNanos();
+        }
+
+        IOException timeout() {
+            return new HttpTimeoutException("no response for " + limit.toSeconds() + " seconds");
+        }
+    }
+
+    /** A response body that closes itself if a read blocks for too long. The client has no such timeout. */
+    private static final class WatchedBody extends FilterInputStream {
+
+        private final IdleClock clock;
+        private volatile boolean isReading;
+        private volatile boolean hasTimedOut;
+        private volatile boolean isClosed;
+
+        WatchedBody(InputStream body, IdleClock clock) {
+            super(body);
+            this.clock = clock;
+            Thread.ofPlatform().daemon().start(this::watch);
+        }
+
+        private void watch() {
+            try {
+                while (!isClosed && !(isReading && clock.hasExpired())) {
+                    Thread.sleep(CHECK_MILLIS);
+                }
+                hasTimedOut = !isClosed;
+                in.close();
+            } catch (InterruptedException | IOException e) {
+                throw new IllegalStateException("cannot end a response", e);
+            }
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            clock.restart();
+            isReading = true;
+            try {
+                int count = in.read(into, offset, length);
+                if (hasTimedOut) {
+                    throw clock.timeout();
+                }
+                return count;
+            } catch (IOException e) {
+                throw hasTimedOut ? clock.timeout() : new IOException("the connection broke during the response", e);
+            } finally {
+                isReading = false;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            isClosed = true;
+            in.close();
+        }
+    }
+}

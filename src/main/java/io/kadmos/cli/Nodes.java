@@ -1,0 +1,142 @@
+package io.kadmos.cli;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * Sends requests to the cluster. After a temporary failure, it repeats the request on the next node, until the retry
+ * time has passed and every node has been tried. If no node has ever accepted a connection, one attempt per node
+ * suffices, since the URL is most likely wrong. Every request that is sent through this class must be safe to repeat.
+ */
+final class Nodes {
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final List<String> urls;
+    private final Exchanges exchanges;
+    private final Duration retryFor;
+    private final Terminal terminal;
+    /** The latest failure of each node since the latest progress. */
+    private final Map<String, String> failures = new LinkedHashMap<>();
+    private long firstFailureNanos;
+    private int current;
+    private boolean hasConnected;
+
+    /** Consumes a response. An {@link IOException} causes a retry, and a {@link Failure} ends the command. */
+    @FunctionalInterface
+    interface Handler<T> {
+
+        T handle(Response response) throws IOException;
+    }
+
+    Nodes(List<String> urls, Exchanges exchanges, Duration retryFor, Terminal terminal) {
+        this.urls = urls;
+        this.exchanges = exchanges;
+        this.retryFor = retryFor;
+        this.terminal = terminal;
+    }
+
+    /** One client per node, each without failover. */
+    List<Nodes> each() {
+        return urls.stream().map(url -> new Nodes(List.of(url), exchanges, retryFor, terminal)).toList();
+    }
+
+    /** Reads a JSON object. */
+    Json get(String path) {
+        return send(new Request("GET", path), Response::json);
+    }
+
+    <T> T send(Request request, Handler<T> handler) {
+        return resume(() -> request, handler);
+    }
+
+    /** Builds a new request for each attempt, so that it can continue where the previous attempt ended. */
+    <T> T resume(Supplier<Request> requests, Handler<T> handler) {
+        progressed();
+        boolean mayBeApplied = false;
+        for (int attempt = 1;; attempt++) {
+            Request request = requests.get();
+            try (Response response = exchanges.send(urls.get(current), request)) {
+                hasConnected = true;
+                return handler.handle(response);
+            } catch (IOException e) {
+                mayBeApplied |= !request.method().equals("GET") && !isNotApplied(e);
+                if (!mayRetryAfter(e)) {
+                    throw new Failure((mayBeApplied ? "the request may or may not have been applied: " : "")
+                            + failures.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
+                                    .collect(Collectors.joining("; ")));
+                }
+                current = (current + 1) % urls.size();
+                if (attempt % urls.size() == 0) {
+                    pause(PAUSE);
+                }
+            }
+        }
+    }
+
+    /** Restarts the retry time, because a stream has delivered something new. */
+    void progressed() {
+        failures.clear();
+    }
+
+    private boolean mayRetryAfter(IOException failure) {
+        if (failures.isEmpty()) {
+            firstFailureNanos = System.nanoTime();
+        }
+        hasConnected |= !isUnreachable(failure) && !(failure instanceof SSLException);
+        String reason = describe(failure);
+        String previous = failures.put(urls.get(current), reason);
+        boolean mayRetry = failures.size() < urls.stream().distinct().count()
+                || (hasConnected && System.nanoTime() - firstFailureNanos < retryFor.toNanos());
+        if (mayRetry && !reason.equals(previous)) {
+            terminal.report("Warning: " + urls.get(current) + ": " + reason + "; retrying");
+        }
+        return mayRetry;
+    }
+
+    private static boolean isUnreachable(IOException failure) {
+        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
+    }
+
+    private static boolean isNotApplied(IOException failure) {
+        return isUnreachable(failure) || failure instanceof SSLHandshakeException
+                || (failure instanceof Response.Unavailable unavailable && unavailable.isNotApplied());
+    }
+
+    private static String describe(IOException failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        if (root instanceof UnresolvedAddressException) {
+            return "unknown host";
+        }
+        if (failure instanceof SSLException) {
+            return "TLS failed (see --ca-file and --cert-file): " + Failure.describe(root);
+        }
+        return failure instanceof ConnectException ? "cannot connect" : Failure.describe(failure);
+    }
+
+    static void pause(Duration duration) {
+        try {
+            Thread.sleep(duration);
+        } catch (InterruptedException _) {
+            throw interrupted();
+        }
+    }
+
+    static Failure interrupted() {
+        Thread.currentThread().interrupt();
+        return new Failure("interrupted");
+    }
+}

@@ -1,0 +1,90 @@
+package io.kadmos.cli;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kadmos restore}. */
+@Command(description = "Import the keys of a backup. Overwrites keys that exist, and deletes none.", footer = {
+        "%nThe whole file is verified before any key is written. If a node fails, the import starts again",
+        "on the next one, and each key is still written only once.", "%nExample:",
+        "  kadmos restore backup.ndjson.gz"})
+final class RestoreCommand implements Action {
+
+    @Parameters(paramLabel = "FILE", description = "The backup, plain or compressed with gzip.")
+    Path file = Path.of("");
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Import only the keys with this prefix.")
+    String prefix = "";
+
+    @Option(names = "--keep-existing", description = "Leave keys that exist unchanged.")
+    boolean keepsExisting;
+
+    @Option(names = "--allow-partial", description = "Import the backup even if it lacks corrupt keys.")
+    boolean allowsPartial;
+
+    @Mixin
+    ClientOptions options = new ClientOptions();
+
+    @Override
+    public void run(Terminal terminal) {
+        Nodes nodes = options.connect(terminal);
+        if (!Files.isRegularFile(file)) {
+            throw new Failure(file + " must be an existing regular file, because it is read twice");
+        }
+        Request request = new Request("POST", "/cluster/import").parameter("existing", keepsExisting ? "keep" : null)
+                .idempotent().slow().header("Content-Type", "application/x-ndjson");
+        try (InputStream in = new BufferedInputStream(open("verifying", terminal))) {
+            boolean isCompressed = BackupScan.isCompressed(in);
+            verify(new BackupScan(in), terminal);
+            request.header("Content-Encoding", isCompressed && prefix.isEmpty() ? "gzip" : null);
+        } catch (IOException e) {
+            throw Failure.cannot("restore " + file + ", and nothing was written", e);
+        }
+        request.body(new Request.Body(() -> body(terminal), -1));
+        Json result = nodes.send(request, Response::json);
+        terminal.print(options.isJson
+                ? result.toString()
+                : "Restored " + result.number("imported") + " keys; skipped " + result.number("skipped")
+                        + (keepsExisting ? " existing or expired keys" : " expired keys"));
+    }
+
+    private void verify(BackupScan backup, Terminal terminal) throws IOException {
+        Json line;
+        do {
+            line = backup.next();
+        } while (line != null);
+        String omissions = backup.omissions();
+        if (omissions != null && !allowsPartial) {
+            throw new IOException("the backup is incomplete: it lacks " + omissions + "; add --allow-partial");
+        }
+        if (omissions != null) {
+            terminal.report("Warning: the backup lacks " + omissions);
+        }
+    }
+
+    private InputStream body(Terminal terminal) {
+        try {
+            InputStream all = open("restoring", terminal);
+            return prefix.isEmpty() ? all : new FilteredBackup(all, prefix);
+        } catch (IOException e) {
+            throw Failure.cannot("read " + file, e);
+        }
+    }
+
+    private InputStream open(String activity, Terminal terminal) throws IOException {
+        double size = Files.size(file);
+        long[] position = {0};
+        return new ObservedStream(Files.newInputStream(file), (_, _, length) -> {
+            position[0] += length;
+            terminal.progress(position[0] / size, activity);
+        });
+    }
+}

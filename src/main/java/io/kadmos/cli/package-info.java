@@ -1,0 +1,8 @@
+/**
+ * The command line client: {@code kadmos status}, {@code get}, {@code backup} and the other commands. It uses only the
+ * HTTP API, and starts neither Spring nor a node. {@code Cli} selects a command, and {@code Nodes} sends its requests.
+ */
+@NullMarked
+package io.kadmos.cli;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,201 @@
+package io.kadmos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.http.RunningGateway;
+import io.kadmos.http.TestAuthority;
+import io.kadmos.http.TokenFile;
+
+/** Runs the commands against one node with tokens. */
+@Tag("long")
+final class CliIT {
+
+    private static TokenFile tokens;
+    private static RunningGateway gateway;
+    private static String url;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void start() {
+        tokens = TokenFile.create();
+        gateway = RunningGateway.start("--kadmos.http.auth.mode=token", "--kadmos.http.request-deadline=9s",
+                "--kadmos.http.auth.tokens-file=" + tokens.path());
+        url = "http://127.0.0.1:" + gateway.port("local.server.port");
+    }
+
+    @AfterAll
+    static void stop() {
+        gateway.close();
+        tokens.delete();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k/a b+c", "k/100%?x=1#y&z", "k/grüße/😀", "k//a/", "@k", "k;v\\w", "k/${user.home}"})
+    void anyKeyIsEncoded(String key) {
+        run("put", key, "@" + key).succeeded();
+        assertThat(run("get", key).succeeded()).isEqualTo("@" + key);
+        assertThat(run("list", key).succeeded()).isEqualTo(key + "\n");
+        run("delete", key).succeeded();
+        assertThat(run("get", key).exitCode()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000, 1 << 20, 3_000_001})
+    void bytesPassUnchanged(int length) {
+        byte[] value = random(length);
+        Invocation.of(admin(), value, false, "put", "bytes").succeeded();
+        assertThat(Arrays.equals(run("get", "bytes").bytes(), value)).isTrue();
+        assertThat(Arrays.equals(Base64.getDecoder().decode(run("get", "bytes", "--json").json().text("value")), value))
+                .isTrue();
+        assertThat(Invocation.of(admin(), value, false, "put", "bytes", "--if-absent").exitCode()).isEqualTo(4);
+    }
+
+    @Test
+    void conditionsAndTtlsApply() {
+        Json first = run("put", "cas", "1", "--ttl", "1h", "--json").json();
+        assertThat(first.has("expiresAt")).isTrue();
+        run("put", "cas", "2", "--if-match", first.text("etag")).succeeded();
+        assertThat(run("put", "cas", "3", "--if-match", first.text("etag")).exitCode()).isEqualTo(4);
+        assertThat(run("delete", "cas", "--if-match", first.text("etag")).exitCode()).isEqualTo(4);
+        assertThat(run("put", "cas", "4", "--ttl", "soon").err()).contains("ttl");
+        assertThat(run("get", "cas").succeeded()).isEqualTo("2");
+    }
+
+    @Test
+    void aCreatedBackupTokenMayOnlyExport() throws IOException {
+        Invocation created = run("token", "create", "nightly", "--allow", "backup");
+        tokens.write(created.succeeded());
+        String token = created.err().lines().findFirst().orElseThrow().replaceFirst(".* ", "");
+        Path file = Files.writeString(directory.resolve("token"), token + "\r\n", StandardCharsets.UTF_16);
+        Map<String, String> node = Map.of("KADMOS_URL", url);
+        String backup = directory.resolve("backup").toString();
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> Invocation.of(node, "backup", backup, "--token-file", file.toString()).exitCode() == 0);
+        for (String command : List.of("status", "get k", "put k v", "restore " + backup, "drain --yes")) {
+            assertThat(Invocation.of(Map.of("KADMOS_URL", url, "KADMOS_TOKEN", token), command.split(" ")).err())
+                    .containsPattern("admin permission|does not allow");
+        }
+        assertThat(Invocation.of(node, "status").err()).contains("KADMOS_TOKEN");
+    }
+
+    @Test
+    void aPrefixIsBackedUpAndRestored() {
+        byte[] large = random(2_500_000);
+        Invocation.of(admin(), large, false, "put", "p/a/large").succeeded();
+        Invocation.of(admin(), large, false, "put", "p/b/large").succeeded();
+        run("put", "outside", "1").succeeded();
+        String file = directory.resolve("p.gz").toString();
+        Invocation backup = Invocation.of(admin(), new byte[0], true, "backup", file, "--prefix", "p/", "--json");
+        assertThat(backup.json().number("keys")).isEqualTo(2);
+        assertThat(backup.err()).containsPattern("\\[#* *] +\\d+% \\d keys");
+        run("delete", "p/a/large").succeeded();
+        run("delete", "p/b/large").succeeded();
+        Invocation restore = run("restore", file, "--prefix", "p/a/");
+        assertThat(restore.succeeded()).startsWith("Restored 1 keys");
+        assertThat(restore.err()).isEmpty();
+        assertThat(run("list", "p/").succeeded()).isEqualTo("p/a/large\n");
+        assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 keys; skipped 1");
+        assertThat(Arrays.equals(run("get", "p/b/large").bytes(), large)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cut.ndjson", "cut.gz"})
+    void anIncompleteBackupWritesNothing(String name) throws IOException {
+        run("put", "cut/a", "1").succeeded();
+        Path file = directory.resolve(name);
+        run("backup", file.toString(), "--prefix", "cut/").succeeded();
+        run("delete", "cut/a").succeeded();
+        byte[] whole = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length - 11));
+        assertThat(run("restore", file.toString()).err()).contains("incomplete", "nothing was written");
+        assertThat(run("get", "cut/a").exitCode()).isEqualTo(3);
+    }
+
+    @Test
+    void aBackupSavedByAnEditorIsRestored() throws IOException {
+        run("put", "edited/a", "1").succeeded();
+        Path file = directory.resolve("edited.ndjson");
+        run("backup", file.toString(), "--prefix", "edited/").succeeded();
+        Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n\r\n"), StandardCharsets.UTF_16LE);
+        assertThat(run("restore", file.toString()).succeeded()).startsWith("Restored 1 keys");
+    }
+
+    @Test
+    void keepDeletesOnlyOlderBackupsOfTheSameSeries() throws IOException {
+        String[] backup = {"backup", directory.toString(), "--keep", "2", "--prefix", "none/", "--json"};
+        Path oldest = Path.of(run(backup).json().text("file"));
+        Path copy = Files.copy(oldest, directory.resolve("before-upgrade.ndjson.gz"));
+        Path foreign = Files.writeString(Path.of(oldest.toString().replaceFirst("-\\d{8}T", "-20010101T")),
+                "{\"kadmos\":1,\"clusterId\":\"another\"}\n{\"keys\":0}\n");
+        Path other = Path.of(run("backup", directory.toString(), "--prefix", "other/", "--json").json().text("file"));
+        Path second = Path.of(run(backup).json().text("file"));
+        assertThat(Invocation.of(Map.of("KADMOS_URL", url), backup).exitCode()).isEqualTo(1);
+        Path third = Path.of(run(backup).json().text("file"));
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files).containsExactlyInAnyOrder(copy, foreign, other, second, third);
+        }
+    }
+
+    @Test
+    void nothingIsDrainedWithoutConfirmationOrUnderAnotherName() {
+        assertThat(Invocation.of(admin(), "n\n".getBytes(StandardCharsets.UTF_8), false, "drain").err())
+                .contains("alone holds 4096 of 4096 slots", "cancelled");
+        assertThat(run("drain").exitCode()).isEqualTo(2);
+        assertThat(run("drain", "another", "--yes").exitCode()).isEqualTo(3);
+        assertThat(run("status").succeeded()).contains("is healthy").containsPattern("alone +active +- +4096");
+    }
+
+    @Test
+    void aCaFileAndAClientCertificateAreUsed() throws Exception {
+        TestAuthority authority = TestAuthority.create(directory);
+        TestAuthority.Signed signed = authority.sign("both");
+        String ca = Files.writeString(directory.resolve("ca.crt"), authority.pem()).toString();
+        String cert = Files.writeString(directory.resolve("tls.crt"), signed.certificatePem()).toString();
+        String key = Files.writeString(directory.resolve("tls.key"), signed.keyPem().replace("\n", "\r\n")).toString();
+        try (RunningGateway secure = RunningGateway.start("--server.ssl.certificate=file:" + cert,
+                "--server.ssl.certificate-private-key=file:" + key, "--server.ssl.trust-certificate=file:" + ca,
+                "--server.ssl.client-auth=need")) {
+            Map<String, String> node = Map.of("KADMOS_URL", "https://localhost:" + secure.port("local.server.port"));
+            Invocation.of(node, "status", "--ca-file", ca, "--cert-file", cert, "--key-file", key).succeeded();
+            assertThat(Invocation.of(node, "status").err()).contains("--ca-file");
+            assertThat(Invocation.of(node, "status", "--ca-file", ca, "--retry-for=0").exitCode()).isEqualTo(1);
+            assertThat(Invocation.of(node, "status", "--ca-file", key).err()).contains("must contain a certificate");
+        }
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        new SplittableRandom(length).nextBytes(bytes);
+        return bytes;
+    }
+
+    private static Map<String, String> admin() {
+        return Map.of("KADMOS_URL", url, "KADMOS_TOKEN", "the-token-of-admin");
+    }
+
+    private static Invocation run(String... arguments) {
+        return Invocation.of(admin(), arguments);
+    }
+}

@@ -1,0 +1,119 @@
+package io.kadmos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Help, usage errors, and retries against a server that fails in a chosen way. */
+final class CliTest {
+
+    private final List<HttpExchange> requests = new CopyOnWriteArrayList<>();
+    private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void stop() {
+        servers.forEach(server -> server.stop(0));
+    }
+
+    static Set<String> commands() {
+        return Cli.commands();
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void everyCommandHasHelpWithAnExampleAndIsCompleted(String command) {
+        assertThat(Invocation.of(Map.of(), command, "--help").succeeded())
+                .containsPattern("Examples?:\\R  .*kadmos " + command);
+        assertThat(Invocation.of(Map.of(), "completion").succeeded()).contains("_picocli_kadmos_"
+                + command.replace("-", ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"get | Missing required parameter", "stauts | Did you mean status",
+            "token | a command is required", "get k --url host:8080 | http://host:8080",
+            "get k --url http://me:secret@host | must not contain credentials",
+            "put k v --if-match é | visible ASCII", "get k --retry-for 601 | between 0 and 600",
+            "backup missing --keep 1 | existing directory", "token create --allow root | not \"root\"",
+            "token create --allow backup --prefix a | must not be combined", "watch --values | requires --json",
+            "drain --url http://a,http://b | NODE is required"})
+    void aUsageErrorNamesItsCause(String arguments, String cause) {
+        Invocation result = Invocation.of(Map.of(), arguments.split(" "));
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains(cause).doesNotContain("secret");
+    }
+
+    @Test
+    void aWriteIsRepeatedOnTheNextNodeWithTheSameIdempotencyKey() throws IOException {
+        String urls = serve(HttpExchange::close) + "," + serve(exchange -> respond(exchange, 201, 0, ""));
+        Invocation.of(Map.of("KADMOS_URL", urls), "put", "k", "v").succeeded();
+        assertThat(requests).hasSize(2).map(each -> each.getRequestHeaders().getFirst("Idempotency-Key"))
+                .doesNotContainNull().containsOnly(requests.getFirst().getRequestHeaders().getFirst("Idempotency-Key"));
+    }
+
+    @Test
+    void aWriteWithoutAResponseIsReportedAsUnknown() throws IOException {
+        Invocation result = Invocation.of(Map.of("KADMOS_URL", serve(HttpExchange::close)), "delete", "k",
+                "--retry-for=0");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("may or may not have been applied");
+    }
+
+    @Test
+    void aBrokenDownloadContinuesAtTheSameVersion() throws IOException {
+        String value = "0123456789".repeat(100_000);
+        String urls = serve(exchange -> respond(exchange, 200, value.length(), value.substring(0, 900_000))) + ","
+                + serve(exchange -> {
+                    String range = exchange.getRequestHeaders().getFirst("Range");
+                    String rest = value.substring(range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", "")));
+                    respond(exchange, range == null ? 200 : 206, rest.length(), rest);
+                });
+        assertThat(Invocation.of(Map.of("KADMOS_URL", urls), "get", "k").succeeded().equals(value)).isTrue();
+        assertThat(requests).hasSize(2);
+    }
+
+    @Test
+    void keysAndMessagesCannotControlTheTerminal() throws IOException {
+        String line = "{\"key\":\"a\\u001b[2J\u009b\u202eb\"}\n";
+        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 200, 0, line)));
+        assertThat(Invocation.of(node, "list").succeeded()).isEqualTo("a\\u001b[2J\\u009b\\u202eb\n");
+        assertThat(Invocation.of(node, "list", "--json").json().text("key")).isEqualTo("a\u001b[2J\u009b\u202eb");
+        String url = serve(exchange -> respond(exchange, 400, 0, "{\"detail\":\"\\u001b[2J\"}"));
+        assertThat(Invocation.of(Map.of("KADMOS_URL", url), "list").err()).isEqualTo("Error: \\u001b[2J\n");
+    }
+
+    private String serve(HttpHandler handler) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
+                exchange -> {
+                    exchange.getRequestBody().readAllBytes();
+                    requests.add(exchange);
+                    handler.handle(exchange);
+                });
+        server.start();
+        servers.add(server);
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    private static void respond(HttpExchange exchange, int status, int length, String body) throws IOException {
+        try (exchange) {
+            exchange.getResponseHeaders().add("Kadmos-Version", "1");
+            exchange.sendResponseHeaders(status, length);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.kadmos.cli;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+/** A command that has run in this process, with its exit code and output. */
+@SuppressWarnings("ArrayRecordComponent")
+record Invocation(int exitCode, byte[] bytes, String err) {
+
+    static Invocation of(Map<String, String> environment, byte[] input, boolean isTerminal, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int exitCode = Cli.run(List.of(arguments),
+                new Terminal(new ByteArrayInputStream(input), out, err, environment, isTerminal));
+        return new Invocation(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+    }
+
+    static Invocation of(Map<String, String> environment, String... arguments) {
+        return of(environment, new byte[0], false, arguments);
+    }
+
+    String out() {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** The output of a command that must have succeeded. */
+    String succeeded() {
+        if (exitCode != 0) {
+            throw new AssertionError("exit code " + exitCode + ": " + err);
+        }
+        return out();
+    }
+
+    Json json() {
+        return Json.parse(succeeded()).orElseThrow();
+    }
+}

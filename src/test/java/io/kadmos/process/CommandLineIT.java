@@ -1,0 +1,148 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the client commands of the packaged jar against node processes that are killed meanwhile. */
+@Tag("long")
+final class CommandLineIT {
+
+    private static final int KEYS = 10_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    @TempDir
+    private Path directory;
+    private ProcessCluster cluster;
+    private final List<Process> commands = new ArrayList<>();
+
+    @BeforeEach
+    void define() {
+        cluster = new ProcessCluster(directory, List.of("a", "b", "c"));
+    }
+
+    @AfterEach
+    void stop() {
+        commands.forEach(Process::destroyForcibly);
+        cluster.close();
+    }
+
+    @Test
+    void anOperatorRunsEveryProcedure() throws Exception {
+        cluster.form();
+        assertThat(start("a", "status").succeeded()).contains("is healthy");
+        Command watch = start("a,b,c", "watch", "watched/");
+        await().atMost(TIMEOUT).until(() -> watch.err().contains("Watching"));
+        restoreWhileANodeIsKilled();
+        start("a,b", "put", "watched/key", "value").succeeded();
+        await().atMost(TIMEOUT).until(() -> watch.out().contains("put watched/key"));
+        watch.process.destroy();
+        cluster.node("a").start();
+        cluster.node("a").awaitReady();
+        backUpWhileANodeIsKilled();
+        removeTheDeadNode();
+        assertThat(start("a,c,d", "drain", "d", "--yes").succeeded()).contains("d is drained");
+        cluster.node("d").terminate();
+        cluster.node("c").kill();
+        assertThat(start("a", "recover", "--yes").succeeded()).startsWith("Recovered");
+        assertThat(start("a", "list", "key/").succeeded().lines()).hasSize(KEYS);
+        assertThat(start("a", "get", "key/7").succeeded()).isEqualTo("7");
+    }
+
+    private void restoreWhileANodeIsKilled() throws Exception {
+        Path file = Files.writeString(directory.resolve("input.ndjson"), IntStream.range(0, KEYS)
+                .mapToObj(i -> "{\"key\":\"key/" + i + "\",\"contentType\":\"text/plain\",\"value\":\""
+                        + Base64.getEncoder().encodeToString(("" + i).getBytes(StandardCharsets.UTF_8)) + "\"}\n")
+                .collect(Collectors.joining("", "{\"kadmos\":1,\"cluster\":\"c\",\"clusterId\":\"\","
+                        + "\"startedAt\":\"2026-01-01T00:00:00Z\"}\n", "{\"keys\":" + KEYS + "}\n")));
+        Command restore = start("a,b", "restore", file.toString(), "--retry-for=300");
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20))
+                .until(() -> cluster.node("b").get("key/0").statusCode() == 200);
+        cluster.node("a").kill();
+        assertThat(restore.succeeded()).startsWith("Restored " + KEYS + " keys");
+        assertThat(restore.err()).contains("retrying");
+    }
+
+    private void backUpWhileANodeIsKilled() throws Exception {
+        Path backups = Files.createDirectory(directory.resolve("backups"));
+        Command backup = start("b,c", "backup", backups.resolve("all.ndjson").toString(), "--retry-for=300");
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20))
+                .until(() -> files(backups).stream().anyMatch(file -> file.toFile().length() > 0));
+        cluster.node("b").kill();
+        assertThat(backup.succeeded()).startsWith("Wrote " + (KEYS + 1) + " keys");
+        assertThat(backup.err()).contains("retrying");
+        assertThat(start("b", "backup", backups.resolve("failed.gz").toString()).exitCode()).isEqualTo(1);
+        assertThat(files(backups)).containsExactly(backups.resolve("all.ndjson"));
+    }
+
+    private void removeTheDeadNode() throws Exception {
+        ProcessNode spare = cluster.addNewcomer("d");
+        spare.start();
+        spare.awaitReady();
+        cluster.awaitState("b", "suspect");
+        Command status = start("b,a", "status");
+        assertThat(status.exitCode()).isEqualTo(1);
+        assertThat(status.out()).contains("kadmos remove-node b");
+        assertThat(start("a", "remove-node", "c", "--yes").exitCode()).isEqualTo(1);
+        assertThat(start("a", "remove-node", "b", "--yes").succeeded()).contains("Other nodes hold its slots");
+        cluster.awaitWhole();
+        start("a", "status").succeeded();
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    private Command start(String nodes, String... arguments) throws IOException {
+        List<String> line = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-Xmx64m", "-jar", ProcessNode.jar().toString()));
+        line.addAll(List.of(arguments));
+        Path out = Files.createTempFile(directory, "command", ".out");
+        Path err = Files.createTempFile(directory, "command", ".err");
+        ProcessBuilder builder = new ProcessBuilder(line).redirectOutput(out.toFile()).redirectError(err.toFile());
+        builder.environment().put("KADMOS_URL", Stream.of(nodes.split(","))
+                .map(name -> cluster.node(name).request("").build().uri().toString()).collect(Collectors.joining(",")));
+        commands.add(builder.start());
+        return new Command(commands.getLast(), out, err);
+    }
+
+    private record Command(Process process, Path outFile, Path errFile) {
+
+        int exitCode() throws InterruptedException {
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("the command ends").isTrue();
+            return process.exitValue();
+        }
+
+        String succeeded() throws IOException, InterruptedException {
+            assertThat(exitCode()).as(out() + err()).isZero();
+            return out();
+        }
+
+        String out() throws IOException {
+            return Files.readString(outFile);
+        }
+
+        String err() throws IOException {
+            return Files.readString(errFile);
+        }
+    }
+}
