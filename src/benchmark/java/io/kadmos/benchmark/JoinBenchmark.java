@@ -27,7 +27,9 @@ public final class JoinBenchmark {
     private static final int NODES = 3;
     private static final int VALUE_BYTES = 1 << 20;
     private static final int CONNECTIONS = 8;
-    private static final int WARM_UP_WRITES = 300;
+    private static final int WARM_UP_WRITES = 100;
+    /** On a busy machine, writes that time out and are repeated would use up the CPU time. */
+    private static final List<String> JAVA = List.of("-Dkadmos.http.request-deadline=30s");
     private static final int FIRST_ERROR = 300;
     private static final int UNAVAILABLE = 503;
     private static final int TIMED_OUT = 504;
@@ -48,7 +50,7 @@ public final class JoinBenchmark {
             throw new IllegalArgumentException("the arguments must be amounts of data in MiB, such as: 0 5120");
         }
         for (String mebibytes : arguments) {
-            try (Nodes nodes = Nodes.start(Store.KADMOS, NODES, List.of())) {
+            try (Nodes nodes = Nodes.start(Store.KADMOS, NODES, JAVA)) {
                 measure(nodes, Integer.parseInt(mebibytes));
             }
         }
@@ -63,7 +65,7 @@ public final class JoinBenchmark {
                 nodes.footprint());
 
         beganNanos = System.nanoTime();
-        nodes.join(List.of());
+        nodes.join(JAVA);
         for (int settled = 0; settled < SETTLED_POLLS; settled = isSettled(nodes) ? settled + 1 : 0) {
             if (since(beganNanos).compareTo(PATIENCE) > 0) {
                 throw new IOException("the join did not finish within " + PATIENCE);
