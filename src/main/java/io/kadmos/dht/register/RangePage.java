@@ -3,9 +3,11 @@ package io.kadmos.dht.register;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
@@ -53,6 +55,13 @@ public record RangePage(List<Entry> entries, @Nullable String next) implements R
             long end = summary.header().expiresAtMillis();
             return new Found(key, summary.header().version(), summary.contentType(), summary.bytes(),
                     end == RecordHeader.NEVER ? null : Instant.ofEpochMilli(end));
+        }
+
+        /** The key with the value that a read returned. For a manifest, it describes the large value. */
+        public static Found of(Key key, Read.Value value) {
+            Optional<Manifest> large = Manifest.of(value.body());
+            return new Found(key, value.version(), large.map(Manifest::contentType).orElse(value.body().contentType()),
+                    large.map(Manifest::length).orElse(value.body().value().length()), value.expiresAt());
         }
 
         /** Only the expiry may be null. */

@@ -117,8 +117,7 @@ final class CatchUps {
         catchingUp.pageBegins();
         registers.read(key, CALL, outcome -> {
             if (outcome instanceof Read(var value)) {
-                catchingUp.tell(KeyChange.of(key, value.map(held -> new Found(key, held.version(),
-                        held.body().contentType(), held.body().value().length(), held.expiresAt())).orElse(null),
+                catchingUp.tell(KeyChange.of(key, value.map(held -> Found.of(key, held)).orElse(null),
                         false));
                 catchingUp.ended();
             } else {

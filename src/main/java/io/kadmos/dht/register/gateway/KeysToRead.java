@@ -73,8 +73,7 @@ final class KeysToRead {
     private static Answer reply(Key key, ReadOutcome outcome) {
         return switch (outcome) {
             case NotApplied(var reason) -> new Answer.Unknown(reason);
-            case Read(var value) -> new Answer.Known(value.map(held -> new Found(key, held.version(),
-                    held.body().contentType(), held.body().value().length(), held.expiresAt())));
+            case Read(var value) -> new Answer.Known(value.map(held -> Found.of(key, held)));
         };
     }
 }

@@ -36,6 +36,7 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class UploadRun {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+    private static final Duration SHORTEST_DIVIDED = Duration.ofSeconds(2);
 
     private final RegisterClient registers;
     private final UploadRecords records;
@@ -94,7 +95,10 @@ public final class UploadRun {
             return;
         }
         Mutation put = records.mutation(Conditions.NONE, new Effect.Put(chunk, null));
-        registers.write(chunkKey, put, new Call(deadline.minus(loop.uptime()), call.trace()), outcome -> {
+        // A request whose datagrams were all lost waits until its timeout, so half of the time is kept for a retry.
+        Duration left = deadline.minus(loop.uptime());
+        Duration timeout = left.compareTo(SHORTEST_DIVIDED) < 0 ? left : left.dividedBy(2);
+        registers.write(chunkKey, put, new Call(timeout, call.trace()), outcome -> {
             if (outcome instanceof Written) {
                 stored++;
                 done.accept(Optional.empty());
