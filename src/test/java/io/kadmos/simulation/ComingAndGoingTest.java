@@ -1,5 +1,7 @@
 package io.kadmos.simulation;
 
+import java.util.function.Function;
+import io.kadmos.dht.record.Member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -93,9 +95,16 @@ class ComingAndGoingTest {
         List<Integer> begun = new ArrayList<>();
         alone.until(() -> {
             begun.add((int) spares.stream().filter(spare -> isTakingOver(alone, spare)).count());
-            return alone.cluster().isSettled();
+            return begun.getLast() == 0 && hasHandedOver(alone, alone.machine(0).member());
         });
         assertThat(begun).contains(2).allMatch(count -> count <= 2);
+    }
+
+    /** A slot that went to a node before a nearer one was known stays there, because that disk is too slow to vote. */
+    private static boolean hasHandedOver(Scenario scenario, Member first) {
+        Function<Slot, List<Member>> expected = scenario.cluster().placement().expected();
+        return slots().allMatch(slot -> expected.apply(slot).contains(first)
+                || !scenario.cluster().configurations(slot).getFirst().contains(first));
     }
 
     private static boolean isTakingOver(Scenario scenario, Machine newcomer) {

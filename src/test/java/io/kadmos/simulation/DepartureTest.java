@@ -90,9 +90,9 @@ class DepartureTest {
         scenario.machine(2).drain(() -> {});
         scenario.pass(SimulatedNodes.SLOTS.replaceAfter().minusSeconds(1));
         long withTheDead = slotsOf(scenario, 1, 2).count();
-        long withTheLeaver = slotsOf(scenario, 0, 2).count();
+        long others = slotsOf(scenario, 2).count() - withTheDead;
         assertThat(status(scenario, 2).detail()).startsWith(withTheDead + " slots wait for node-1 to return,")
-                .contains("; " + withTheLeaver + " slots wait for a node that can take them over; ",
+                .contains("; " + others + " slots wait for a node that can take them over; ",
                         "other nodes that are ready: 0");
     }
 

@@ -50,8 +50,13 @@ final class Insider {
         channel.send(new Contact(Cluster.idOf(to.identity()), to.endpoint()), message);
     }
 
-    /** Whether a machine responds to a ping within a second. */
+    /**
+     * Whether a machine responds to a ping within a second. It is the second ping, because the handshake that the first
+     * one triggers may use up the bytes that an unvalidated address is allowed (protocol.md W15).
+     */
     boolean isAnsweredBy(Machine machine) {
+        ping(machine, 0);
+        world.scheduler().runUntil(world.scheduler().nowNanos() + Duration.ofMillis(50).toNanos());
         ping(machine, 0);
         world.scheduler().runUntil(world.scheduler().nowNanos() + Duration.ofSeconds(1).toNanos());
         return pong == requests;

@@ -34,11 +34,11 @@ interface Partition {
         };
     }
 
-    /** Cuts each direction of each link independently. */
+    /** Cuts each direction of each link independently, and at least one. */
     private static Partition someLinks(int machines, RandomGenerator random) {
         double share = random.nextDouble(0.05, 0.3);
         List<Boolean> isCut = random.doubles(machines * (long) machines).mapToObj(each -> each < share).toList();
-        return (from, to) -> isCut.get(from * machines + to);
+        return (from, to) -> (from == 0 && to == 1) || isCut.get(from * machines + to);
     }
 
     private static boolean neighbours(int a, int b, int machines) {
