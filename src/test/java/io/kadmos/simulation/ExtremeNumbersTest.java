@@ -1,5 +1,7 @@
 package io.kadmos.simulation;
 
+import io.kadmos.dht.record.FeatureSet;
+import io.kadmos.dht.record.NodeProfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -92,6 +94,9 @@ class ExtremeNumbersTest {
                 }
             }
         }
+        // After a handshake that announces too few features, the node ignores the sender until a valid one arrives.
+        three.pass(Duration.ofSeconds(1));
+        insider.send(three.machine(TARGET), encoded(Request.Hello.class, 0));
         useWhatItTook();
         assertThat(three.world().findings().bugs()).isEmpty();
         assertThat(insider.isAnsweredBy(three.machine(TARGET))).as("the node answers").isTrue();
@@ -144,7 +149,8 @@ class ExtremeNumbersTest {
         return Stream.of(
                 new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
                         Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().formation().clusterId(),
-                        NodeState.ACTIVE, now() >>> 16, "x", 7, false, Announcement.NONE)),
+                        NodeState.ACTIVE, now() >>> 16, "x", 7, false,
+                        new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE))),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeForming(members.getFirst().disk(), three.cluster().names(), 3, 4),
