@@ -1,7 +1,5 @@
 package io.kadmos.simulation;
 
-import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.NodeProfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -33,10 +31,12 @@ import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
