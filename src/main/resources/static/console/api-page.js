@@ -5,6 +5,7 @@ import { make, wireAccess } from './page.js';
 import { wireTheme } from './theme.js';
 
 const MAX_SHOWN = 20000;
+const MAX_FORMATTED_BYTES = 1024 ** 2;
 
 /** Resolves a $ref within the document. */
 function resolve(document, item) {
@@ -22,7 +23,9 @@ function drawOperation(root, path, method, shared, operation) {
     form.append(make('label', { className: 'field' }, make('span', {}, `${parameter.name} `, make('small', { textContent: `(${parameter.in})` })), input));
     form.append(make('p', { className: 'hint', textContent: parameter.description ?? '' }));
   }
-  const content = Object.entries(resolve(root, operation.requestBody ?? {}).content ?? {})[0];
+  // The form sends text, so it prefers */* to the binary type that precedes it.
+  const types = Object.entries(resolve(root, operation.requestBody ?? {}).content ?? {});
+  const content = types.find(([type]) => type === '*/*') ?? types[0];
   const body = content && make('textarea', { rows: 4, value: content[1].example ?? '', ariaLabel: 'body' });
   const answer = make('pre', { hidden: true, tabIndex: 0 });
   form.append(...body ? [body] : [], make('p', {}, make('button', { className: 'primary', textContent: 'Send' })), answer);
@@ -71,7 +74,8 @@ async function attempt(method, path, fields, body, answer) {
 
 /** Streams a response into the page, up to a limit, because event streams and backups can be endless or very long. */
 async function show(response, answer) {
-  const isJson = (response.headers.get('Content-Type') ?? '').includes('json') && response.headers.has('Content-Length');
+  const isJson = (response.headers.get('Content-Type') ?? '').includes('json') && response.headers.has('Content-Length')
+    && response.headers.get('Content-Length') <= MAX_FORMATTED_BYTES;
   if (isJson || !response.body) {
     const text = await response.text();
     answer.append(isJson ? JSON.stringify(JSON.parse(text), null, 2) : text);

@@ -5,6 +5,7 @@ const TOKEN = 'kadmos-token';
 const MAX_SILENCE_MS = 40000;
 /** The root of the API. A proxy may serve the node below a path prefix. */
 const ROOT = new URL('..', import.meta.url).pathname.slice(0, -1);
+const MAX_LOADED_BYTES = 1024 ** 2;
 const wanted = new Set();
 
 /** Registers a callback for requests that are rejected with 401 or 403. */
@@ -25,12 +26,50 @@ function headers(more = {}) {
 export async function send(path, options = {}) {
   const token = sessionStorage.getItem(TOKEN);
   const response = await fetch(ROOT + path, { ...options, headers: headers(options.headers), cache: 'no-store' });
-  // A late response to a request with an earlier token says nothing about the current token.
-  const isCurrent = token === sessionStorage.getItem(TOKEN);
-  if (isCurrent && (response.status === 401 || response.status === 403)) {
-    wanted.forEach(callback => callback(response.status));
-  }
+  reportRejection(token, response.status);
   return response;
+}
+
+function reportRejection(token, status) {
+  // A late response to a request with an earlier token says nothing about the current token.
+  if (token === sessionStorage.getItem(TOKEN) && (status === 401 || status === 403)) {
+    wanted.forEach(callback => callback(status));
+  }
+}
+
+/**
+ * Uploads a file, or downloads a value if there is no file, and resolves to the response body as a Blob. Throws like
+ * succeeded. Uses XMLHttpRequest, because fetch does not report the progress of an upload.
+ *
+ * @param onProgress receives the bytes transferred and the total, which is 0 if it is unknown
+ */
+export function transfer(path, { file, more, onProgress, signal }) {
+  const token = sessionStorage.getItem(TOKEN);
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest();
+    request.open(file ? 'PUT' : 'GET', ROOT + path);
+    request.responseType = 'blob';
+    Object.entries(headers(more)).forEach(([name, value]) => request.setRequestHeader(name, value));
+    (file ? request.upload : request).onprogress = event => onProgress(event.loaded, event.total);
+    request.onerror = request.onabort = () => reject(new Error('the connection was interrupted'));
+    request.onload = () => {
+      reportRejection(token, request.status);
+      resolve(request.status < 300 ? request.response : succeeded(new Response(request.response, { status: request.status })));
+    };
+    signal.throwIfAborted();
+    signal.addEventListener('abort', () => request.abort());
+    request.send(file);
+  });
+}
+
+/** Returns the size of a value that is too large to show, after cancelling its download. Otherwise returns 0. */
+export function skipIfLarge(response) {
+  const length = Number(response.headers.get('Content-Length'));
+  if (length <= MAX_LOADED_BYTES) {
+    return 0;
+  }
+  response.body.cancel();
+  return length;
 }
 
 /** Fetches JSON. Throws an error with the problem's detail if the request fails. */

@@ -5,6 +5,7 @@ import { Changes } from './changes.js';
 import { KeyList } from './key-list.js';
 import { wireAccess } from './page.js';
 import { wireTheme } from './theme.js';
+import { Transfer } from './transfer.js';
 import { ValueView } from './value-view.js';
 import { plain } from './words.js';
 
@@ -14,6 +15,7 @@ const element = id => document.getElementById(id);
 const value = new ValueView();
 const list = new KeyList(choose, follow);
 const changes = new Changes(key => refreshSoon(key === value.key), () => refreshSoon(true), choose);
+const uploads = new Transfer('upload');
 /** What is being watched: 'list', 'key' or null. */
 let followed = null;
 let refreshing = null, isValueOld = false;
@@ -73,6 +75,16 @@ wireAccess(() => {
   reload();
   changes.stop();
   follow();
+});
+element('upload-file').addEventListener('change', event => {
+  element('upload-key').value = list.prefix + (event.target.files[0]?.name ?? '');
+});
+element('upload').addEventListener('submit', async event => {
+  event.preventDefault();
+  const key = element('upload-key').value;
+  if (await uploads.upload(key, element('upload-file').files[0], element('upload-replace').checked)) {
+    refreshSoon(key === value.key);
+  }
 });
 element('reload').addEventListener('click', reload);
 ['list', 'key'].forEach(each => element(`follow-${each}`).addEventListener('click', () => {

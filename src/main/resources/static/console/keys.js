@@ -1,6 +1,6 @@
 // The panel for one key: its replicas, the trace of a lookup or read, and its value.
 
-import { get, pathOf, send } from './api.js';
+import { get, pathOf, send, skipIfLarge } from './api.js';
 import { mark } from './face.js';
 
 /** Why a nearer node does not hold a slot. */
@@ -182,6 +182,11 @@ export class KeyPanel {
 
   async get() {
     await this.exchange('GET', {}, async response => {
+      const largeSize = skipIfLarge(response);
+      if (largeSize) {
+        element('value').value = '';
+        return `${largeSize} bytes, too large to edit: download it on the keys page`;
+      }
       const text = await response.text();
       if (response.ok) {
         element('value').value = text;

@@ -1,6 +1,7 @@
 // Shows the value of the selected key. Values are untrusted, so they are shown as text and never as HTML.
 
-import { escaped, pathOf, send, succeeded, timeOf } from './api.js';
+import { escaped, pathOf, send, skipIfLarge, succeeded, timeOf } from './api.js';
+import { Transfer } from './transfer.js';
 import { advice, moment, plain, size } from './words.js';
 
 const MAX_SHOWN = 20000;
@@ -13,7 +14,14 @@ export class ValueView {
   constructor() {
     this.key = null;
     this.requestId = 0;
-    this.bytes = null;
+    this.isLarge = false;
+    const downloads = new Transfer('download');
+    element('download').addEventListener('click', event => {
+      if (this.isLarge) {
+        event.preventDefault();
+        downloads.download(this.key, this.fileName());
+      }
+    });
   }
 
   open(key) {
@@ -32,13 +40,14 @@ export class ValueView {
     const requestId = ++this.requestId;
     try {
       const response = await succeeded(await send(pathOf(this.key)));
-      const bytes = await response.arrayBuffer();
+      const largeSize = skipIfLarge(response);
+      const bytes = largeSize ? null : await response.arrayBuffer();
       if (requestId === this.requestId) {
-        this.show(response.headers, bytes);
+        this.show(response.headers, bytes, largeSize);
       }
     } catch (problem) {
       if (requestId === this.requestId) {
-        this.offer(null);
+        this.offer(null, false);
         element('chosen-value').textContent = '';
         // A browser also reports a network error if a value does not match its Content-Encoding.
         this.note('bad', problem.status ? advice(problem) : `${advice(problem)}; or read the value with curl`);
@@ -46,26 +55,34 @@ export class ValueView {
     }
   }
 
-  show(headers, bytes) {
-    const text = textOf(bytes);
+  /** Shows a value, or only its metadata if it is large and bytes is null. */
+  show(headers, bytes, largeSize) {
+    const text = bytes && textOf(bytes);
     const written = timeOf(headers.get('Kadmos-Version')), end = headers.get('Kadmos-Expires-At');
-    this.note('', `${size(bytes.byteLength)}, ${headers.get('Content-Type')}`, ...written ? [', ', moment(written), ' old'] : [],
+    this.note('', `${size(bytes?.byteLength ?? largeSize)}, ${headers.get('Content-Type')}`, ...written ? [', ', moment(written), ' old'] : [],
       ...end ? [', expires in ', moment(new Date(end))] : []);
-    element('chosen-value').textContent = text === null ? 'This value is binary. Download it to view it.'
+    element('chosen-value').textContent = text === null ? `This value is ${bytes ? 'binary' : 'large'}. Download it to view it.`
       : text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN)}\n… download it to see the rest` : text;
-    this.offer(bytes);
+    this.offer(bytes, !bytes);
   }
 
   /** Offers bytes as a download. The generic type makes a browser save the file instead of rendering it in this origin. */
-  offer(bytes) {
+  offer(bytes, isLarge) {
+    this.isLarge = isLarge;
     const link = element('download');
     URL.revokeObjectURL(link.href);
     if (bytes) {
       link.href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));
-      link.download = this.key.split('/').findLast(part => part !== '') ?? 'value';
+      link.download = this.fileName();
+    } else if (isLarge) {
+      link.href = '#'; // a click fetches the value, because a plain link cannot send the token
     } else {
       link.removeAttribute('href');
     }
+  }
+
+  fileName() {
+    return this.key.split('/').findLast(part => part !== '') ?? 'value';
   }
 
   note(tone, ...parts) {

@@ -9,9 +9,11 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.SelectOption;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
@@ -95,6 +97,7 @@ final class ConsoleIT {
             explainsARead(page);
             runsNoStoredScript(page, cluster);
             findsAndFollowsKeys(cluster);
+            uploadsAndDownloadsALargeFile(cluster);
             recoversFromAnExpiredEventId(cluster);
             showsTheRoutingTableOfAnotherNode(page);
             followsANodeThatDiesAndReturns(page, cluster);
@@ -264,6 +267,28 @@ final class ConsoleIT {
         assertThat(entries).hasCount(2);
         assertThat(page).hasTitle("Keys · Kadmos");
         Browser.picture(page, "console-keys");
+        page.close();
+    }
+
+    private void uploadsAndDownloadsALargeFile(ProcessCluster cluster) throws IOException {
+        byte[] content = new byte[8 << 20];
+        new Random(1).nextBytes(content);
+        Path file = Files.write(directory.resolve("large.bin"), content);
+        Page page = browser.open(1360, 900, ColorScheme.LIGHT);
+        page.navigate("http://" + cluster.node("node-2").address() + "/console/keys.html#files/");
+        page.locator("#upload-file").setInputFiles(file);
+        page.locator("#upload button").click();
+        assertThat(page.locator("#upload-state p")).hasText("uploaded files/large.bin, 8.0 MiB");
+        assertThat(page.locator("#upload-state progress")).hasAttribute("value", "1");
+        page.locator("#upload button").click();
+        assertThat(page.locator("#upload-state p")).containsText("the key exists");
+
+        page.locator("#list button").first().click();
+        assertThat(page.locator("#chosen-value")).containsText("This value is large");
+        assertThat(page.waitForDownload(page.locator("#download")::click).path()).hasSameBinaryContentAs(file);
+        assertThat(page.locator("#download-state p")).hasText("downloaded files/large.bin, 8.0 MiB");
+        assertThat(page.locator("#download-state progress")).hasAttribute("value", "1");
+        Browser.picture(page, "console-transfer");
         page.close();
     }
 
