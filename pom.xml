@@ -789,6 +789,35 @@
                 <!-- Otherwise the shade plugin would merge the libraries into the shaded jar of an earlier build. -->
                 <maven.jar.forceCreation>true</maven.jar.forceCreation>
             </properties>
+            <build>
+                <plugins>
+                    <!-- RecipesIT runs the generator as a program; it is on no class path. -->
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-dependency-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>openapi-generator</id>
+                                <phase>pre-integration-test</phase>
+                                <goals>
+                                    <goal>copy</goal>
+                                </goals>
+                                <configuration>
+                                    <artifactItems>
+                                        <artifactItem>
+                                            <groupId>org.openapitools</groupId>
+                                            <artifactId>openapi-generator-cli</artifactId>
+                                            <version>7.27.0</version>
+                                        </artifactItem>
+                                    </artifactItems>
+                                    <outputDirectory>${project.build.directory}/tools</outputDirectory>
+                                    <stripVersion>true</stripVersion>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <!-- A test that is selected by name runs regardless of its tags. -->
         <profile>

@@ -44,6 +44,7 @@ final class ManualIT {
             shell.run(tutorial.subList(0, tutorial.size() - 1));
             shell.run(ManualStep.of("README.md"));
             shell.run(api);
+            shell.run(ManualStep.of("docs/recipes.md"));
             shell.run(ManualStep.of("docs/backup.md"));
             shell.run(List.of(tutorial.getLast())); // stops the cluster
         }

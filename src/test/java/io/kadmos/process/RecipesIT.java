@@ -1,0 +1,268 @@
+package io.kadmos.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.http.TokenFile;
+
+/**
+ * Runs real programs against three nodes with tokens, with the configurations from the recipes page. Each program
+ * stores at least 8 MiB through one node, and reads it through another.
+ */
+@Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class RecipesIT {
+
+    private static final int LARGE_BYTES = 8 << 20;
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Path CLIENTS = Path.of("src/test/resources/clients").toAbsolutePath();
+    private static final String MAVEN = "'" + Path.of("mvnw").toAbsolutePath() + "' -B -ntp";
+    /** The provisioner fails if another run is inside it, and stays inside until the file "finish" exists. */
+    private static final String RESOURCES = """
+            variable "run" {}
+            resource "terraform_data" "large" {
+              input = sensitive(file("../large.txt"))
+            }
+            resource "terraform_data" "exclusive" {
+              triggers_replace = var.run
+              provisioner "local-exec" {
+                command = "mkdir ../inside && until [ -e ../finish ]; do sleep 0.1; done && rmdir ../inside"
+              }
+            }
+            output "run" { value = terraform_data.exclusive.triggers_replace }
+            """;
+
+    @TempDir
+    private static Path clusterDirectory;
+    private static ProcessCluster cluster;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Path tokens = Files.writeString(clusterDirectory.resolve("tokens.yaml"), "tokens:\n"
+                + Stream.of("tofu", "maven", "ccache", "clients")
+                        .map(name -> TokenFile.token(name, name + "/", "read, write")).collect(Collectors.joining())
+                + TokenFile.token("files", "files/", "read, write, delete"));
+        cluster = new ProcessCluster(clusterDirectory, List.of("a", "b", "c"), "--server.address=127.0.0.1",
+                "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
+                "--kadmos.http.request-deadline=20s");
+        cluster.form();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void mavenDeploysAndResolvesAnArtifact() throws Exception {
+        List<String> xml = recipe("Maven repository", "a");
+        Files.writeString(directory.resolve("settings.xml"), "<settings>" + xml.getFirst() + "</settings>");
+        write("library/pom.xml", pom("library", xml.getLast()));
+        write("library/target/classes/large.bin", random(LARGE_BYTES));
+        write("user/pom.xml", pom("user", recipe("Maven repository", "b").getLast() + """
+                <dependencies><dependency>
+                  <groupId>example</groupId><artifactId>library</artifactId><version>1-SNAPSHOT</version>
+                </dependency></dependencies>"""));
+        String maven = MAVEN + " -gs settings.xml -Dmaven.repo.local=\"$PWD/local\""
+                + " -Dmaven.repo.local.tail=\"$HOME/.m2/repository\"";
+
+        run("maven", maven + " -f library jar:jar deploy:deploy\n" + maven + " -f user jar:jar");
+
+        assertThat(directory.resolve("local/example/library/1-SNAPSHOT/library-1-SNAPSHOT.jar"))
+                .hasSameBinaryContentAs(directory.resolve("library/target/library-1-SNAPSHOT.jar"));
+        assertThat(largestValue("maven")).isGreaterThan(LARGE_BYTES);
+    }
+
+    @Test
+    void ccacheSharesAnObjectFile() throws Exception {
+        Tool.named("ccache");
+        Tool.named("gcc");
+        write("main.c", "char large[" + LARGE_BYTES + "] = {1};\n");
+        String compile = "export CCACHE_NOCOMPRESS=1 CCACHE_DIR=$PWD/%s\n%s";
+
+        run("ccache", compile.formatted("first", recipe("ccache", "a").getFirst()) + "mv main.o first.o");
+        String statistics = run("ccache",
+                compile.formatted("second", recipe("ccache", "b").getFirst()) + "ccache --print-stats");
+
+        assertThat(statistics).contains("direct_cache_hit\t1", "remote_storage_error\t0");
+        assertThat(directory.resolve("main.o")).hasSameBinaryContentAs(directory.resolve("first.o"));
+        assertThat(largestValue("ccache")).isGreaterThan(LARGE_BYTES);
+    }
+
+    @Test
+    void rcloneSynchronizesAFolder() throws Exception {
+        Tool.named("rclone");
+        write("photos/large.bin", random(LARGE_BYTES));
+        write("photos/a <b> & 100%/+#?;'.txt", "odd name");
+        write("photos/empty", "");
+        write("photos/changed", "one");
+        write("photos/old/deep/removed", "x");
+        run("files", recipe("rclone", "a").getFirst());
+
+        Files.setLastModifiedTime(write("photos/changed", "two"), FileTime.from(Instant.now().plusSeconds(60)));
+        String output = run("files", "rm -r photos/old\n" + recipe("rclone", "b").getFirst() + """
+                rclone sync kadmos:photos copy
+                diff -r photos copy
+                rclone move kadmos:photos kadmos:moved
+                rclone check --download photos kadmos:moved
+                rclone delete kadmos:moved
+                """);
+
+        assertThat(output).doesNotContain("ERROR");
+        assertThat(directory.resolve("copy/large.bin")).hasSize(LARGE_BYTES);
+        assertThat(largestValue("files")).as("all keys are deleted").isEqualTo(-1);
+    }
+
+    @Test
+    void aGeneratedTypeScriptClientWorks() throws Exception {
+        Tool.named("tsc");
+        Tool.named("node");
+        Files.copy(CLIENTS.resolve("round-trip.ts"), directory.resolve("round-trip.ts"));
+        assertThat(run("clients", generate("-g typescript-fetch") + """
+                tsc --target es2020 --module commonjs round-trip.ts
+                node round-trip.js http://%s
+                """.formatted(cluster.node("b").address()))).contains("round trip complete");
+    }
+
+    @Test
+    void aGeneratedJavaClientWorks() throws Exception {
+        assertThat(run("clients", generate("-g java --library apache-httpclient -p openApiNullable=false,"
+                + "useJakartaEe=true")
+                + """
+                        %s -q -f client dependency:build-classpath -Dmdep.outputFile="$PWD/classpath"
+                        cp '%s' client/src/main/java/RoundTrip.java
+                        "$JAVA" -XX:TieredStopAtLevel=1 -cp "$(cat classpath)" client/src/main/java/RoundTrip.java http://%s
+                        """
+                        .formatted(MAVEN, CLIENTS.resolve("RoundTrip.java.txt"), cluster.node("b").address())))
+                .contains("round trip complete");
+    }
+
+    /** Runs last, because it kills a node. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void concurrentTofuRunsExcludeEachOtherWhileANodeIsKilled() throws Exception {
+        Tool.named("tofu");
+        write("large.txt", Base64.getEncoder().encodeToString(random(LARGE_BYTES / 2)));
+        for (String node : List.of("a", "b", "c")) {
+            write(node + "/main.tf", recipe("OpenTofu and Terraform", node).getFirst() + RESOURCES);
+        }
+        try (Script first = start("tofu", apply("a", ""))) {
+            await().atMost(TIMEOUT)
+                    .until(() -> Files.exists(directory.resolve("inside")) || !first.process().isAlive());
+            assertThat(first.process().isAlive()).as(first.output()).isTrue();
+            assertLockedOut("c");
+            cluster.node("c").kill();
+            assertLockedOut("b");
+            try (Script second = start("tofu", apply("b", "-lock-timeout=5m"))) {
+                await().atMost(TIMEOUT).until(() -> second.output().contains("Acquiring state lock"));
+                write("finish", "");
+                assertThat(first.succeed()).contains("2 added, 0 changed, 0 destroyed");
+                assertThat(second.succeed()).as("it sees the first state").contains("1 added, 0 changed, 1 destroyed");
+            }
+        }
+        assertThat(largestValue("tofu")).isGreaterThan(LARGE_BYTES);
+        assertThat(run("tofu", """
+                export TF_HTTP_PASSWORD=$KADMOS_TOKEN
+                tofu -chdir=a output run
+                """)).contains("\"b\"");
+    }
+
+    private void assertLockedOut(String node) throws Exception {
+        try (Script refused = start("tofu", apply(node, ""))) {
+            assertThat(refused.process().waitFor(TIMEOUT)).isTrue();
+            assertThat(refused.output()).contains("Error acquiring the state lock", "already locked");
+        }
+    }
+
+    private static String apply(String node, String options) throws IOException {
+        return "cd %s\nexport TF_VAR_run=%s TF_CLI_ARGS=-no-color TF_CLI_ARGS_apply='%s'\n%s".formatted(node, node,
+                options, recipe("OpenTofu and Terraform", node).getLast());
+    }
+
+    private static String generate(String options) {
+        Path generator = ProcessNode.jar().resolveSibling("tools/openapi-generator-cli.jar");
+        assumeTrue(Files.exists(generator), generator + " is missing; the profile long provides it");
+        return "\"$JAVA\" -XX:TieredStopAtLevel=1 -jar '%s' generate -o client -i http://%s/v3/api-docs %s\n"
+                .formatted(generator, cluster.node("a").address(), options);
+    }
+
+    /** The code blocks of a section of the recipes page, pointed at a node. */
+    private static List<String> recipe(String heading, String node) throws IOException {
+        String section = Files.readString(Path.of("docs/recipes.md")).split("\n## " + heading + "\n", 2)[1]
+                .split("\n## ", 2)[0];
+        return Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(section).results()
+                .map(block -> block.group(1).replace("localhost:8080", cluster.node(node).address())).toList();
+    }
+
+    private static String pom(String artifact, String rest) {
+        return """
+                <project>
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>example</groupId><artifactId>%s</artifactId><version>1-SNAPSHOT</version>
+                  %s
+                </project>""".formatted(artifact, rest);
+    }
+
+    /** The size of the largest value that a token can read; -1 if there is none. */
+    private static int largestValue(String token) throws Exception {
+        ProcessNode node = cluster.node("a");
+        String page = node.send(node.request("/kv/").timeout(TIMEOUT).header("Authorization",
+                "Bearer the-token-of-" + token), BodyHandlers.ofString()).body();
+        return new JsonMapper().readTree(page).get("keys").valueStream().mapToInt(key -> key.get("bytes").asInt()).max()
+                .orElse(-1);
+    }
+
+    private String run(String token, String script) throws Exception {
+        return start(token, script).succeed();
+    }
+
+    private Script start(String token, String script) throws IOException {
+        return Script.start(directory, Map.of("KADMOS_TOKEN", "the-token-of-" + token, "CHECKPOINT_DISABLE", "1",
+                "RCLONE_CONFIG", directory.resolve("rclone.conf").toString(), "MAVEN_OPTS", "-XX:TieredStopAtLevel=1",
+                "JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString()), script);
+    }
+
+    private Path write(String file, String content) throws IOException {
+        return write(file, content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Path write(String file, byte[] content) throws IOException {
+        Files.createDirectories(directory.resolve(file).getParent());
+        return Files.write(directory.resolve(file), content);
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        new Random(1).nextBytes(bytes);
+        return bytes;
+    }
+}
