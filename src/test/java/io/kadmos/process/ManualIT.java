@@ -45,6 +45,8 @@ final class ManualIT {
             shell.run(ManualStep.of("README.md"));
             shell.run(api);
             shell.run(ManualStep.of("docs/recipes.md"));
+            List<ManualStep> client = ManualStep.of("docs/cli.md");
+            shell.run(client.subList(1, client.size())); // the prelude defines the function of the first step
             shell.run(ManualStep.of("docs/backup.md"));
             shell.run(List.of(tutorial.getLast())); // stops the cluster
         }
@@ -61,7 +63,8 @@ final class ManualIT {
         return arrays + "java() { exec " + words(java) + " \"$@\"; }\n" + relocate("""
                 export SERVER_PORT=8080 MANAGEMENT_SERVER_PORT=9080 KADMOS_PEER_PORT=7400
                 export SERVER_ADDRESS=127.0.0.1 MANAGEMENT_SERVER_ADDRESS=127.0.0.1 KADMOS_PEER_BINDHOST=127.0.0.1
-                export KADMOS_NODE_STOPDELAY=0s KADMOS_HTTP_REQUESTDEADLINE=30s
+                export KADMOS_NODE_STOPDELAY=0s KADMOS_HTTP_REQUESTDEADLINE=30s KADMOS_URL=http://127.0.0.1:8080
+                kadmos() { (java -jar target/kadmos-*.jar "$@"); }
                 """);
     }
 
