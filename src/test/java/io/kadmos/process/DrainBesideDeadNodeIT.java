@@ -27,6 +27,7 @@ final class DrainBesideDeadNodeIT {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
                 "--kadmos.replication.replace-after=24h")) {
             cluster.form();
+            cluster.awaitWhole();
             ProcessNode leaver = cluster.node("carol");
             ProcessNode dead = cluster.node("dave");
             try (Phase phase = new Phase("a drain beside a dead node", cluster)) {

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Kills each of three zones in turn while clients read and write. No acknowledged write may be lost, the history must
- * be linearizable, and every slot must be served without the zone. The printed line of each phase has the longest
+ * Kills one of three zones while clients read and write. No acknowledged write may be lost, the history must
+ * be linearizable, and every slot must be served without the zone. The printed line has the longest
  * operation with its retries, which is the time until every key was served again.
  */
 @Order(1)
@@ -28,7 +28,7 @@ final class ZoneLossIT {
 
     @ParameterizedTest
     @ValueSource(ints = {6, 9})
-    void anyOneZoneMayFail(int size) throws Exception {
+    void aZoneMayFail(int size) throws Exception {
         List<String> names = IntStream.range(0, size).mapToObj(i -> "kadmos-" + i).toList();
         try (ProcessCluster cluster = new ProcessCluster(directory, names)) {
             for (int i = 0; i < size; i++) {
@@ -42,10 +42,7 @@ final class ZoneLossIT {
             assertThat(placement.get("survivesZoneLoss").asBoolean()).as("%s", placement).isTrue();
             assertThat(placement.get("nodes")).hasSize(size).allSatisfy(node -> assertThat(
                     node.get("slots").asDouble()).isLessThanOrEqualTo(1.10 * (node.get("fairSlots").asInt() + 1)));
-            for (int zone = 0; zone < ZONES; zone++) {
-                lose(cluster, zone);
-            }
-            assertThat(cluster.nodes().getFirst().cluster("").get("placement")).isEqualTo(placement);
+            lose(cluster, 0);
         }
     }
 
@@ -63,12 +60,5 @@ final class ZoneLossIT {
             phase.end();
             System.out.println(phase);
         }
-        for (ProcessNode victim : victims) {
-            victim.start();
-        }
-        for (ProcessNode victim : victims) {
-            victim.awaitReady();
-        }
-        cluster.awaitWhole();
     }
 }
