@@ -82,7 +82,7 @@ public final class EntityTags {
     private static @Nullable Tags tags(String header, Optional<String> list, boolean weakMatches) {
         return list.map(text -> parse(text, weakMatches)
                 .orElseThrow(() -> new Problem(Kind.BAD_REQUEST,
-                        header + header + " must be * or a comma-separated list of ETags in double quotes")))
+                        header + " must be * or a comma-separated list of ETags in double quotes")))
                 .orElse(null);
     }
 
