@@ -14,7 +14,8 @@ import java.util.concurrent.Semaphore;
  */
 final class ChunkWindow<T> implements AutoCloseable {
 
-    private static final int MAX_CHUNKS = 4;
+    /** As many as a node with 256 MiB of heap can be sending to one peer. */
+    private static final int MAX_CHUNKS = 3;
 
     private final Semaphore permits;
     private final int keptFree;
