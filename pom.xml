@@ -341,7 +341,7 @@
                               Aliases for these licenses. The Bouncy Castle license is MIT, and EDL 1.0 is BSD-3-Clause.
                             -->
                             <licenseMerges>
-                                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
+                                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
                                 <licenseMerge>BSD-3-Clause|EDL 1.0|Eclipse Distribution License - v 1.0</licenseMerge>
                                 <licenseMerge>EPL-2.0|EPL 2.0|Eclipse Public License - v 2.0|Eclipse Public License v2.0</licenseMerge>
                                 <licenseMerge>MIT|Bouncy Castle Licence</licenseMerge>
