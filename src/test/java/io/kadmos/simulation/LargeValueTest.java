@@ -97,6 +97,23 @@ class LargeValueTest {
         })).isEqualTo(Ending.HELD);
     }
 
+    @Test
+    void aSlotThatShrinksToOneCopyKeepsAValueThatIsSilentlyCorruptThere() {
+        run(story -> {
+            story.put(0, LargeValueStories.VALUE);
+            story.pass(Duration.ofSeconds(1));
+            story.crash(2);
+            story.machine(2).disk().loseBodies();
+            story.boot(2);
+            story.within(ScriptedScenario.LONG, Facts.isReady(2));
+            for (int leaving = 0; leaving < 2; leaving++) {
+                story.drain(leaving);
+                story.within(ScriptedScenario.LONG, Facts.hasLeft(leaving));
+            }
+            story.mustRead(2, LargeValueStories.VALUE);
+        });
+    }
+
     private static long reclaimable(ScriptedScenario story) {
         return story.reply(node(story, 1).measurements()).rows().reclaimableBytes();
     }

@@ -83,7 +83,7 @@ final class ChangeRun {
     void start() {
         lastProgress = context.loop().uptime();
         if (change.newcomers().isEmpty()) {
-            new ReadableSlots(context, this::decide).find(places(),
+            new ReadableSlots(context, !change.leavers().isEmpty(), this::decide).find(places(),
                     change.present().stream().filter(change.staying()::contains).toList());
         } else if (Configuration.needsAll(change.next())
                 && places().stream().anyMatch(where -> where.epoch() != Formation.EPOCH)) {

@@ -3,14 +3,19 @@ package io.kadmos.dht.slot.change;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -19,7 +24,12 @@ import io.kadmos.dht.slot.SlotContext;
 
 /**
  * Finds the slots that some members can list completely. A member that cannot list a slot would never become active in
- * the next epoch, and sealing cannot be undone (protocol.md C9). Event loop only.
+ * the next epoch, and sealing cannot be undone (protocol.md C9).
+ *
+ * <p>
+ * A listing does not read values that are stored apart from their rows (protocol.md R25). Before a slot loses a copy,
+ * the members therefore also load every row. A corrupt value then appears in their listings, and the state transfer
+ * replaces it while an intact copy still exists. Event loop only.
  */
 final class ReadableSlots {
 
@@ -27,14 +37,19 @@ final class ReadableSlots {
     /** The same concurrency as for state transfers, because a page may read 1 MiB from the disk. */
     private static final int AT_ONCE = 32;
 
+    /** Each loaded row may hold 1 MiB until it leaves the member's cache. */
+    private static final int LOADING_AT_ONCE = 8;
+
     private final SlotContext context;
+    private final boolean loadsRows;
     private final Consumer<List<Slot>> done;
     private final List<Slot> readable = new ArrayList<>();
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int open;
 
     /** A search that has not started. {@code done} is called once. */
-    ReadableSlots(SlotContext context, Consumer<List<Slot>> done) {
+    ReadableSlots(SlotContext context, boolean loadsRows, Consumer<List<Slot>> done) {
+        this.loadsRows = loadsRows;
         this.context = context;
         this.done = done;
     }
@@ -51,9 +66,8 @@ final class ReadableSlots {
             open--;
             switch (result) {
                 case CallResult.Answered(Response.Rows(var rows, var more), _) -> {
-                    if (more && !rows.isEmpty()) {
-                        list(member, where, rows.getLast().key());
-                    }
+                    Key last = more && !rows.isEmpty() ? rows.getLast().key() : null;
+                    load(member, where, loadsRows ? rows.iterator() : Collections.emptyIterator(), last);
                 }
                 case CallResult.Answered(Response.WrongEpoch(var newer), _) -> {
                     context.table().learn(where.slot(), newer);
@@ -65,8 +79,27 @@ final class ReadableSlots {
         });
     }
 
+    /** Has a member load rows one by one, and then lists the page after {@code last}, if there is one. */
+    private void load(Member member, SlotEpoch where, Iterator<RowDigest> rows, @Nullable Key last) {
+        if (rows.hasNext()) {
+            open++;
+            context.calls().ask(member, new Query(where, rows.next().key(), Bodies.IF_SMALL), TIMEOUT, result -> {
+                open--;
+                if (result instanceof CallResult.Answered(var response, _)
+                        && (response instanceof Response.Current || response instanceof Response.Damaged)) {
+                    load(member, where, rows, last);
+                } else {
+                    readable.remove(where.slot());
+                }
+                proceed();
+            });
+        } else if (last != null) {
+            list(member, where, last);
+        }
+    }
+
     private void proceed() {
-        while (open < AT_ONCE && !waiting.isEmpty()) {
+        while (open < (loadsRows ? LOADING_AT_ONCE : AT_ONCE) && !waiting.isEmpty()) {
             waiting.remove().run();
         }
         if (open == 0) {
