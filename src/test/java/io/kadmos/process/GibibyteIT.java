@@ -51,9 +51,9 @@ final class GibibyteIT {
             ProcessNode joining = cluster.addNewcomer("d");
             CheckedInputStream sent = new CheckedInputStream(content(mebibyte -> {
                 if (mebibyte == MEBIBYTES / 4) {
+                    start(joining); // before the kill, because slots do not move to a node that has missed a member
+                } else if (mebibyte == MEBIBYTES * 3 / 4) {
                     cluster.node("c").kill();
-                } else if (mebibyte == MEBIBYTES / 2) {
-                    start(joining);
                 }
             }), new CRC32C());
 
