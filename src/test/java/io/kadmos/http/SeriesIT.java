@@ -73,6 +73,7 @@ final class SeriesIT {
             write(gateway, 0);
             List.of(1, 3, 4).forEach(kind -> touch(gateway, kind));
             ODD_METHODS.forEach(method -> gateway.send(method, "/kv/key/0", ""));
+            gateway.send("PROPFIND", "/kv/absent", ""); // another status than for a key that exists
         }
     }
 
