@@ -76,6 +76,8 @@ final class NginxIT {
         deleteAllKeys();
         try (ManualShell manual = new ManualShell(directory.resolve("manual-" + proxy),
                 commands -> NODE_URL.matcher(commands).replaceAll(proxy.url()))) {
+            manual.send("kadmos() { KADMOS_URL='%s' '%s' -XX:TieredStopAtLevel=1 -jar '%s' \"$@\"; }".formatted(
+                    proxy.url(), Path.of(System.getProperty("java.home"), "bin", "java"), ProcessNode.jar()));
             for (String page : PAGES) {
                 manual.run(ManualStep.of(page));
             }
