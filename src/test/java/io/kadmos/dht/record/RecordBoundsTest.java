@@ -42,7 +42,7 @@ class RecordBoundsTest {
                 number("replication factor", 1, 15, n -> new Formation(members(1), n, SlotSpace.DEFAULT)),
                 number("slot", 0, 0xffff, Slot::new),
                 number("bits of a slot", 1, 16, SlotSpace::new),
-                number("bytes of a value in a summary", 0, Body.MAX_VALUE_BYTES, n -> new Summary(VALUE, "", n)),
+                number("bytes of a value in a summary", 0, Manifest.MAX_VALUE_BYTES, n -> new Summary(VALUE, "", n)),
                 number("bytes that are not folded", 0, Key.MAX_BYTES, n -> range("", "", "", n)));
     }
 

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Query;
@@ -20,7 +22,8 @@ import io.kadmos.dht.rpc.CallResult;
 /**
  * Reads a key that has only one possible value from the first member that has it (protocol.md L4). Unlike a quorum
  * read, it never rewrites the value after a change of epoch. The key is absent if a quorum has no value. Members are
- * asked one at a time, because their responses are large. Event loop only.
+ * asked one at a time, because their responses are large. A member drops responses beyond its sending budget for one
+ * peer, so the reads of a gateway also take turns at each member. Event loop only.
  */
 final class AnyCopyRead {
 
@@ -28,13 +31,16 @@ final class AnyCopyRead {
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
 
     private final GatewayContext gateway;
+    private final Function<Member, AsyncSemaphore> turns;
     private final Key key;
     private final Deadline deadline;
     private final Consumer<ReadOutcome> done;
     private final Backoff backoff;
     private Duration timeout = FIRST_TIMEOUT;
 
-    AnyCopyRead(GatewayContext gateway, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+    AnyCopyRead(GatewayContext gateway, Function<Member, AsyncSemaphore> turns, Key key, Deadline deadline,
+            Consumer<ReadOutcome> done) {
+        this.turns = turns;
         this.gateway = gateway;
         this.key = key;
         this.deadline = deadline;
@@ -70,8 +76,7 @@ final class AnyCopyRead {
         void askNext() {
             Duration left = deadline.remaining();
             if (members.hasNext() && left.isPositive()) {
-                Duration limit = timeout.compareTo(left) < 0 ? timeout : left;
-                gateway.members().ask(members.next(), query, deadline.call(limit), this::ended);
+                ask(members.next());
             } else if (absent >= quorum) {
                 done.accept(ReplicaValue.NOTHING.read());
             } else if (left.isZero()) {
@@ -81,6 +86,18 @@ final class AnyCopyRead {
                 gateway.locator().accept(query.where().slot());
                 gateway.loop().schedule(backoff.next(left), AnyCopyRead.this::start);
             }
+        }
+
+        private void ask(Member member) {
+            Permit turn = new Permit(turns.apply(member));
+            turn.hold(Deadline.of(attempt(), gateway.loop()),
+                    () -> gateway.members().ask(member, query, attempt(), result -> turn.end(this::ended, result)),
+                    () -> ended(new CallResult.TimedOut()));
+        }
+
+        private Call attempt() {
+            Duration left = deadline.remaining();
+            return deadline.call(timeout.compareTo(left) < 0 ? timeout : left);
         }
 
         private void ended(CallResult result) {

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Query;
@@ -61,9 +62,14 @@ public final class RegisterClient {
     /** Includes slow reads. Leaves half of the limit on open requests to one node for other work. */
     private static final int MAX_READS = 128;
 
+    /** A node with the same heap sends one peer a quarter of its values in flight, and at most this many. */
+    private static final int MAX_CHUNK_READS = 16;
+
     private final GatewayContext gateway;
     private final AsyncSemaphore reads = new AsyncSemaphore(MAX_READS);
     private final AsyncSemaphore asking = new AsyncSemaphore(MAX_ASKING);
+    private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
+    private final int chunkReadsPerMember;
     private final KeyQueues queues;
     private final BooleanSupplier isRestored;
     /** The latest batch of updates for each key, until it ends. */
@@ -83,6 +89,7 @@ public final class RegisterClient {
                 new AsyncSemaphore(settings.largestValuesUnderWay()),
                 time, slots.events());
         this.queues = new KeyQueues();
+        this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
     }
 
     /** Reads a key as a quorum holds it. */
@@ -108,7 +115,9 @@ public final class RegisterClient {
 
     /** Reads a key that has only one possible value from any member that has it (protocol.md L4). */
     public void readAnyCopy(Key key, Call call, Consumer<ReadOutcome> done) {
-        new AnyCopyRead(gateway, key, Deadline.of(call, gateway.loop()), done).start();
+        new AnyCopyRead(gateway,
+                member -> chunkReads.computeIfAbsent(member.node(), _ -> new AsyncSemaphore(chunkReadsPerMember)), key,
+                Deadline.of(call, gateway.loop()), done).start();
     }
 
     /** Reads a key by a round whose result no earlier round can overturn (protocol.md L5). */
