@@ -21,28 +21,30 @@ class MutantTest {
     /** A seed that catches a mutant, or is shortly before such a seed. */
     private static long seed(Mutant mutant) {
         return switch (mutant) {
-            case READ_WITHOUT_IDENTITY_ROUND -> 34;
-            case FAILED_FROM_PREPARE_ALONE -> 184;
-            case ANSWER_BEFORE_DURABLE, DECREE_NOT_DURABLE, GUARD_OFF, CEILING_OF_ONE_EPOCH -> 2;
-            case CEILING_FORGOTTEN -> 892;
-            case DAMAGE_READ_AS_ABSENT -> 1058;
-            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 222;
-            case SEAL_IGNORED -> 2844;
-            case TRANSFER_FROM_ONE -> 145;
-            case DECREES_IGNORED -> 26;
-            case DAMAGED_WITHOUT_PROMISE -> 775;
-            case OLDER_EPOCH_READ -> 1325;
-            case ABSENT_AT_ZERO -> 2012;
-            case FUNCTION_APPLIED_ONCE, MEMBER_COUNTED_TWICE -> 3;
-            case JOINT_COUNTS_ONCE -> 23792732082L;
-            case LEFT_BEHIND_TOO_EARLY -> 23792732565L;
-            case LISTED_BY_ONE -> 29;
+            case ANSWER_BEFORE_DURABLE, CEILING_OF_ONE_EPOCH, DECREE_NOT_DURABLE -> 2;
+            case GUARD_OFF, PRESENT_FORGOTTEN -> 2;
+            case CHOSEN_BY_ONE, CHUNKS_DELETED_ON_ERROR, FUNCTION_APPLIED_ONCE -> 3;
+            case LEAVES_UNRELEASED, MEMBER_COUNTED_TWICE -> 3;
             case RECORD_READ_LOCALLY -> 4;
-            case BEGINS_WITH_THE_GONE -> 9;
+            case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED -> 11;
+            case LISTED_BY_ONE -> 29;
+            case DECREES_IGNORED -> 32;
+            case READ_WITHOUT_IDENTITY_ROUND -> 34;
+            case TRANSFER_FROM_ONE -> 149;
+            case FAILED_FROM_PREPARE_ALONE -> 184;
+            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 246;
+            case CEILING_FORGOTTEN -> 924;
+            case DAMAGE_READ_AS_ABSENT -> 1079;
+            case OLDER_EPOCH_READ -> 1396;
+            case ABSENT_AT_ZERO -> 2121;
+            case SEAL_IGNORED -> 2886;
+            case DAMAGED_WITHOUT_PROMISE -> 3086;
             case FIRST_PROMISE_TAKEN -> 12604171840L;
+            case DEPARTED_FORGOTTEN -> 12604380913L;
             case SENT_FORGOTTEN -> 12613530211L;
-            case DEPARTED_FORGOTTEN -> 12604380907L;
             case ANY_SUCCESSION -> 12621728507L;
+            case JOINT_COUNTS_ONCE -> 23792732082L;
+            case LEFT_BEHIND_TOO_EARLY -> 23792732679L;
             default -> 1;
         };
     }
