@@ -58,7 +58,8 @@ final class StatusCommand implements Action {
         long underReplicated = state.cluster().object("slots").number("underReplicated");
         if (underReplicated > 0 && !isSmallButComplete(state)) {
             problems.add(underReplicated + " of " + state.slots() + " slots have too few copies. Start the nodes that"
-                    + " are down, or add a node. If most nodes are lost permanently, run: kadmos recover");
+                    + " are down, or add a node. A key stays available while most of its copies are. Only if keys"
+                    + " return 503 and their nodes are lost permanently, run: kadmos recover");
         }
         for (List<?> link : state.cluster().list("brokenLinks", List.class)) {
             problems.add(link.getFirst() + " and " + link.getLast() + " cannot reach each other. Allow UDP between"

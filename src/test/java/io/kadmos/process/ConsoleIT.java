@@ -221,6 +221,7 @@ final class ConsoleIT {
                 .filter(new Locator.FilterOptions().setHasNotText("suspect"))).hasCount(0);
         Browser.picture(page, "console-node-down");
         cluster.node("node-4").start();
+        cluster.node("node-4").awaitReady();
         assertThat(page.locator("#face g.node.active")).hasCount(NAMES.size());
         assertThat(page.locator("#health")).hasText("healthy");
         assertThat(page.locator("#journal li").filter(new Locator.FilterOptions().setHasText("node-4 is active"))

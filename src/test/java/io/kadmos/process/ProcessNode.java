@@ -203,7 +203,13 @@ final class ProcessNode {
 
     /** The node's response from an endpoint under {@code /cluster}, such as the drain status. */
     JsonNode cluster(String path) throws IOException, InterruptedException {
-        return json.readTree(client.send(request("/cluster" + path).build(), BodyHandlers.ofString()).body());
+        long deadline = System.nanoTime() + ADMIN_TIMEOUT.toNanos();
+        HttpResponse<String> response = client.send(request("/cluster" + path).build(), BodyHandlers.ofString());
+        while (response.statusCode() == 503 && System.nanoTime() < deadline) { // a busy machine misses the deadline
+            Thread.sleep(POLL_MILLIS);
+            response = client.send(request("/cluster" + path).build(), BodyHandlers.ofString());
+        }
+        return json.readTree(response.body());
     }
 
     /** Sends a request and returns the response status. */

@@ -56,6 +56,7 @@ final class ZoneLossIT {
             }
             for (ProcessNode survivor : cluster.running()) {
                 survivor.awaitMetric("kadmos_slots_without_quorum(\\{.*})? 0\\.0");
+                assertThat(survivor.cluster("").at("/placement/survivesZoneLoss").asBoolean()).isFalse();
             }
             phase.end();
             System.out.println(phase);

@@ -1,8 +1,10 @@
 package io.kadmos.http.cluster;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.PlacementStatus;
 
 /**
@@ -15,9 +17,16 @@ record BalanceView(String rule, boolean survivesZoneLoss, @Nullable String warni
 
     record Node(String name, String id, @Nullable String zone, int slots, long fairSlots) {}
 
-    static BalanceView of(PlacementStatus status) {
-        return new BalanceView(status.isBalanced() ? "balanced" : "nearest", status.survivesZoneLoss(),
-                status.warning().orElse(null), status.misplaced(), status.zones(),
+    /** A layout that survives the loss of a zone promises nothing while some of its replicas are already down. */
+    static BalanceView of(PlacementStatus status, List<NodeStatus.Peer> nodes) {
+        List<String> down = nodes.stream().filter(node -> node.slots() > 0 && !node.state().serves())
+                .map(NodeStatus.Peer::name).sorted().toList();
+        Optional<String> degraded = Optional.of("the loss of a zone could leave slots without a majority, because"
+                + " these nodes are already down: " + String.join(", ", down))
+                .filter(_ -> !down.isEmpty() && status.survivesZoneLoss());
+        return new BalanceView(status.isBalanced() ? "balanced" : "nearest",
+                status.survivesZoneLoss() && down.isEmpty(), status.warning().or(() -> degraded).orElse(null),
+                status.misplaced(), status.zones(),
                 status.shares().stream().map(share -> new Node(share.name(), share.id().hex(),
                         share.zone().orElse(null), share.slots(), Math.round(share.fairSlots()))).toList());
     }

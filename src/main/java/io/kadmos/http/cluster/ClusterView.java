@@ -41,7 +41,7 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
                 new Transfers(status.transfers().incoming(), status.transfers().outgoing()),
                 status.features().stream()
                         .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList(),
-                BalanceView.of(status.placement()),
+                BalanceView.of(status.placement(), status.nodes()),
                 status.placement().brokenLinks().stream().map(link -> List.of(link.one(), link.other())).toList());
     }
 
