@@ -58,12 +58,12 @@ final class CommandLineIT {
         cluster.node("a").awaitReady();
         backUpWhileANodeIsKilled();
         removeTheDeadNode();
-        assertThat(start("a,c,d", "drain", "d", "--yes").succeeded()).contains("d is drained");
+        assertThat(start("b,c,d", "drain", "d", "--yes").succeeded()).contains("d is drained");
         cluster.node("d").terminate();
         cluster.node("c").kill();
-        assertThat(start("a", "recover", "--yes").succeeded()).startsWith("Recovered");
-        assertThat(start("a", "list", "key/").succeeded().lines()).hasSize(KEYS);
-        assertThat(start("a", "get", "key/7").succeeded()).isEqualTo("7");
+        assertThat(start("b", "recover", "--yes").succeeded()).startsWith("Recovered");
+        assertThat(start("b", "list", "key/").succeeded().lines()).hasSize(KEYS);
+        assertThat(start("b", "get", "key/7").succeeded()).isEqualTo("7");
     }
 
     private void restoreWhileANodeIsKilled() throws Exception {
@@ -82,13 +82,13 @@ final class CommandLineIT {
 
     private void backUpWhileANodeIsKilled() throws Exception {
         Path backups = Files.createDirectory(directory.resolve("backups"));
-        Command backup = start("b,c", "backup", backups.resolve("all.ndjson").toString(), "--retry-for=300");
+        Command backup = start("a,c", "backup", backups.resolve("all.ndjson").toString(), "--retry-for=300");
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20))
                 .until(() -> files(backups).stream().anyMatch(file -> file.toFile().length() > 0));
-        cluster.node("b").kill();
+        cluster.node("a").kill();
         assertThat(backup.succeeded()).startsWith("Wrote " + (KEYS + 1) + " keys");
         assertThat(backup.err()).contains("retrying");
-        assertThat(start("b", "backup", backups.resolve("failed.gz").toString()).exitCode()).isEqualTo(1);
+        assertThat(start("a", "backup", backups.resolve("failed.gz").toString()).exitCode()).isEqualTo(1);
         assertThat(files(backups)).containsExactly(backups.resolve("all.ndjson"));
     }
 
@@ -96,14 +96,14 @@ final class CommandLineIT {
         ProcessNode spare = cluster.addNewcomer("d");
         spare.start();
         spare.awaitReady();
-        cluster.awaitState("b", "suspect");
-        Command status = start("b,a", "status");
+        cluster.awaitState("a", "suspect");
+        Command status = start("a,b", "status");
         assertThat(status.exitCode()).isEqualTo(1);
-        assertThat(status.out()).contains("kadmos remove-node b");
-        assertThat(start("a", "remove-node", "c", "--yes").exitCode()).isEqualTo(1);
-        assertThat(start("a", "remove-node", "b", "--yes").succeeded()).contains("Other nodes hold its slots");
+        assertThat(status.out()).contains("kadmos remove-node a");
+        assertThat(start("b", "remove-node", "c", "--yes").exitCode()).isEqualTo(1);
+        assertThat(start("b", "remove-node", "a", "--yes").succeeded()).contains("Other nodes hold its slots");
         cluster.awaitWhole();
-        start("a", "status").succeeded();
+        start("b", "status").succeeded();
     }
 
     private static List<Path> files(Path folder) throws IOException {

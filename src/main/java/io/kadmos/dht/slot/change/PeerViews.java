@@ -120,7 +120,8 @@ public final class PeerViews {
         }
         return isOptional
                 ? report.serving().containsAll(change.newcomers())
-                : report.hasLostAll(change.leavers());
+                : report.hasLostAll(
+                        change.present().stream().filter(each -> !change.staying().contains(each)).toList());
     }
 
     private void poll(ClusterView view) {
