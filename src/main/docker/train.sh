@@ -45,10 +45,10 @@ for i in {1..50}; do
     ask "$HTTP" DELETE "/kv/training/$i"
 done > /dev/null
 
-# The command line client needs few libraries, and gets a class archive of its own.
+# The command line client needs few libraries, and gets an AOT cache of its own.
 echo "-cp $(printf '%s\n' "$PWD"/kadmos.jar "$PWD"/lib/{picocli,jackson-core,spring-boot,spring-core}-[0-9]*.jar \
     | paste -sd :)" > cli.options
-java -XX:+UseSerialGC -XX:ArchiveClassesAtExit=cli.jsa -Xlog:disable @cli.options io.kadmos.cli.Cli \
+java -XX:+UseSerialGC -XX:AOTCacheOutput=cli.aot -Xlog:disable @cli.options io.kadmos.cli.Cli \
     put training/cli value --json > /dev/null
 
 ask "$HTTP" GET /cluster > /dev/null
@@ -60,4 +60,4 @@ kill -TERM "$node"
 wait "$node" || [ $? -eq 143 ]
 test -s kadmos.aot
 # The node creates private files, but the image runs as another user.
-chmod 444 kadmos.aot cli.jsa
+chmod 444 kadmos.aot cli.aot
