@@ -103,14 +103,15 @@ final class StatusReport {
     }
 
     Readiness readiness() {
+        Optional<String> rival = table.trust().rival();
         if (table.trust().isRolledBack()) {
-            return ReadinessRule.ROLLED_BACK;
+            // A copy lacks the original's later writes, but its remedy is to stop it, not to empty its directory.
+            return rival.map(ReadinessRule::duplicateDisk).orElse(ReadinessRule.ROLLED_BACK);
         }
         Optional<Readiness> disk = ReadinessRule.disk(watches.disk().health());
         if (disk.isPresent()) {
             return disk.get();
         }
-        Optional<String> rival = table.trust().rival();
         if (rival.isPresent()) {
             return ReadinessRule.duplicateDisk(rival.get());
         }
