@@ -124,7 +124,9 @@ final class Nodes {
         if (failure instanceof SSLException) {
             return "TLS failed (see --ca-file and --cert-file): " + Failure.describe(root);
         }
-        return failure instanceof ConnectException ? "cannot connect (is a node running there?)" : Failure.describe(failure);
+        return failure instanceof ConnectException
+                ? "cannot connect (is a node running there?)"
+                : Failure.describe(failure);
     }
 
     static void pause(Duration duration) {
