@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.peer.AddressBook;
@@ -127,9 +126,9 @@ final class IdentityConflictResolver {
     private void ask(Peer known, Challenger challenger, int unanswered) {
         Duration began = context.loop().uptime();
         Request request = new Request.Hello(introduction.get(), challenger.contact.endpoint());
-        context.caller().call(book.holderOf(known), request, Call.within(waitLimit), result -> {
+        new IncumbentProbe(context, book.holderOf(known), request, result -> {
             int silences = wasHeardSince(began, known) ? 0 : unanswered + 1;
-            if (identifiesItself(result) || !isSameStart(known, challenger)) {
+            if (IncumbentProbe.identifiesItself(result) || !isSameStart(known, challenger)) {
                 open.remove(known.id());
                 decide(known, challenger, result);
             } else if (silences >= unansweredOfTheGone) {
@@ -141,7 +140,7 @@ final class IdentityConflictResolver {
                 context.loop().schedule(rest.isNegative() ? Duration.ZERO : rest,
                         () -> ask(known, challenger.responded(), silences));
             }
-        });
+        }).start(waitLimit);
     }
 
     /** The challenger may have exited or yielded while waiting, so it wins only with its next handshake. */
@@ -242,10 +241,5 @@ final class IdentityConflictResolver {
 
     static Disagrees diskTaken(Contact bearer) {
         return new Disagrees(Cause.DISK_TAKEN, "the process at " + bearer.endpoint());
-    }
-
-    /** Whether a process at the known address identified itself. A process that has yielded reports GONE. */
-    private static boolean identifiesItself(CallResult result) {
-        return result instanceof CallResult.Answered(Response.Welcome _, Duration _);
     }
 }

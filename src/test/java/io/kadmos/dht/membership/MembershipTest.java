@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,16 @@ class MembershipTest {
         town.loop.run(SETTLED);
         assertThat(original.contests).isEmpty();
         assertThat(copy.contests).isNotEmpty();
+    }
+
+    @Test
+    void aCopyDoesNotTakeThePlaceOfANodeThatReceivesOnlyEveryTenthProbe() {
+        Resident original = startedResidents(2).getLast();
+        AtomicInteger probes = new AtomicInteger();
+        town.network.lose((_, request) -> request instanceof Request.Ping || request instanceof Request.ProbePath
+                || (request instanceof Request.Hello hello && hello.rival() != null
+                        && probes.incrementAndGet() % 10 != 0));
+        assertThatACopyStaysOut(original);
     }
 
     /** The node has won the identity conflict after a restart, and the subsequent handshakes were lost. */
