@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Votes;
@@ -70,6 +71,12 @@ final class QuorumRead {
     /** Whether a quorum has responded, in agreement or not. */
     boolean hasQuorum() {
         return replies.isWon();
+    }
+
+    /** Whether only suspect members can still change the result of a quorum, so that waiting is probably futile. */
+    boolean dependsOnlyOn(Predicate<Member> isSuspect) {
+        return hasQuorum() && configuration.members().stream()
+                .allMatch(member -> held.containsKey(member) || isSuspect.test(member));
     }
 
     private Step step() {

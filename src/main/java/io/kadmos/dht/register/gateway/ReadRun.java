@@ -183,6 +183,8 @@ final class ReadRun {
                     : read.failed(member);
             if (!(step instanceof Step.Wait)) {
                 end(step);
+            } else if (read.dependsOnlyOn(gateway.members()::isSuspected)) {
+                end(new Step.Disagreement());
             } else if (waitLimit == null && (read.hasQuorum() || PreferredMembers.isRefusal(result))) {
                 Duration usual = gateway.members().hedgeDelay(members, deadline);
                 waitLimit = gateway.loop().schedule(backoff.waitLimit(usual, deadline.remaining()),

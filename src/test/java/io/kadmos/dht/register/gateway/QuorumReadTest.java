@@ -65,6 +65,15 @@ class QuorumReadTest {
     }
 
     @Test
+    void aQuorumThatDisagreesDoesNotWaitForASuspectMember() {
+        read.responded(A, current(record(2, "two")));
+        assertThat(read.dependsOnlyOn(_ -> true)).as("without a quorum").isFalse();
+        read.responded(B, current(record(1, "one")));
+        assertThat(read.dependsOnlyOn(C::equals)).isTrue();
+        assertThat(read.dependsOnlyOn(A::equals)).isFalse();
+    }
+
+    @Test
     void anOlderQuorumIsOutvotedByANewerRecord() {
         read.responded(A, current(record(2, "two")));
         read.responded(B, current(record(1, "one")));
