@@ -1,6 +1,7 @@
 package io.kadmos.dht.node;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Features;
@@ -161,6 +163,14 @@ public final class Node {
     /** The status of this node. Fails if the node is not running. */
     public CompletableFuture<NodeStatus> status() {
         return ask((node, done) -> done.accept(node.status()));
+    }
+
+    /**
+     * The configuration of every slot, as this node knows it. The previous configuration is included only while this
+     * node takes part in the slot's reconfiguration. Fails if the node is not running.
+     */
+    public CompletableFuture<List<ConfigurationTransition>> configurations() {
+        return ask((node, done) -> done.accept(node.configurations()));
     }
 
     /** The time by which this node decides what has expired. Fails if the node is not running. */

@@ -1,6 +1,8 @@
 package io.kadmos.dht.node;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Manifest;
@@ -33,6 +36,7 @@ import io.kadmos.dht.register.large.DownloadRun;
 import io.kadmos.dht.register.large.UploadRun;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
+import io.kadmos.dht.slot.SlotTable;
 
 /** Implements the operations of {@link Node} by delegating to the parts of a running node. Event loop only. */
 final class NodeOperations {
@@ -99,6 +103,14 @@ final class NodeOperations {
     void placement(Key key, Call call, Consumer<Optional<Placement>> done) {
         registers.versions(key, new Call(call.timeout().dividedBy(2), call.trace()),
                 versions -> done.accept(report.placement(key, versions)));
+    }
+
+    List<ConfigurationTransition> configurations() {
+        SlotTable table = slots.table();
+        List<ConfigurationTransition> all = new ArrayList<>();
+        table.configurations().forEach(current -> all.add(new ConfigurationTransition(null, current)));
+        table.moving().forEach(slot -> all.set(slot.index(), table.state(slot).orElseThrow().transition()));
+        return all;
     }
 
     void recover(RecoveryOrder order, Consumer<RecoveryOutcome> done) {
