@@ -52,6 +52,7 @@ public final class Cli {
         commands.put("watch", WatchCommand::new);
         commands.put("backup", BackupCommand::new);
         commands.put("restore", RestoreCommand::new);
+        commands.put("can-stop", CanStopCommand::new);
         commands.put("drain", DrainCommand::new);
         commands.put("remove-node", RemoveNodeCommand::new);
         commands.put("recover", RecoverCommand::new);

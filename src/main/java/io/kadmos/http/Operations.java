@@ -2,11 +2,18 @@ package io.kadmos.http;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +29,7 @@ import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.Placement;
 import io.kadmos.dht.node.ReadReport;
 import io.kadmos.dht.node.Upload;
+import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.RecoveryOrder;
@@ -277,6 +285,18 @@ public final class Operations implements AutoCloseable {
 
     public NodeStatus status() {
         return await(node.status(), Operations::overloaded);
+    }
+
+    public List<ConfigurationTransition> configurations() {
+        return await(node.configurations(), Operations::overloaded);
+    }
+
+    /** Those of the nodes that respond within the deadline. Sends a request that every version understands. */
+    public Set<Id> responding(List<Id> nodes) {
+        Map<Id, CompletableFuture<Boolean>> probes = new HashMap<>();
+        nodes.forEach(id -> probes.put(id, node.routingTable(id, call).thenApply(Optional::isPresent)));
+        return nodes.stream().filter(id -> await(Objects.requireNonNull(probes.get(id)), deadline.plus(DELIVERY_TIME),
+                Operations::overloaded)).collect(Collectors.toSet());
     }
 
     public RoutingReport routingTable() {

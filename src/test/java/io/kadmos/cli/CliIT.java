@@ -168,6 +168,17 @@ final class CliIT {
     }
 
     @Test
+    void aSingleNodeCannotStopAndWaitingDoesNotHelp() {
+        Invocation check = run("can-stop", "--wait", "100000");
+
+        assertThat(check.exitCode()).isEqualTo(4);
+        assertThat(check.err()).contains("4096 slots", "fewer than three replicas");
+        assertThat(run("can-stop", "another").exitCode()).isEqualTo(3);
+        assertThat(run("can-stop", "--wait=-1").exitCode()).isEqualTo(2);
+        assertThat(run("can-stop", "--url", url + "," + url).exitCode()).isEqualTo(2);
+    }
+
+    @Test
     void aCaFileAndAClientCertificateAreUsed() throws Exception {
         TestAuthority authority = TestAuthority.create(directory);
         TestAuthority.Signed signed = authority.sign("both");

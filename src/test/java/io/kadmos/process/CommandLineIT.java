@@ -48,18 +48,21 @@ final class CommandLineIT {
     void anOperatorRunsEveryProcedure() throws Exception {
         cluster.form();
         assertThat(start("a", "status").succeeded()).contains("is healthy");
+        assertThat(start("a", "can-stop", "b", "--wait=200").succeeded()).startsWith("b can stop");
         Command watch = start("a,b,c", "watch", "watched/");
         await().atMost(TIMEOUT).until(() -> watch.err().contains("Watching"));
         restoreWhileANodeIsKilled();
         start("a,b", "put", "watched/key", "value").succeeded();
         await().atMost(TIMEOUT).until(() -> watch.out().contains("put watched/key"));
         watch.process.destroy();
+        deleteWhileANodeIsDown();
         cluster.node("a").start();
         cluster.node("a").awaitReady();
         backUpWhileANodeIsKilled();
         removeTheDeadNode();
         assertThat(start("b,c,d", "drain", "d", "--yes").succeeded()).contains("d is drained");
         cluster.node("d").terminate();
+        assertThat(start("b", "can-stop", "--wait=200").exitCode()).as("two replicas remain").isEqualTo(4);
         cluster.node("c").kill();
         assertThat(start("b", "recover", "--yes").succeeded()).startsWith("Recovered");
         assertThat(start("b", "list", "key/").succeeded().lines()).hasSize(KEYS);
@@ -78,6 +81,15 @@ final class CommandLineIT {
         cluster.node("a").kill();
         assertThat(restore.succeeded()).startsWith("Restored " + KEYS + " keys");
         assertThat(restore.err()).contains("retrying");
+    }
+
+    private void deleteWhileANodeIsDown() throws Exception {
+        start("a,b", "put", "temporary", "value").succeeded();
+        start("a,c", "delete", "temporary").succeeded();
+        assertThat(start("a,b", "get", "temporary").exitCode()).isEqualTo(3);
+        Command check = start("a,b", "can-stop", "c", "--wait=1", "--json");
+        assertThat(check.exitCode()).isEqualTo(4);
+        assertThat(check.out()).contains("\"waitingFor\":[\"a\"]");
     }
 
     private void backUpWhileANodeIsKilled() throws Exception {

@@ -19,18 +19,21 @@ import io.kadmos.http.kv.Query;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/** {@code /cluster}: the cluster as this node knows it, and the drain of this node. */
+/** {@code /cluster}: the cluster as this node knows it, the stop check, and the drain of this node. */
 @RestController
 final class ClusterController {
 
     private final Operations operations;
     private final RecentStatus status;
+    private final StopChecks stopChecks;
     private final Admission admission;
     private final KeyPath keys;
 
-    ClusterController(Operations operations, RecentStatus status, Admission admission, GatewaySettings settings) {
+    ClusterController(Operations operations, RecentStatus status, StopChecks stopChecks, Admission admission,
+            GatewaySettings settings) {
         this.operations = operations;
         this.status = status;
+        this.stopChecks = stopChecks;
         this.admission = admission;
         this.keys = new KeyPath(settings.maxKeyBytes());
     }
@@ -60,6 +63,18 @@ final class ClusterController {
         admission.enter();
         try {
             return PlacementView.of(key, operations.placement(key));
+        } finally {
+            admission.leave();
+        }
+    }
+
+    @GetMapping("/cluster/stop-check")
+    @Parameters("node")
+    StopCheck stopCheck(HttpServletRequest request) {
+        String name = new Query(request.getQueryString()).once("node").orElseGet(() -> status.get().self().name());
+        admission.enter();
+        try {
+            return stopChecks.check(name, _ -> false);
         } finally {
             admission.leave();
         }

@@ -1,4 +1,4 @@
-/** {@code /cluster}: status, introspection, drain and recovery. Runs on the thread of the request. */
+/** {@code /cluster}: status, introspection, stop check, drain and recovery. Runs on the thread of the request. */
 @NullMarked
 package io.kadmos.http.cluster;
 

@@ -101,7 +101,7 @@ public final class Problem extends RuntimeException {
                 Check the path and the port. Keys are under `/kv/`."""),
         /** {@code /problems/node-not-found}. */
         NODE_NOT_FOUND(404, "node-not-found", "Node not found", """
-                The node ID is unknown or the node does not respond. For a force-removal, the node is alive,
+                The node is unknown or does not respond. For a force-removal, the node is alive,
                 has already left, or never was a member.""", """
                 Look up the ID and state of the node with `GET /cluster/nodes`."""),
         /** {@code /problems/method-not-allowed}. */
