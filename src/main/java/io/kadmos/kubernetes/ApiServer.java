@@ -2,12 +2,15 @@ package io.kadmos.kubernetes;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries the Kubernetes API server to find out why a pod is terminating, and in which zone it runs. Every request has
- * a timeout, and a failure is a result, not an exception. Thread-safe; blocks, so it must not run on the event loop.
+ * Queries the Kubernetes API server to find out why a pod is terminating, whether it must wait, and in which zone it
+ * runs. Every request has a timeout, and a failure is a result, not an exception. Thread-safe; blocks, so it must not
+ * run on the event loop.
  */
 public final class ApiServer {
 
@@ -28,6 +32,10 @@ public final class ApiServer {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     /** More than etcd stores for one object. */
     private static final long MAX_RESPONSE_BYTES = 2 << 20;
+    private static final String APPS = "/apis/apps/v1";
+    private static final String JSON = "application/json";
+    /** Keeps the list of the pods of a large cluster below the size limit. */
+    private static final String METADATA_ONLY = JSON + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1, " + JSON;
 
     private final URI address;
     private final ServiceAccount account;
@@ -54,6 +62,40 @@ public final class ApiServer {
         return termination;
     }
 
+    /** Determines whether a terminating pod that will return must wait for other nodes, and for which. */
+    public StopTurn turnOf(Pod pod) {
+        try {
+            HttpResponse<String> response = get(APPS, "statefulsets/" + pod.statefulSet(), JSON);
+            if (response.statusCode() == 404) {
+                return new StopTurn.Immediate("the StatefulSet is deleted");
+            }
+            if (response.statusCode() != 200) {
+                return refusal(response, "get permission on the StatefulSet " + pod.statefulSet());
+            }
+            StatefulSet set = StatefulSet.parse(response.body());
+            Optional<String> reason = set.reasonNotToWait(pod);
+            if (reason.isPresent()) {
+                return new StopTurn.Immediate(reason.get());
+            }
+            response = get("/api/v1", "pods?labelSelector=" + URLEncoder.encode(set.selector(), StandardCharsets.UTF_8),
+                    METADATA_ONLY);
+            return response.statusCode() == 200
+                    ? StopQueue.parse(response.body()).turnOf(pod, set, Instant.now())
+                    : refusal(response, "list permission on pods in its namespace");
+        } catch (UnavailableException e) {
+            return new StopTurn.Unavailable(e.reason);
+        } catch (IllegalArgumentException e) {
+            return new StopTurn.Unavailable("the API server sent an invalid response: " + e.getMessage());
+        }
+    }
+
+    private static StopTurn refusal(HttpResponse<String> response, String permission) {
+        String returned = "the API server returned " + response.statusCode();
+        return response.statusCode() == 401 || response.statusCode() == 403
+                ? new StopTurn.Denied(returned + ": the service account was deleted, or needs the " + permission)
+                : new StopTurn.Unavailable(returned);
+    }
+
     /**
      * Finds the zone of a Kubernetes node in the EndpointSlices of a Service that selects a pod on that node. A new pod
      * is listed only after a moment, so this polls for as long as {@code patience} allows.
@@ -63,8 +105,8 @@ public final class ApiServer {
         while (true) {
             String problem;
             try {
-                HttpResponse<String> response = get("discovery.k8s.io",
-                        "endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D" + service);
+                HttpResponse<String> response = get("/apis/discovery.k8s.io/v1",
+                        "endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D" + service, JSON);
                 Optional<ZoneLookup> result = zone(node, response);
                 if (result.isPresent()) {
                     return result.get();
@@ -103,7 +145,7 @@ public final class ApiServer {
 
     private PodTerminationKind attempt(Pod pod) {
         try {
-            return termination(pod, get("apps", "statefulsets/" + pod.statefulSet()));
+            return termination(pod, get(APPS, "statefulsets/" + pod.statefulSet(), JSON));
         } catch (UnavailableException e) {
             return new PodTerminationKind.Unknown(e.reason);
         }
@@ -113,14 +155,13 @@ public final class ApiServer {
      * Reads a resource in the pod's namespace. The HTTP client's own timeout covers only the response headers; this
      * timeout covers the body too.
      */
-    private HttpResponse<String> get(String group, String resource) throws UnavailableException {
+    private HttpResponse<String> get(String api, String resource, String accept) throws UnavailableException {
         HttpClient client = null;
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
             HttpRequest request = HttpRequest
-                    .newBuilder(address.resolve(
-                            "/apis/" + group + "/v1/namespaces/" + account.namespace() + "/" + resource))
-                    .header("Authorization", "Bearer " + account.token()).header("Accept", "application/json").build();
+                    .newBuilder(address.resolve(api + "/namespaces/" + account.namespace() + "/" + resource))
+                    .header("Authorization", "Bearer " + account.token()).header("Accept", accept).build();
             return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IOException | GeneralSecurityException e) {

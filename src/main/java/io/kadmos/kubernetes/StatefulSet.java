@@ -1,5 +1,7 @@
 package io.kadmos.kubernetes;
 
+import java.util.Optional;
+import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -9,8 +11,15 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param replicas the number of pods
  * @param firstOrdinal the ordinal of the first pod
+ * @param isOrdered whether the controller creates a pod only while all pods with lower ordinals are running
+ * @param hasSafeStop whether terminating pods must wait until their slots can spare them
+ * @param selector the label selector of the pods
  */
-record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
+record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted, boolean isOrdered, boolean hasSafeStop,
+        String selector) {
+
+    /** A pod waits only while this annotation is "true" on both the pod and its StatefulSet. */
+    static final String SAFE_STOP = "kadmos.io/safe-stop";
 
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -25,7 +34,29 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
             throw new IllegalArgumentException("not a StatefulSet");
         }
         return new StatefulSet(number(set.at("/spec/replicas"), 1), number(set.at("/spec/ordinals/start"), 0),
-                set.at("/metadata/deletionTimestamp").isString());
+                set.at("/metadata/deletionTimestamp").isString(),
+                !set.at("/spec/podManagementPolicy").asString("").equals("Parallel"), hasSafeStop(set.path("metadata")),
+                set.at("/spec/selector/matchLabels").propertyStream()
+                        .map(label -> label.getKey() + "=" + label.getValue().asString(""))
+                        .collect(Collectors.joining(",")));
+    }
+
+    static boolean hasSafeStop(JsonNode metadata) {
+        return metadata.path("annotations").path(SAFE_STOP).asString("").equals("true");
+    }
+
+    /** Why a terminating pod must not wait for other nodes, whatever the other pods do; empty if it may have to. */
+    Optional<String> reasonNotToWait(Pod pod) {
+        PodTerminationKind termination = terminationKindOf(pod);
+        if (isBeingDeleted || termination instanceof PodTerminationKind.Gone) {
+            return Optional.of(termination.reason());
+        }
+        if (replicas < 3) {
+            return Optional.of("the StatefulSet has fewer than three replicas");
+        }
+        return hasSafeStop
+                ? Optional.empty()
+                : Optional.of("the StatefulSet's annotation " + SAFE_STOP + " is not \"true\"");
     }
 
     /** Determines whether one of its pods will return. */
@@ -45,7 +76,7 @@ record StatefulSet(int replicas, int firstOrdinal, boolean isBeingDeleted) {
                 : new PodTerminationKind.Kept(wanted);
     }
 
-    private static JsonNode tree(String json) {
+    static JsonNode tree(String json) {
         try {
             return JSON.readTree(json);
         } catch (JacksonException e) {

@@ -65,7 +65,15 @@ public final class ApiServerDouble implements AutoCloseable {
         reply(200, "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": " + replicas + "}}");
     }
 
-    void reply(int status, String body) {
+    /** Serves a StatefulSet of three pods with safe stopping, and the current list of its pods. */
+    public void serve(PodList pods) {
+        reply(exchange -> send(exchange, 200, exchange.getRequestURI().getPath().endsWith("/pods")
+                ? pods.json()
+                : PodList.STATEFUL_SET));
+    }
+
+    /** Responds to every request with this status and body. */
+    public void reply(int status, String body) {
         reply = exchange -> send(exchange, status, body);
     }
 

@@ -27,13 +27,13 @@ final class StatefulSetTest {
     @CsvSource({"3, 0, 3, GONE", "3, 0, 2, KEPT", "3, 0, 0, KEPT", "3, 5, 4, GONE", "3, 5, 5, KEPT", "3, 5, 7, KEPT",
             "3, 5, 8, GONE", "0, 0, 0, KEPT", "2147483647, 2147483647, 999999999, GONE", "1, 0, 1, GONE"})
     void goesForGoodIfItsOrdinalIsNotWanted(int replicas, int start, int ordinal, String expected) {
-        PodTerminationKind fate = new StatefulSet(replicas, start, false).terminationKindOf(new Pod("kadmos", ordinal));
+        PodTerminationKind fate = set(replicas, start, false).terminationKindOf(new Pod("kadmos", ordinal));
         assertThat(fate.getClass().getSimpleName()).isEqualToIgnoringCase(expected);
     }
 
     @Test
     void handsNothingOverWhenAllPodsGo() {
-        assertThat(new StatefulSet(3, 0, true).terminationKindOf(new Pod("kadmos", 3)))
+        assertThat(set(3, 0, true).terminationKindOf(new Pod("kadmos", 3)))
                 .isInstanceOf(PodTerminationKind.Kept.class);
     }
 
@@ -41,13 +41,13 @@ final class StatefulSetTest {
     void readsWhatTheServerSays() {
         assertThat(StatefulSet.parse("""
                 {"kind": "StatefulSet", "metadata": {"name": "kadmos"}, "spec": {"replicas": 3}}"""))
-                .isEqualTo(new StatefulSet(3, 0, false));
+                .isEqualTo(set(3, 0, false));
         assertThat(StatefulSet.parse("""
                 {"kind": "StatefulSet", "metadata": {"deletionTimestamp": "2026-11-27T09:00:00Z"},
                  "spec": {"replicas": 0, "ordinals": {"start": 2}}, "status": {"replicas": 7}}"""))
-                .isEqualTo(new StatefulSet(0, 2, true));
+                .isEqualTo(set(0, 2, true));
         assertThat(StatefulSet.parse("{\"kind\": \"StatefulSet\", \"spec\": {}}"))
-                .isEqualTo(new StatefulSet(1, 0, false));
+                .isEqualTo(set(1, 0, false));
     }
 
     @ParameterizedTest
@@ -58,5 +58,9 @@ final class StatefulSetTest {
             "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": 3, \"ordinals\": {\"start\": 99999999999}}}"})
     void refusesWhatIsNoStatefulSet(String json) {
         assertThatThrownBy(() -> StatefulSet.parse(json)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    private static StatefulSet set(int replicas, int firstOrdinal, boolean isBeingDeleted) {
+        return new StatefulSet(replicas, firstOrdinal, isBeingDeleted, true, false, "");
     }
 }

@@ -263,7 +263,8 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param scaleDownDetection At shutdown, ask the Kubernetes API server whether this pod is being removed
      *        permanently, and if so drain the node first. If the pod will return or the API server does not respond,
      *        the node stops without draining. Requires the pod name as kadmos.node.name, and a service account that may
-     *        get the pod's StatefulSet.
+     *        get the pod's StatefulSet. If pod and StatefulSet have the annotation kadmos.io/safe-stop=true and
+     *        the account may list pods, a pod that will return keeps serving until its stop costs no slot its majority.
      * @param drainTimeout How long a drain at shutdown may make no progress before the node stops. The node keeps
      *        waiting if slots need it for their quorum. A drain that makes progress may use the pod's whole grace
      *        period. Range: between 1s and 12h.

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -13,11 +14,12 @@ import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.SettingException;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
+import io.kadmos.http.cluster.StopChecks;
 import io.kadmos.kubernetes.ApiServer;
 import io.kadmos.kubernetes.Pod;
 import io.kadmos.kubernetes.ServiceAccount;
 
-/** Wires the automatic drain of a node whose StatefulSet is scaled down. */
+/** Wires the automatic drain of a node whose StatefulSet is scaled down, and the safe stop of other pods. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty("kadmos.kubernetes.scale-down-detection")
 class KubernetesConfiguration {
@@ -27,12 +29,15 @@ class KubernetesConfiguration {
     private static final Duration API_TIMEOUT = Duration.ofSeconds(15);
 
     @Bean
-    PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, Environment environment) {
+    PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, StopChecks checks,
+            Environment environment) {
         Pod pod = Pod.named(identity.nodeName()).orElseThrow(() -> new SettingException(DETECTION
                 + "kadmos.node.name to be the name of a StatefulSet pod, such as kadmos-0, not "
                 + identity.nodeName()));
         ApiServer server = server(settings.kubernetes(), environment, DETECTION);
-        return new PodDrain(node, () -> server.terminationKindOf(pod), settings.kubernetes().drainTimeout());
+        SafeStop safeStop = new SafeStop(() -> server.turnOf(pod),
+                turn -> checks.check(identity.nodeName(), turn::isLeaving), InstantSource.system());
+        return new PodDrain(node, () -> server.terminationKindOf(pod), safeStop, settings.kubernetes().drainTimeout());
     }
 
     /** The API server. {@code requires} begins the error message for a missing prerequisite. */

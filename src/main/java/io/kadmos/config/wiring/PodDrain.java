@@ -17,9 +17,9 @@ import io.kadmos.kubernetes.PodTerminationKind;
 
 /**
  * Drains the node at shutdown if its pod is being removed permanently. If the pod will return, the node stops without
- * moving data. It does the same if the API server's response is inconclusive, because the volume outlives the pod. This
- * bean stops first, so the gateway and the node keep serving during the drain. Blocks the shutdown thread for as long
- * as {@link DrainTimeout} decides.
+ * moving data, as soon as its slots can spare it. If the API server's response is inconclusive, it stops at once,
+ * because the volume outlives the pod. This bean stops first, so the gateway and the node keep serving meanwhile.
+ * Blocks the shutdown thread for as long as {@link DrainTimeout} or {@link SafeStop} decides.
  */
 final class PodDrain implements SmartLifecycle {
 
@@ -32,6 +32,7 @@ final class PodDrain implements SmartLifecycle {
 
     private final Node node;
     private final Supplier<PodTerminationKind> termination;
+    private final SafeStop safeStop;
     private final Duration timeout;
     private volatile boolean isRunning;
 
@@ -41,9 +42,10 @@ final class PodDrain implements SmartLifecycle {
      * @param termination determines why the pod is terminating; may block for a limited time
      * @param timeout how long the drain may make no progress
      */
-    PodDrain(Node node, Supplier<PodTerminationKind> termination, Duration timeout) {
+    PodDrain(Node node, Supplier<PodTerminationKind> termination, SafeStop safeStop, Duration timeout) {
         this.node = node;
         this.termination = termination;
+        this.safeStop = safeStop;
         this.timeout = timeout;
     }
 
@@ -67,7 +69,11 @@ final class PodDrain implements SmartLifecycle {
     @Override
     public void stop() {
         isRunning = false;
-        switch (termination.get()) {
+        PodTerminationKind kind = termination.get();
+        if (kind instanceof PodTerminationKind.Kept && awaitSafeStop()) {
+            kind = termination.get(); // the StatefulSet may have been scaled down meanwhile
+        }
+        switch (kind) {
             case PodTerminationKind.Kept(var reason) -> LOG.info("stopping without a drain: {}", reason);
             case PodTerminationKind.Unknown(var reason) ->
                 LOG.warn("stopping without a drain, because it is unknown whether this pod will return: {}",
@@ -77,6 +83,21 @@ final class PodDrain implements SmartLifecycle {
                 leave();
             }
         }
+    }
+
+    /** Returns whether the pod has waited. */
+    private boolean awaitSafeStop() {
+        boolean hasWaited = false;
+        try {
+            while (safeStop.mustWait()) {
+                hasWaited = true;
+                Thread.sleep(SafeStop.INTERVAL);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            LOG.warn("the wait for a safe stop was interrupted");
+        }
+        return hasWaited;
     }
 
     /** A failed drain does not end the wait: the node resumes it as soon as it can. */
