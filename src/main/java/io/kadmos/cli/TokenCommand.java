@@ -14,12 +14,18 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /** {@code kadmos token}. It works without a cluster. */
-@Command(description = "Generate access tokens.", subcommands = TokenCommand.Create.class, footer = {"%nExample:",
-        "  kadmos token create shop --prefix carts/"})
-final class TokenCommand {
+@Command(description = "Generate access tokens.", subcommands = {TokenCommand.Create.class,
+        CreateSecretsCommand.class}, footer = {"%nExample:", "  kadmos token create shop --prefix carts/"})
+final class TokenCommand implements Action {
 
     @Option(names = {"-h", "--help"}, usageHelp = true, scope = ScopeType.INHERIT, description = "Print this help.")
     boolean wantsHelp;
+
+    /** The generic message would also name the hidden command. */
+    @Override
+    public void run(Terminal terminal) {
+        throw Failure.usage("a command is required: kadmos token create");
+    }
 
     @Command(name = "create", description = "Print a new token and its entry for the tokens file.", footer = {
             "%nThe token is shown only once. It works as soon as the entry is in every node's tokens file.",
