@@ -22,7 +22,7 @@ image:
   # Names of image pull Secrets.
   pullSecrets: []
 
-# Number of nodes. Three nodes tolerate the loss of one. Scaling with kubectl scale loses no data.
+# Number of nodes. Three nodes tolerate the loss of one. Scale by changing this value; no data is lost.
 replicaCount: 3
 # Keep Parallel: a node is not ready without the others, so with OrderedReady the first pod can wait forever.
 podManagementPolicy: Parallel
@@ -32,7 +32,7 @@ updateStrategy:
     partition: 0
 # How long a restarted pod must be ready before the next one is restarted, so that it can resume its slots.
 minReadySeconds: 10
-# Maximum time for a drain; see README.md for how to size it. A pod that does not drain stops within seconds.
+# Maximum time for a drain, and for the wait of safeStop; see README.md for how to size it. Other pods stop in seconds.
 terminationGracePeriodSeconds: 3600
 
 cluster:
@@ -48,6 +48,9 @@ replication:
   replaceAfter: 10m
   # auto, balanced or nearest. With auto, a cluster that was bootstrapped before 0.3.0 keeps nearest and ignores zones.
   placement: auto
+
+# Any setting, nested or with dots, such as kadmos.http.request-deadline: 3s. Takes precedence over all other values.
+config: {}
 
 zones:
   # Where a pod finds the zone of its Kubernetes node. podLabel needs Kubernetes 1.35 and no permission. endpointSlice
@@ -70,6 +73,11 @@ auth:
   # - { name: web, sha256: "<of the token>", rules: [{ prefix: web/, allow: [read, write, delete] }] }
   tokens: []
 
+secretsJob:
+  # A hook Job creates the generated Secrets once. If this or rbac.create is false, they are part of the manifest
+  # instead: helm rollback then restores earlier keys, and helm template generates new ones on every run.
+  enabled: true
+
 browsers:
   # Origins, such as https://app.example.com, whose web pages may send requests (CORS).
   allowedOrigins: []
@@ -84,12 +92,61 @@ tls:
   existingSecret: ""
   # Client certificates: none, want or need.
   clientAuth: none
+  # A cert-manager Certificate for the Service's names. It is stored in existingSecret, or else in <full name>-tls.
+  certManager:
+    enabled: false
+    # Such as { name: internal-ca, kind: ClusterIssuer }
+    issuerRef: {}
+    # Additional names.
+    dnsNames: []
 
 scaleDownDetection:
   # A terminating pod asks the API server whether it is being removed permanently, and if so drains first.
   enabled: true
   # How long a drain may make no progress. Keep it at least a minute below terminationGracePeriodSeconds.
   drainTimeout: 4m
+
+safeStop:
+  # A terminating pod keeps serving while stopping would cost a slot its majority. Requires scaleDownDetection.
+  # false also skips the check below: use it to roll out a fix to a cluster that is down.
+  enabled: true
+  # helm upgrade refuses to change an unhealthy cluster of three or more nodes.
+  checkBeforeUpgrade: true
+
+backup:
+  # A CronJob that runs kadmos backup.
+  enabled: false
+  schedule: "0 3 * * *"
+  timeZone: Etc/UTC
+  # Number of backups to keep. The volume must have space for one more.
+  keep: 7
+  # A backup that takes longer fails.
+  activeDeadlineSeconds: 21600
+  # A Secret whose key "token" has the backup permission. If empty, one is generated. Required with auth.existingSecret.
+  tokenSecret: ""
+  persistence:
+    # If empty, the chart creates a claim, which remains after helm uninstall.
+    existingClaim: ""
+    storageClass: ""
+    accessModes: [ReadWriteOnce]
+    size: 20Gi
+  # Containers that run after each successful backup, for example to upload it. They can mount the volume "backups".
+  afterBackup: []
+
+# The pods of all Jobs: hooks, backup and restore. They also use nodeSelector, tolerations and the security contexts.
+jobs:
+  # The URL of the cluster. If empty, http(s)://<full name>.<namespace>.svc, for which a certificate must be valid.
+  url: ""
+  # A Secret whose key "token" has the admin permission. If empty, the generated admin token.
+  adminTokenSecret: ""
+  # A Secret with ca.crt, and with tls.crt and tls.key if tls.clientAuth is need. If empty, the nodes' TLS Secret.
+  tlsSecret: ""
+  # Trust the image's certificate authorities instead of ca.crt.
+  trustSystemCa: false
+  podLabels: {}
+  podAnnotations: {}
+  # If empty: requests of 100m and 128Mi, and a limit of 256Mi.
+  resources: {}
 
 containerPorts:
   http: 8080
@@ -120,6 +177,12 @@ httpRoute:
   parentRefs: []
   hostnames: []
   annotations: {}
+  # With tls.enabled, a BackendTLSPolicy makes the gateway use HTTPS. It is created if the cluster has this kind
+  # (Gateway API 1.4), or if validation is set.
+  backendTLSPolicy:
+    enabled: true
+    # As in the Gateway API. By default, the hostname is <full name>.<namespace>.svc and the CA is in the TLS Secret.
+    validation: {}
 
 persistence:
   # If false, a pod loses its data when it is deleted. For tests only.
@@ -202,7 +265,7 @@ serviceAccount:
   name: ""
   annotations: {}
 rbac:
-  # Lets pods get their own StatefulSet, for scaleDownDetection, and list EndpointSlices if zones.source needs that.
+  # The Roles for scaleDownDetection, safeStop, zones.source and secretsJob; see README.md.
   create: true
 
 pdb:
@@ -210,6 +273,8 @@ pdb:
   # Set only one of these two.
   maxUnavailable: 1
   minAvailable: ""
+  # AlwaysAllow lets a pod that is not ready be evicted at any time. If empty, Kubernetes uses IfHealthyBudget.
+  unhealthyPodEvictionPolicy: ""
 
 networkPolicy:
   # Accept peer traffic only from this release's pods.
@@ -222,8 +287,14 @@ networkPolicy:
   extraIngress: []
 
 metrics:
-  # serviceMonitor and prometheusRule require the Prometheus Operator.
+  # serviceMonitor, podMonitor and prometheusRule require the Prometheus Operator.
   serviceMonitor:
+    enabled: false
+    interval: 15s
+    scrapeTimeout: 10s
+    labels: {}
+  # An alternative to serviceMonitor.
+  podMonitor:
     enabled: false
     interval: 15s
     scrapeTimeout: 10s

@@ -58,8 +58,39 @@ groups:
           description: The node serves none of its slots. Its readiness message names the other node. Stop one of the two.
           runbook_url: docs/troubleshooting.md#kadmosdiskcopied
 
+  - name: kadmos-backups
+    rules:
+      - alert: KadmosBackupMissing
+        # Requires kube-state-metrics. The period is the longest interval between two runs in the past week, so that
+        # a schedule may skip weekends. The chart replaces the selector with that of its own CronJob.
+        expr: |-
+          time() - (max by (namespace, cronjob) (kube_cronjob_status_last_successful_time{cronjob="kadmos-backup"})
+            or max by (namespace, cronjob) (kube_cronjob_created{cronjob="kadmos-backup"}))
+          > 2 * max_over_time((max by (namespace, cronjob) (kube_cronjob_next_schedule_time{cronjob="kadmos-backup"})
+            - max by (namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob="kadmos-backup"}))[8d:5m])
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The CronJob {{ $labels.cronjob }} has not completed a backup for {{ $value | humanizeDuration }}.'
+          description: No backup has succeeded for two periods of the schedule. Read the log of the latest Job.
+          runbook_url: docs/troubleshooting.md#kadmosbackupmissing
+
   - name: kadmos-nodes
     rules:
+      - alert: KadmosClusterDown
+        # A job had Kadmos metrics within a day, or has a Kadmos name and a failing target, and has no such metrics now.
+        expr: |-
+          (group by (job, namespace) (last_over_time(kadmos_readiness{reason="ready"}[1d]))
+            or group by (job, namespace) (up{job=~"(.*[/-])?kadmos(-headless)?"} == 0))
+          unless on (job, namespace) kadmos_readiness
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No node of {{ $labels.job }} can be scraped.'
+          description: All nodes are down, or Prometheus cannot reach their management port. No other Kadmos node alert can fire.
+          runbook_url: docs/troubleshooting.md#kadmosclusterdown
       - alert: KadmosNodeIsolated
         expr: kadmos_readiness{reason="isolated"} == 1
         for: 1m
@@ -135,9 +166,11 @@ groups:
   - name: kadmos-resources
     rules:
       - alert: KadmosDiskFilling
+        # Every Spring Boot application has the disk_* metrics.
         expr: |-
-          disk_free_bytes / disk_total_bytes < 0.25
-            or (disk_free_bytes / disk_total_bytes < 0.5 and predict_linear(disk_free_bytes[1h], 4 * 3600) < 0)
+          (disk_free_bytes / disk_total_bytes < 0.25
+            or (disk_free_bytes / disk_total_bytes < 0.5 and predict_linear(disk_free_bytes[1h], 4 * 3600) < 0))
+          and on (job, namespace, instance) kadmos_storage_bytes
         for: 10m
         labels:
           severity: warning

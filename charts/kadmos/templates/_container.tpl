@@ -4,6 +4,10 @@ image: {{ include "kadmos.image" . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   {{- toYaml .Values.containerSecurityContext | nindent 2 }}
+{{- with .Values.config }}
+args:
+  {{- include "kadmos.arguments" (dict "prefix" "" "settings" .) | trim | nindent 2 }}
+{{- end }}
 ports:
   - { name: http, containerPort: {{ .Values.containerPorts.http }} }
   - { name: management, containerPort: {{ .Values.containerPorts.management }} }
@@ -50,6 +54,22 @@ volumeMounts:
   {{- end }}
 {{- end }}
 
+{{/* Nested settings as arguments, which take precedence over variables: dict "prefix" "kadmos." "settings" …. */}}
+{{- define "kadmos.arguments" -}}
+{{- range $name, $value := .settings }}
+{{- if kindIs "map" $value }}
+{{- include "kadmos.arguments" (dict "prefix" (print $.prefix $name ".") "settings" $value) }}
+{{- else if not (kindIs "invalid" $value) }}
+{{- $texts := list }}
+{{- range kindIs "slice" $value | ternary $value (list $value) }}
+{{- /* toJson prints a large number without an exponent. */}}
+{{- $texts = append $texts (kindIs "string" . | ternary . (toJson .)) }}
+{{- end }}
+- {{ printf "--%s%s=%s" $.prefix $name (join "," $texts) | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The node's settings. */}}
 {{- define "kadmos.environment" -}}
 # A pod keeps its name and its volume when it is rescheduled.
@@ -91,7 +111,7 @@ volumeMounts:
 - { name: KADMOS_HTTP_ALLOWEDORIGINS, value: {{ join "," . | quote }} }
 {{- end }}
 {{- with (.Values.browsers).allowedHosts }}
-- { name: KADMOS_HTTP_ALLOWEDHOSTS, value: {{ join "," . | quote }} }
+- { name: KADMOS_HTTP_ALLOWEDHOSTS, value: {{ append . (include "kadmos.serviceHost" $) | uniq | join "," | quote }} }
 {{- end }}
 {{- if .Values.scaleDownDetection.enabled }}
 - { name: KADMOS_KUBERNETES_SCALEDOWNDETECTION, value: "true" }
@@ -133,7 +153,7 @@ volumeMounts:
 {{- end }}
 {{- if .Values.tls.enabled }}
 - name: tls
-  secret: { secretName: {{ required "tls.existingSecret is missing" .Values.tls.existingSecret }}, defaultMode: 0440 }
+  secret: { secretName: {{ include "kadmos.tlsSecretName" . }}, defaultMode: 0440 }
 {{- end }}
 {{- with .Values.extraVolumes }}
 {{ toYaml . }}

@@ -26,9 +26,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end }}
 
-{{/* The metadata of an object: dict "root" $ "suffix" "-peer" "labels" … "annotations" …, all but root optional. */}}
+{{/* The metadata of an object: dict "root" $ with "suffix" "-peer" or "name" …, and optional labels and annotations. */}}
 {{- define "kadmos.metadata" -}}
-name: {{ include "kadmos.fullname" .root }}{{ .suffix }}
+name: {{ .name | default (print (include "kadmos.fullname" .root) .suffix) }}
 namespace: {{ .root.Release.Namespace }}
 labels:
   {{- include "kadmos.labels" .root | nindent 2 }}
@@ -77,6 +77,51 @@ imagePullSecrets:
 {{- default (printf "%s-tokens" (include "kadmos.fullname" .)) .Values.auth.existingSecret -}}
 {{- end }}
 
+{{- define "kadmos.tlsSecretName" -}}
+{{- if (.Values.tls.certManager).enabled -}}
+{{- default (printf "%s-tls" (include "kadmos.fullname" .)) .Values.tls.existingSecret -}}
+{{- else -}}
+{{- required "tls.existingSecret or tls.certManager.enabled must be set" .Values.tls.existingSecret -}}
+{{- end -}}
+{{- end }}
+
+{{/* The name under which Jobs and gateways reach the client Service. */}}
+{{- define "kadmos.serviceHost" -}}
+{{ include "kadmos.fullname" . }}.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{/* "true" unless the value is false. For a switch that is on by default, and missing after --reuse-values. */}}
+{{- define "kadmos.unlessFalse" -}}
+{{- if ne (toString .) "false" }}true{{ end -}}
+{{- end }}
+
+{{/* "true" if a terminating pod waits until it can stop safely. */}}
+{{- define "kadmos.stopsSafely" -}}
+{{- if .Values.scaleDownDetection.enabled }}{{ include "kadmos.unlessFalse" (.Values.safeStop).enabled }}{{ end -}}
+{{- end }}
+
+{{/* "true" if a hook Job creates the generated Secrets. Otherwise they are part of the manifest. */}}
+{{- define "kadmos.hasSecretsJob" -}}
+{{- if .Values.rbac.create }}{{ include "kadmos.unlessFalse" (.Values.secretsJob).enabled }}{{ end -}}
+{{- end }}
+
+{{/* The tokens that the chart generates, as a YAML list. */}}
+{{- define "kadmos.generatedTokens" -}}
+- name: admin
+  secret: {{ include "kadmos.fullname" . }}-admin-token
+  rules: [{ prefix: "", allow: [read, write, delete, admin] }]
+{{- if and (.Values.backup).enabled (not .Values.backup.tokenSecret) }}
+{{- range .Values.auth.tokens }}
+{{- if eq .name "scheduled-backup" }}
+{{- fail "auth.tokens must not use the name scheduled-backup, unless backup.tokenSecret is set" }}
+{{- end }}
+{{- end }}
+- name: scheduled-backup
+  secret: {{ include "kadmos.fullname" . }}-backup-token
+  rules: [{ prefix: "", allow: [backup] }]
+{{- end }}
+{{- end }}
+
 {{/* The pods that bootstrap the cluster. */}}
 {{- define "kadmos.initialMembers" -}}
 {{- $names := list -}}
@@ -104,17 +149,16 @@ imagePullSecrets:
 {{- end }}
 
 {{/*
-The current data of a Secret, as JSON: dict "root" $ "name" "…". Empty if the Secret does not exist or there is no
-cluster. Some offline renderers fail on lookup; they are recognized by the old Kubernetes version that they report.
+An object in the cluster, as JSON: list $ "v1" "Secret" name. Empty if it does not exist or there is no cluster. Some
+offline renderers fail on lookup; they are recognized by the old Kubernetes version that they report.
 */}}
-{{- define "kadmos.heldBySecret" -}}
-{{- $held := dict -}}
-{{- if semverCompare ">=1.30-0" .root.Capabilities.KubeVersion.Version -}}
-{{- with lookup "v1" "Secret" .root.Release.Namespace .name -}}
-{{- $held = .data -}}
+{{- define "kadmos.lookup" -}}
+{{- $root := first . -}}
+{{- $found := dict -}}
+{{- if semverCompare ">=1.30-0" $root.Capabilities.KubeVersion.Version -}}
+{{- $found = lookup (index . 1) (index . 2) $root.Release.Namespace (index . 3) -}}
 {{- end -}}
-{{- end -}}
-{{- toJson $held -}}
+{{- toJson $found -}}
 {{- end }}
 
 {{/* zones.source, with auto resolved. A release that keeps its pods away from the API server gets no new permission. */}}

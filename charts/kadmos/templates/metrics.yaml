@@ -16,6 +16,24 @@ spec:
       scrapeTimeout: {{ .scrapeTimeout }}
 {{- end }}
 {{- end }}
+{{- with .Values.metrics.podMonitor }}
+{{- if .enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  {{- include "kadmos.metadata" (dict "root" $ "suffix" "" "labels" .labels) | nindent 2 }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "kadmos.selectorLabels" $ | nindent 6 }}
+  podMetricsEndpoints:
+    - port: management
+      path: /actuator/prometheus
+      interval: {{ .interval | default "15s" }}
+      scrapeTimeout: {{ .scrapeTimeout | default "10s" }}
+{{- end }}
+{{- end }}
 {{- with .Values.metrics.prometheusRule }}
 {{- if .enabled }}
 ---
@@ -25,7 +43,8 @@ metadata:
   {{- include "kadmos.metadata" (dict "root" $ "suffix" "" "labels" .labels) | nindent 2 }}
 spec:
   {{- $base := default "docs" .runbookBaseUrl | trimSuffix "/" }}
-  {{- $.Files.Get "files/alerts.yml" | replace "runbook_url: docs/" (printf "runbook_url: %s/" $base) | nindent 2 }}
+  {{- $cronJob := printf "namespace=%q, cronjob=%q" $.Release.Namespace (include "kadmos.backupName" $) }}
+  {{- $.Files.Get "files/alerts.yml" | replace `cronjob="kadmos-backup"` $cronJob | replace "runbook_url: docs/" (printf "runbook_url: %s/" $base) | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.dashboards }}

@@ -1,6 +1,6 @@
-{{- if and .Values.peer.encryption.enabled (not .Values.peer.encryption.existingSecret) }}
-{{- $held := include "kadmos.heldBySecret" (dict "root" . "name" (include "kadmos.peerSecretName" .)) | fromJson }}
-# The keyring that encrypts traffic between nodes. Existing keys are kept, including those added for rotation.
+{{- if and .Values.peer.encryption.enabled (not .Values.peer.encryption.existingSecret) (not (include "kadmos.hasSecretsJob" .)) }}
+{{- $held := (include "kadmos.lookup" (list . "v1" "Secret" (include "kadmos.peerSecretName" .)) | fromJson).data }}
+# The keyring, if no Job creates it. Existing keys are kept, including those added for rotation.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,8 +1,12 @@
 {{- if .Values.ingress.enabled }}
+{{- $annotations := merge (dict) .Values.ingress.annotations }}
+{{- if .Values.tls.enabled }}
+{{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" .Values.ingress.annotations) | nindent 2 }}
+  {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" $annotations) | nindent 2 }}
 spec:
   {{- with .Values.ingress.ingressClassName }}
   ingressClassName: {{ . }}
@@ -39,4 +43,23 @@ spec:
   rules:
     - backendRefs:
         - { name: {{ include "kadmos.fullname" . }}, port: {{ .Values.service.ports.http }} }
+{{- $policy := default dict .Values.httpRoute.backendTLSPolicy }}
+{{- $isServed := .Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/BackendTLSPolicy" }}
+{{- if and .Values.tls.enabled (include "kadmos.unlessFalse" $policy.enabled) (or $isServed $policy.validation) }}
+{{- $validation := merge (dict) (default dict $policy.validation) (dict "hostname" (include "kadmos.serviceHost" .)) }}
+{{- if not (or $validation.caCertificateRefs $validation.wellKnownCACertificates) }}
+{{- $_ := set $validation "caCertificateRefs" (list (dict "group" "" "kind" "Secret" "name" (include "kadmos.tlsSecretName" .))) }}
+{{- end }}
+---
+# Makes the gateway connect to the Service with HTTPS.
+apiVersion: gateway.networking.k8s.io/v1
+kind: BackendTLSPolicy
+metadata:
+  {{- include "kadmos.metadata" (dict "root" . "suffix" "-https") | nindent 2 }}
+spec:
+  targetRefs:
+    - { group: "", kind: Service, name: {{ include "kadmos.fullname" . }}, sectionName: http }
+  validation:
+    {{- toYaml $validation | nindent 4 }}
+{{- end }}
 {{- end }}

@@ -21,6 +21,12 @@ rules:
     resourceNames: [{{ include "kadmos.fullname" . }}]
     verbs: [get]
   {{- end }}
+  {{- if include "kadmos.stopsSafely" . }}
+  # Terminating pods take turns. A list cannot be limited to names or labels.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  {{- end }}
   {{- if $listsEndpoints }}
   # A pod reads its zone from the endpoints of the headless Service. Their generated names cannot be listed here.
   - apiGroups: [discovery.k8s.io]

@@ -1,14 +1,23 @@
+{{- $annotations := merge (dict) .Values.service.annotations }}
+{{- if .Values.tls.enabled }}
+{{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/service.serversscheme" "https") }}
+{{- end }}
 # For clients: selects the ready pods.
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" .Values.service.annotations) | nindent 2 }}
+  {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" $annotations) | nindent 2 }}
 spec:
   type: {{ .Values.service.type }}
   selector:
     {{- include "kadmos.selectorLabels" . | nindent 4 }}
   ports:
-    - { name: http, port: {{ .Values.service.ports.http }}, targetPort: http }
+    - name: http
+      port: {{ .Values.service.ports.http }}
+      targetPort: http
+      {{- if .Values.tls.enabled }}
+      appProtocol: https
+      {{- end }}
 ---
 # Headless Service for peer discovery and Prometheus: selects every pod, ready or not.
 apiVersion: v1

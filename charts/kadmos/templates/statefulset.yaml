@@ -1,7 +1,19 @@
+{{- $annotations := dict "kadmos.io/safe-stop" (include "kadmos.stopsSafely" . | default "false") }}
+{{- with include "kadmos.statusClientChecksum" . }}
+{{- $_ := set $annotations "kadmos.io/status-client" . }}
+{{- end }}
+{{- /* Tools that compare manifests ignore hooks, and would otherwise miss a change of the tokens. */}}
+{{- with .Values.auth.tokens }}
+{{- $_ := set $annotations "kadmos.io/tokens-checksum" (toJson . | sha256sum) }}
+{{- end }}
+{{- $podAnnotations := merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
+{{- if .Values.scaleDownDetection.enabled }}
+{{- $podAnnotations = merge $podAnnotations (dict "kadmos.io/safe-stop" "true") }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "kadmos.metadata" (dict "root" . "suffix" "") | nindent 2 }}
+  {{- include "kadmos.metadata" (dict "root" . "suffix" "" "annotations" $annotations) | nindent 2 }}
 spec:
   serviceName: {{ include "kadmos.fullname" . }}-headless
   replicas: {{ .Values.replicaCount }}
@@ -43,7 +55,7 @@ spec:
         {{- with merge (dict) .Values.podLabels .Values.commonLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
+      {{- with $podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -1,16 +1,19 @@
-{{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
-{{- $name := printf "%s-admin-token" (include "kadmos.fullname" .) }}
-{{- $held := include "kadmos.heldBySecret" (dict "root" . "name" $name) | fromJson }}
-{{- $token := $held.token | default (randAlphaNum 40 | b64enc) | b64dec }}
-# The admin token, kept across upgrades. To generate a new one, delete this Secret and upgrade.
+{{- if and .Values.auth.enabled (not .Values.auth.existingSecret) (not (include "kadmos.hasSecretsJob" .)) }}
+{{- $entries := list }}
+{{- range include "kadmos.generatedTokens" . | fromYamlArray }}
+{{- $existing := include "kadmos.lookup" (list $ "v1" "Secret" .secret) | fromJson }}
+{{- $token := ($existing.data).token | default (randAlphaNum 40 | b64enc) | b64dec }}
+{{- $entries = append $entries (dict "name" .name "sha256" (sha256sum $token) "rules" .rules) }}
+# A generated token, if no Job creates it. An existing token is kept.
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "kadmos.metadata" (dict "root" . "suffix" "-admin-token"
+  {{- include "kadmos.metadata" (dict "root" $ "name" .secret
       "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
 data:
   token: {{ $token | b64enc }}
 ---
+{{- end }}
 # The tokens file that pods read. It contains only hashes.
 apiVersion: v1
 kind: Secret
@@ -18,12 +21,5 @@ metadata:
   {{- include "kadmos.metadata" (dict "root" . "suffix" "-tokens") | nindent 2 }}
 stringData:
   tokens.yaml: |
-    tokens:
-      - name: admin
-        sha256: {{ $token | sha256sum | quote }}
-        rules:
-          - { prefix: "", allow: [read, write, delete, admin] }
-      {{- with .Values.auth.tokens }}
-      {{- toYaml . | nindent 6 }}
-      {{- end }}
+    {{- dict "tokens" (concat $entries (default list .Values.auth.tokens)) | toYaml | nindent 4 }}
 {{- end }}

@@ -191,6 +191,16 @@ tests:
         values: 4500-1x80
       - series: disk_total_bytes{job="kadmos", instance="fine", path="/data"}
         values: 10000x80
+      - series: kadmos_storage_bytes{job="kadmos", instance="low"}
+        values: 1x80
+      - series: kadmos_storage_bytes{job="kadmos", instance="soon"}
+        values: 1x80
+      - series: kadmos_storage_bytes{job="kadmos", instance="fine"}
+        values: 1x80
+      - series: disk_free_bytes{job="shop", instance="another-application", path="/"}
+        values: 20x80
+      - series: disk_total_bytes{job="shop", instance="another-application", path="/"}
+        values: 100x80
       - series: kadmos_storage_full{job="kadmos", instance="full"}
         values: 1x80
       - series: kadmos_storage_stalled{job="kadmos", instance="hung"}
@@ -340,3 +350,66 @@ tests:
       - expr: count(ALERTS)
         eval_time: 15m
         exp_samples: []
+
+  - name: a cluster is down if its targets fail or vanish, and other applications are ignored
+    interval: 1m
+    input_series:
+      - series: kadmos_readiness{job="store", namespace="vanished", instance="a", reason="ready"}
+        values: 1x10 stale
+      - series: up{job="prod/kadmos", namespace="never-started", instance="a"}
+        values: 0x60
+      - series: up{job="kadmos-headless", namespace="one-left", instance="a"}
+        values: 0x60
+      - series: kadmos_readiness{job="kadmos-headless", namespace="one-left", instance="b", reason="ready"}
+        values: 0x60
+      - series: up{job="shop", namespace="shop", instance="a"}
+        values: 0x60
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="KadmosClusterDown", alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - labels: '{namespace="vanished"}'
+            value: 1
+          - labels: '{namespace="never-started"}'
+            value: 1
+
+  # Hourly CronJobs. The one in the namespace "fine" fails every other run.
+  - name: backups alert after two periods without a success
+    interval: 5m
+    input_series:
+      - series: kube_cronjob_status_last_schedule_time{namespace="fine", cronjob="kadmos-backup"}
+        values: &last 0x11 3600x11 7200x11 10800x11
+      - series: kube_cronjob_next_schedule_time{namespace="fine", cronjob="kadmos-backup"}
+        values: &next 3600x11 7200x11 10800x11 14400x11
+      - series: kube_cronjob_status_last_successful_time{namespace="fine", cronjob="kadmos-backup"}
+        values: 0x23 7200x23
+      - series: kube_cronjob_created{namespace="fine", cronjob="kadmos-backup"}
+        values: 0x47
+      - series: kube_cronjob_status_last_schedule_time{namespace="failing", cronjob="kadmos-backup"}
+        values: *last
+      - series: kube_cronjob_next_schedule_time{namespace="failing", cronjob="kadmos-backup"}
+        values: *next
+      - series: kube_cronjob_status_last_successful_time{namespace="failing", cronjob="kadmos-backup"}
+        values: 0x47
+      - series: kube_cronjob_status_last_schedule_time{namespace="never", cronjob="kadmos-backup"}
+        values: *last
+      - series: kube_cronjob_next_schedule_time{namespace="never", cronjob="kadmos-backup"}
+        values: *next
+      - series: kube_cronjob_created{namespace="never", cronjob="kadmos-backup"}
+        values: 0x47
+      - series: kube_cronjob_status_last_schedule_time{namespace="shop", cronjob="shop-backup"}
+        values: *last
+      - series: kube_cronjob_next_schedule_time{namespace="shop", cronjob="shop-backup"}
+        values: *next
+      - series: kube_cronjob_created{namespace="shop", cronjob="shop-backup"}
+        values: 0x47
+    promql_expr_test:
+      - expr: ALERTS{alertname="KadmosBackupMissing"}
+        eval_time: 119m
+      - expr: count by (namespace) (ALERTS{alertname="KadmosBackupMissing", alertstate="firing"})
+        eval_time: 135m
+        exp_samples:
+          - labels: '{namespace="failing"}'
+            value: 1
+          - labels: '{namespace="never"}'
+            value: 1

@@ -37,10 +37,11 @@ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { no
 topologySpreadConstraints: [{ topologyKey: rack, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { tier: data } } }]
 priorityClassName: high
 serviceAccount: { name: kadmos-nodes, annotations: { example.org/role: kadmos } }
-pdb: { minAvailable: 60% }
+pdb: { minAvailable: 60%, unhealthyPodEvictionPolicy: AlwaysAllow }
 networkPolicy: { allowExternal: false, extraIngress: [{ from: [{ ipBlock: { cidr: 192.0.2.0/24 } }] }] }
 metrics:
   serviceMonitor: { enabled: true, interval: 30s, labels: { release: prometheus } }
+  podMonitor: { enabled: true }
   prometheusRule: { enabled: true, labels: { release: prometheus } }
   dashboards: { enabled: true }
 extraEnvVars: [{ name: KADMOS_HTTP_REQUESTDEADLINE, value: 3s }]
@@ -57,3 +58,8 @@ extraDeploy:
     kind: ConfigMap
     metadata: { name: extra-text }
     data: { release: {{ .Release.Name }} }
+config:
+  kadmos.http.request-deadline: 4s
+  kadmos: { limits: { max-value-bytes: 1073741824 }, tracing: { sample: 0.5 } }
+  server.compression: { enabled: false, mime-types: [text/plain, text/html] }
+backup: { enabled: true }

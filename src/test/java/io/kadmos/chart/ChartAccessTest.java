@@ -6,6 +6,7 @@ import io.kubernetes.client.openapi.models.V1Ingress;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1NetworkPolicyIngressRule;
 import io.kubernetes.client.openapi.models.V1Secret;
+import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import org.yaml.snakeyaml.Yaml;
 final class ChartAccessTest {
 
     private static final Map<String, ?> DEFAULTS = Map.of();
+    private static final Map<String, ?> WITHOUT_JOB = Map.of("secretsJob.enabled", false);
 
     @Test
     void takesDatagramsFromOwnPodsOnly() throws IOException {
@@ -46,7 +48,7 @@ final class ChartAccessTest {
 
     @Test
     void generatesATokenOfWhichPodsKnowTheHash() throws IOException, NoSuchAlgorithmException {
-        RenderedChart chart = RenderedChart.of(DEFAULTS);
+        RenderedChart chart = RenderedChart.of(WITHOUT_JOB);
         byte[] token = secret(chart, "kadmos-admin-token").getData().get("token");
         String tokens = Objects.requireNonNull(secret(chart, "kadmos-tokens").getStringData()).get("tokens.yaml");
         String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token));
@@ -63,15 +65,17 @@ final class ChartAccessTest {
 
     @Test
     void addsTheTokensOfItsValues() throws IOException {
-        String tokens = Objects.requireNonNull(secret(RenderedChart.ofFile("everything.yaml"), "store-tokens")
-                .getStringData()).get("tokens.yaml");
+        RenderedChart chart = RenderedChart
+                .render(RenderedChart.commandWith("everything.yaml").set("rbac.create", false));
+        String tokens = secret(chart, "store-tokens").getStringData().get("tokens.yaml");
         Map<String, List<Map<String, Object>>> file = new Yaml().load(tokens);
-        assertThat(file.get("tokens")).extracting(each -> each.get("name")).containsExactly("admin", "web");
+        assertThat(file.get("tokens")).extracting(each -> each.get("name")).containsExactly("admin", "scheduled-backup",
+                "web");
     }
 
     @Test
     void generatesAKeyringThatAnUninstallLeavesThere() throws IOException {
-        V1Secret peer = secret(RenderedChart.of(DEFAULTS), "kadmos-peer");
+        V1Secret peer = secret(RenderedChart.of(WITHOUT_JOB), "kadmos-peer");
         assertThat(peer.getData()).containsOnlyKeys("main.key", "primary");
         assertThat(peer.getData().get("main.key")).hasSizeGreaterThanOrEqualTo(32);
         assertThat(new String(peer.getData().get("primary"), StandardCharsets.US_ASCII)).isEqualTo("main");
@@ -102,6 +106,29 @@ final class ChartAccessTest {
         assertThat(path.getBackend().getService().getName()).isEqualTo("store");
         assertThat(chart.custom("HTTPRoute").toString()).contains("parentRefs=[{name=public, namespace=gateways}]",
                 "backendRefs=[{name=store, port=443}]");
+    }
+
+    @Test
+    void declaresThatTheBackendUsesHttps() throws IOException {
+        RenderedChart chart = RenderedChart.render(RenderedChart.commandWith("everything.yaml")
+                .set("httpRoute.backendTLSPolicy.validation.hostname", "kv.example"));
+        assertThat(chart.one(V1Service.class, "store").getSpec().getPorts().getFirst().getAppProtocol())
+                .isEqualTo("https");
+        assertThat(chart.one(V1Ingress.class, "store").getMetadata().getAnnotations())
+                .containsEntry("nginx.ingress.kubernetes.io/backend-protocol", "HTTPS");
+        assertThat(chart.custom("BackendTLSPolicy").toString()).contains("kind=Service, name=store",
+                "kind=Secret, name=web-certificate", "hostname=kv.example");
+        assertThat(RenderedChart.of(Map.of("ingress.enabled", true)).objects().toString())
+                .doesNotContainIgnoringCase("https");
+    }
+
+    @Test
+    void requestsACertificateForTheServiceAndMountsIt() throws IOException {
+        RenderedChart chart = RenderedChart.of(Map.of("tls.enabled", true, "tls.certManager.enabled", true,
+                "tls.certManager.issuerRef.name", "ca", "tls.certManager.dnsNames[0]", "kv.example"));
+        assertThat(chart.custom("Certificate").toString()).contains("secretName=kadmos-tls", "issuerRef={name=ca}",
+                "dnsNames=[kadmos, kadmos.prod, kadmos.prod.svc, localhost, kv.example]");
+        assertThat(mounted(chart)).contains("kadmos-tls");
     }
 
     private static V1NetworkPolicyIngressRule rule(List<V1NetworkPolicyIngressRule> rules, String port) {

@@ -80,9 +80,8 @@ final class ChartTest {
     @Test
     void makesWhatTheReadmeLists() throws IOException {
         assertThat(RenderedChart.of(DEFAULTS).names()).containsExactlyInAnyOrder("StatefulSet kadmos",
-                "Service kadmos", "Service kadmos-headless", "Secret kadmos-peer", "Secret kadmos-admin-token",
-                "Secret kadmos-tokens", "ServiceAccount kadmos", "Role kadmos", "RoleBinding kadmos",
-                "PodDisruptionBudget kadmos", "NetworkPolicy kadmos");
+                "Service kadmos", "Service kadmos-headless", "ServiceAccount kadmos", "Role kadmos",
+                "RoleBinding kadmos", "PodDisruptionBudget kadmos", "NetworkPolicy kadmos");
     }
 
     @ParameterizedTest
@@ -170,7 +169,7 @@ final class ChartTest {
 
     @Test
     void letsPodsAskForTheirOwnStatefulSetAndNothingElse() throws IOException {
-        RenderedChart chart = RenderedChart.of(Map.of("zones.source", "podLabel"));
+        RenderedChart chart = RenderedChart.of(Map.of("zones.source", "podLabel", "safeStop.enabled", false));
         assertThat(chart.nodePod().getAutomountServiceAccountToken()).isTrue();
         assertThat(chart.one(V1Role.class, "kadmos").getRules()).containsExactly(new V1PolicyRule()
                 .apiGroups(List.of("apps")).resources(List.of("statefulsets")).resourceNames(List.of("kadmos"))
@@ -186,7 +185,7 @@ final class ChartTest {
         RenderedChart chart = RenderedChart.onKubernetes("v1.35.0-gke.1", directory);
         assertThat(chart.setting("KADMOS_NODE_ZONE")).isEqualTo("metadata.labels['topology.kubernetes.io/zone']");
         assertThat(chart.hasSetting("KADMOS_KUBERNETES_ZONESERVICE")).isFalse();
-        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(1);
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(2);
     }
 
     @Test
@@ -194,7 +193,7 @@ final class ChartTest {
         RenderedChart chart = RenderedChart.onKubernetes("v1.30.0", directory);
         assertThat(chart.setting("KADMOS_KUBERNETES_ZONESERVICE")).isEqualTo("kadmos-headless");
         assertThat(chart.setting("KADMOS_KUBERNETES_NODENAME")).isEqualTo("spec.nodeName");
-        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(2).contains(new V1PolicyRule()
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(3).contains(new V1PolicyRule()
                 .apiGroups(List.of("discovery.k8s.io")).resources(List.of("endpointslices")).verbs(List.of("list")));
         assertThat(chart.names()).noneMatch(name -> name.startsWith("Cluster"));
     }
@@ -209,12 +208,35 @@ final class ChartTest {
     }
 
     @Test
+    void switchesSafeStopWithoutChangingThePods() throws IOException {
+        RenderedChart on = RenderedChart.of(DEFAULTS);
+        RenderedChart off = RenderedChart.of(Map.of("safeStop.enabled", false));
+        assertThat(on.statefulSet().getMetadata().getAnnotations()).containsEntry("kadmos.io/safe-stop", "true");
+        assertThat(off.statefulSet().getMetadata().getAnnotations()).containsEntry("kadmos.io/safe-stop", "false");
+        assertThat(on.statefulSet().getSpec().getTemplate().getMetadata().getAnnotations())
+                .containsEntry("kadmos.io/safe-stop", "true");
+        assertThat(off.statefulSet().getSpec()).isEqualTo(on.statefulSet().getSpec());
+        assertThat(on.one(V1Role.class, "kadmos").getRules()).contains(
+                new V1PolicyRule().apiGroups(List.of("")).resources(List.of("pods")).verbs(List.of("list")));
+    }
+
+    @Test
+    void passesTheConfigMapAsArguments() throws IOException {
+        assertThat(RenderedChart.ofFile("everything.yaml").node().getArgs()).containsExactlyInAnyOrder(
+                "--kadmos.http.request-deadline=4s", "--kadmos.limits.max-value-bytes=1073741824",
+                "--kadmos.tracing.sample=0.5", "--server.compression.enabled=false",
+                "--server.compression.mime-types=text/plain,text/html");
+    }
+
+    @Test
     void toleratesTheLossOfOnePod() throws IOException {
         var budget = RenderedChart.of(DEFAULTS).one(V1PodDisruptionBudget.class, "kadmos").getSpec();
         assertThat(budget.getMaxUnavailable().getIntValue()).isEqualTo(1);
         var share = RenderedChart.ofFile("everything.yaml").one(V1PodDisruptionBudget.class, "store").getSpec();
         assertThat(share.getMaxUnavailable()).isNull();
         assertThat(share.getMinAvailable().getStrValue()).isEqualTo("60%");
+        assertThat(budget.getUnhealthyPodEvictionPolicy()).isNull();
+        assertThat(share.getUnhealthyPodEvictionPolicy()).isEqualTo("AlwaysAllow");
     }
 
     @Test
@@ -222,7 +244,8 @@ final class ChartTest {
         RenderedChart everything = RenderedChart.ofFile("everything.yaml");
         assertThat(everything.setting("KADMOS_HTTP_ALLOWEDORIGINS"))
                 .isEqualTo("https://app.example,https://admin.example");
-        assertThat(everything.setting("KADMOS_HTTP_ALLOWEDHOSTS")).isEqualTo("kv.example,store.default.svc");
+        assertThat(everything.setting("KADMOS_HTTP_ALLOWEDHOSTS"))
+                .isEqualTo("kv.example,store.default.svc,store.prod.svc");
         assertThat(RenderedChart.of(DEFAULTS).hasSetting("KADMOS_HTTP_ALLOWEDORIGINS")).isFalse();
         assertThat(RenderedChart.of(DEFAULTS).hasSetting("KADMOS_HTTP_ALLOWEDHOSTS")).isFalse();
     }

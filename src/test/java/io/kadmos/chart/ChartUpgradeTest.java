@@ -59,6 +59,7 @@ final class ChartUpgradeTest {
                 .filter(line -> line.startsWith("version: ")).findFirst().orElseThrow().split("[ .]", -1);
         for (int minor = 1; minor < Integer.parseInt(version[2]); minor++) {
             assertThat(RELEASED.resolve(version[1] + "." + minor + ".0.yaml")).exists();
+            assertThat(VALUES.resolve("packages").resolve("kadmos-" + version[1] + "." + minor + ".0.tgz")).exists();
         }
     }
 
@@ -93,11 +94,10 @@ final class ChartUpgradeTest {
     }
 
     /**
-     * The manifests without random values and without the probes' grace period. Version 0.1.0 sets no such period, and
-     * its pod grace period of five minutes is short enough.
+     * The manifests without the probes' grace period. Version 0.1.0 sets no such period, and its pod grace period of
+     * five minutes is short enough.
      */
     private static List<String> comparable(TemplateCommand command) {
-        return command.call().lines().filter(line -> !line.matches(
-                " +(main\\.key: .*|token: .*|(- )?sha256: .*|terminationGracePeriodSeconds: 60)")).toList();
+        return command.call().lines().filter(line -> !line.matches(" +terminationGracePeriodSeconds: 60")).toList();
     }
 }

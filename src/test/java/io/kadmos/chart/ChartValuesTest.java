@@ -41,6 +41,8 @@ final class ChartValuesTest {
             persistence.size              | big      | at '/persistence/size': 'big' does not match pattern
             readinessProbe.terminationGracePeriodSeconds | 5 | at '/readinessProbe/terminationGracePeriodSeconds': false
             tls.enabled                   | true     | at '/tls/existingSecret': minLength: got 0, want 1
+            tls.certManager.enabled       | true     | at '/tls/certManager/issuerRef': missing property 'name'
+            backup.keep                   | 0        | at '/backup/keep': minimum: got 0, want 1
             httpRoute.enabled             | true     | at '/httpRoute/parentRefs': minItems: got 0, want 1
             auth.tokens[0].name           | web      | at '/auth/tokens/0': missing properties 'sha256', 'rules'
             """)
@@ -80,7 +82,8 @@ final class ChartValuesTest {
     void shipsTheRulesAndTheDashboard() throws IOException {
         RenderedChart chart = RenderedChart.ofFile("everything.yaml");
         Map<String, Object> rules = new Yaml()
-                .load(Files.readString(RenderedChart.CHART.resolve("files/alerts.yml")));
+                .load(Files.readString(RenderedChart.CHART.resolve("files/alerts.yml"))
+                        .replace("cronjob=\"kadmos-backup\"", "namespace=\"prod\", cronjob=\"store-backup\""));
         assertThat(chart.custom("PrometheusRule")).containsEntry("spec", rules);
         assertThat(chart.one(V1ConfigMap.class, "store-dashboard").getData().get("kadmos.json").strip())
                 .isEqualTo(Files.readString(RenderedChart.CHART.resolve("files/dashboard.json")).strip());
@@ -96,6 +99,14 @@ final class ChartValuesTest {
                         .isTrue());
         assertThat(RenderedChart.metadata(chart.one(V1Service.class, "store")).getLabels())
                 .doesNotContainKey("app.kubernetes.io/component");
+    }
+
+    @Test
+    void monitorsEveryPodDirectly() throws IOException {
+        RenderedChart chart = RenderedChart.ofFile("everything.yaml");
+        assertThat(chart.custom("PodMonitor")).extractingByKey("spec").extracting("selector.matchLabels")
+                .isEqualTo(chart.statefulSet().getSpec().getSelector().getMatchLabels());
+        assertThat(chart.custom("PodMonitor").toString()).contains("port=management, path=/actuator/prometheus");
     }
 
     @SuppressWarnings("unchecked")

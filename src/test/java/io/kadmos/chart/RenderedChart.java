@@ -36,12 +36,17 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
     static final String NAMESPACE = "prod";
 
     private static final Path VALUES = Path.of("src", "test", "resources", "chart");
-    private static final Set<String> CUSTOM_KINDS = Set.of("ServiceMonitor", "PrometheusRule", "HTTPRoute");
+    private static final Set<String> CUSTOM_KINDS = Set.of("ServiceMonitor", "PrometheusRule", "HTTPRoute",
+            "PodMonitor", "Certificate", "BackendTLSPolicy");
     private static final Pattern BETWEEN_DOCUMENTS = Pattern.compile("(?m)^---$");
 
     /** Renders the chart with a values file from the test resources. */
     static RenderedChart ofFile(String file) throws IOException {
-        return render(command().withValuesFile(VALUES.resolve(file)));
+        return render(commandWith(file));
+    }
+
+    static TemplateCommand commandWith(String file) {
+        return command().withValuesFile(VALUES.resolve(file));
     }
 
     /** Renders the chart with individual values, whose keys use the syntax of {@code --set}. */
@@ -69,6 +74,16 @@ record RenderedChart(List<KubernetesObject> objects, List<Map<String, Object>> c
         Path test = copy.resolve("templates").resolve("tests").resolve("smoke.yaml");
         Files.writeString(test, Files.readString(test).replaceAll("(?m)^ +helm.sh/hook: test$", ""));
         return render(command(copy));
+    }
+
+    /** Renders a copy of the chart in which the hooks are ordinary objects. The library omits hooks. */
+    static RenderedChart withHooks(Path copy, Map<String, ?> values) throws IOException {
+        copyTo(copy);
+        Path jobs = copy.resolve("templates").resolve("_jobs.tpl");
+        Files.writeString(jobs, Files.readString(jobs).replace("\"helm.sh/hook\"", "\"events\""));
+        TemplateCommand command = command(copy);
+        values.forEach(command::set);
+        return render(command);
     }
 
     private static TemplateCommand command() {

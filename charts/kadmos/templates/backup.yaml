@@ -1,0 +1,96 @@
+{{- if (.Values.backup).enabled }}
+{{- /* The defaults are repeated here, because --reuse-values hides those of values.yaml. */}}
+{{- $backup := .Values.backup }}
+{{- $persistence := default dict $backup.persistence }}
+{{- $name := include "kadmos.backupName" . }}
+{{- if and .Values.auth.enabled .Values.auth.existingSecret (not $backup.tokenSecret) }}
+{{- fail "backup.tokenSecret must be set with auth.existingSecret: a Secret whose key \"token\" has the backup permission" }}
+{{- end }}
+{{- $mount := dict "name" "backups" "mountPath" "/backups" }}
+{{- $volume := dict "name" "backups" "persistentVolumeClaim" (dict "claimName" (default $name $persistence.existingClaim)) }}
+{{- $tokenSecret := default (print (include "kadmos.fullname" .) "-backup-token") $backup.tokenSecret }}
+{{- $client := include "kadmos.client" (dict "root" . "tokenSecret" $tokenSecret) | fromYaml }}
+{{- $container := include "kadmos.jobContainer" (dict "root" . "env" $client.env "mounts" (append $client.mounts $mount)
+    "command" (list "kadmos" "backup" "/backups" "--keep" (default 7 $backup.keep | int | toString))) | fromYaml }}
+{{- $pod := dict "root" . "component" "backup" "containers" (list $container) "volumes" (append $client.volumes $volume) }}
+{{- with $backup.afterBackup }}
+{{- $containers := list }}
+{{- range . }}
+{{- $after := pick $container "resources" "securityContext" }}
+{{- range $field, $value := . }}
+{{- $_ := set $after $field $value }}
+{{- end }}
+{{- $containers = append $containers $after }}
+{{- end }}
+{{- /* OnFailure repeats only the container that failed, so a failed upload does not take another backup. */}}
+{{- $_ := set $pod "restartPolicy" "OnFailure" }}
+{{- $_ = set $pod "initContainers" $pod.containers }}
+{{- $_ = set $pod "containers" $containers }}
+{{- end }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  {{- include "kadmos.metadata" (dict "root" . "name" $name) | nindent 2 }}
+spec:
+  schedule: {{ default "0 3 * * *" $backup.schedule | quote }}
+  timeZone: {{ default "Etc/UTC" $backup.timeZone | quote }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 3
+      activeDeadlineSeconds: {{ default 21600 $backup.activeDeadlineSeconds | int }}
+      template:
+        {{- include "kadmos.jobPod" $pod | nindent 8 }}
+---
+{{- $client = include "kadmos.client" (dict "root" . "tokenSecret" (include "kadmos.adminTokenSecretName" .)) | fromYaml }}
+{{- $script := `if [ -z "$FILE" ]; then exec ls -l /backups; fi; exec kadmos restore $OPTIONS "/backups/$FILE"` }}
+{{- $container = include "kadmos.jobContainer" (dict "root" . "command" (list "sh" "-fc" $script) "env" $client.env
+    "mounts" (append $client.mounts (merge (dict "readOnly" true) $mount))) | fromYaml }}
+# A Job that an operator creates to restore the backup FILE, or without FILE to list the backups. See README.md.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "kadmos.metadata" (dict "root" . "suffix" "-restore") | nindent 2 }}
+data:
+  job.yaml: |
+    apiVersion: batch/v1
+    kind: Job
+    metadata:
+      {{- include "kadmos.metadata" (dict "root" . "suffix" "-restore") | nindent 6 }}
+    spec:
+      backoffLimit: 0
+      template:
+        {{- include "kadmos.jobPod" (dict "root" . "component" "restore" "containers" (list $container)
+            "volumes" (append $client.volumes $volume)) | nindent 8 }}
+{{- if not $persistence.existingClaim }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  {{- include "kadmos.metadata" (dict "root" . "name" $name "annotations"
+      (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false")) | nindent 2 }}
+spec:
+  accessModes: {{ default (list "ReadWriteOnce") $persistence.accessModes | toJson }}
+  {{- with $persistence.storageClass }}
+  storageClassName: {{ . }}
+  {{- end }}
+  resources:
+    requests:
+      storage: {{ default "20Gi" $persistence.size }}
+---
+{{- $container = include "kadmos.jobContainer" (dict "root" . "command" (list "test" "-w" "/backups")
+    "mounts" (list $mount)) | fromYaml }}
+{{- $template := include "kadmos.jobPod" (dict "root" . "component" "backup-volume" "containers" (list $container)
+    "volumes" (list $volume)) }}
+# Most storage classes bind a claim only when a pod uses it. Without this Job, helm --wait would wait for the first
+# backup. A Job cannot be changed, so its name depends on its content.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "kadmos.metadata" (dict "root" . "name" (printf "%s-bind-%.5s" $name (sha256sum $template))) | nindent 2 }}
+spec:
+  backoffLimit: 1
+  template:
+    {{- $template | nindent 4 }}
+{{- end }}
+{{- end }}

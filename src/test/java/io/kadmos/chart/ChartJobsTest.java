@@ -1,0 +1,87 @@
+package io.kadmos.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1EnvVar;
+import io.kubernetes.client.openapi.models.V1Job;
+import io.kubernetes.client.openapi.models.V1KeyToPath;
+import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
+import io.kubernetes.client.openapi.models.V1PodSpec;
+import io.kubernetes.client.openapi.models.V1PolicyRule;
+import io.kubernetes.client.openapi.models.V1Role;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the Jobs that the chart renders. {@code ControlPlaneIT} runs them. */
+@NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
+final class ChartJobsTest {
+
+    private static final Map<String, ?> BACKUP = Map.of("backup.enabled", true);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void rendersTheSameObjectsEveryTime() throws IOException {
+        assertThat(RenderedChart.withHooks(directory, BACKUP)).isEqualTo(RenderedChart.withHooks(directory, BACKUP));
+    }
+
+    @Test
+    void theSecretsJobMayAccessOnlyTheSecretsThatItCreates() throws IOException {
+        assertThat(RenderedChart.withHooks(directory, BACKUP).one(V1Role.class, "kadmos-init-hook").getRules())
+                .containsExactly(new V1PolicyRule().apiGroups(List.of("")).resources(List.of("secrets"))
+                        .verbs(List.of("get", "create", "patch")).resourceNames(
+                                List.of("kadmos-peer", "kadmos-tokens", "kadmos-admin-token", "kadmos-backup-token")));
+        assertThat(RenderedChart.withHooks(directory, Map.of("auth.enabled", false, "peer.encryption.enabled", false))
+                .all(V1Job.class)).isEmpty();
+    }
+
+    @Test
+    void noServiceSelectsThePodOfAJob() throws IOException {
+        assertThat(RenderedChart.withHooks(directory, BACKUP).all(V1Job.class)).hasSize(2)
+                .allSatisfy(job -> assertThat(job.getSpec().getTemplate().getMetadata().getLabels())
+                        .doesNotContainKey("app.kubernetes.io/name").containsEntry("kadmos-client", "true"));
+    }
+
+    @Test
+    void backsUpWithItsOwnTokenToAVolumeThatIsKept() throws IOException {
+        RenderedChart chart = RenderedChart.of(BACKUP);
+        assertThat(BackupJob.command()).containsExactly("kadmos", "backup", "/backups", "--keep", "7");
+        List<V1EnvVar> environment = BackupJob.pod(chart).getContainers().getFirst().getEnv();
+        assertThat(environment.getFirst().getValue()).isEqualTo("http://kadmos.prod.svc:8080");
+        assertThat(environment.getLast().getValueFrom().getSecretKeyRef().getName()).isEqualTo("kadmos-backup-token");
+        assertThat(BackupJob.pod(chart).getAutomountServiceAccountToken()).isFalse();
+        assertThat(chart.one(V1PersistentVolumeClaim.class, "kadmos-backup").getMetadata().getAnnotations())
+                .containsEntry("helm.sh/resource-policy", "keep");
+    }
+
+    @Test
+    void aBackupGetsNoPrivateKeyUnlessItNeedsOne() throws IOException {
+        V1PodSpec pod = BackupJob.pod(RenderedChart
+                .of(Map.of("backup.enabled", true, "tls.enabled", true, "tls.existingSecret", "web")));
+        assertThat(pod.getVolumes()).filteredOn(volume -> volume.getSecret() != null)
+                .flatMap(volume -> volume.getSecret().getItems()).map(V1KeyToPath::getKey).containsExactly("ca.crt");
+    }
+
+    @Test
+    void aBackupRequiresATokenIfTheChartGeneratesNone() {
+        assertThatThrownBy(() -> RenderedChart.of(Map.of("backup.enabled", true, "auth.existingSecret", "ours")))
+                .hasMessageContaining("backup.tokenSecret must be set");
+    }
+
+    @Test
+    void namesFitTheLimitsOfKubernetes() throws IOException {
+        RenderedChart chart = RenderedChart.withHooks(directory,
+                Map.of("backup.enabled", true, "fullnameOverride", "n".repeat(60)));
+        assertThat(chart.all(V1CronJob.class)).singleElement()
+                .satisfies(job -> assertThat(job.getMetadata().getName()).hasSizeLessThanOrEqualTo(52));
+        assertThat(chart.all(V1Job.class)).isNotEmpty().allMatch(job -> job.getMetadata().getName().length() <= 63);
+    }
+}
