@@ -83,6 +83,8 @@ public final class Cli {
         } catch (Failure failure) {
             terminal.fail(failure);
             return failure.exitCode();
+        } finally {
+            terminal.end();
         }
     }
 

@@ -67,8 +67,9 @@ final class ClientOptions {
         Tls tls = new Tls(file(caFile, "KADMOS_CA_FILE", terminal), file(certFile, "KADMOS_CERT_FILE", terminal),
                 file(keyFile, "KADMOS_KEY_FILE", terminal));
         boolean needsTls = addresses.stream().anyMatch(url -> url.toLowerCase(Locale.ROOT).startsWith("https:"));
-        return new Nodes(addresses, new Exchanges(needsTls ? tls.context() : Tls.unused(), token(terminal)),
-                Duration.ofSeconds(retrySeconds), terminal);
+        Exchanges exchanges = new Exchanges(needsTls ? tls.context() : Tls.unused(), token(terminal));
+        terminal.atEnd(exchanges::close);
+        return new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal);
     }
 
     private static @Nullable Path file(@Nullable Path option, String variable, Terminal terminal) {

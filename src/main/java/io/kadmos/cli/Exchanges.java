@@ -40,6 +40,11 @@ final class Exchanges {
         this.token = token;
     }
 
+    /** Ends the client's thread. The JVM would otherwise wait 300 ms at exit, because that thread is in native code. */
+    void close() {
+        client.shutdownNow();
+    }
+
     /** Returns when the response headers have arrived. The caller must close the response. */
     Response send(String url, Request request) throws IOException {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url + request.target()));

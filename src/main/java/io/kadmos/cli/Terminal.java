@@ -13,6 +13,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,7 @@ final class Terminal {
     private final PrintStream err;
     private final Map<String, String> environment;
     private final boolean showsProgress;
+    private final List<Runnable> cleanups = new ArrayList<>();
     private boolean hasProgressLine;
     private long drawnAtNanos;
     private boolean isOutputClosed;
@@ -65,6 +68,16 @@ final class Terminal {
             Console console = System.console();
             return console != null && console.isTerminal();
         }
+    }
+
+    /** Registers an action for the end of the command. */
+    void atEnd(Runnable cleanup) {
+        cleanups.add(cleanup);
+    }
+
+    /** The command has ended, successfully or not. */
+    void end() {
+        cleanups.forEach(Runnable::run);
     }
 
     InputStream in() {
