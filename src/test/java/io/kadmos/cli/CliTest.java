@@ -66,6 +66,16 @@ final class CliTest {
     }
 
     @Test
+    void aNodeOfTheFirstReleaseHasAStatusButNoStopCheck() throws IOException {
+        Map<String, String> node = Map.of("KADMOS_URL", serve(exchange -> respond(exchange,
+                exchange.getRequestURI().getPath().endsWith("stop-check") ? 404 : 200, 0,
+                "{\"slots\":{\"total\":4096,\"active\":4096,\"moving\":0}}")));
+
+        assertThat(Invocation.of(node, "status").succeeded()).doesNotContain("data is moving");
+        assertThat(Invocation.of(node, "can-stop").err()).contains("version 0.3.0 or later");
+    }
+
+    @Test
     void aWriteWithoutAResponseIsReportedAsUnknown() throws IOException {
         Invocation result = Invocation.of(Map.of("KADMOS_URL", serve(HttpExchange::close)), "delete", "k",
                 "--retry-for=0");
