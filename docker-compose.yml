@@ -11,8 +11,9 @@
 name: kadmos
 
 x-node: &node
+  # Only the service "secret" builds the image, because concurrent builds of one tag can fail.
   image: kadmos
-  build: .
+  pull_policy: never
   restart: unless-stopped
   environment: &settings
     # The node name defaults to the host name.

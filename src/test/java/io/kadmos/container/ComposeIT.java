@@ -84,6 +84,11 @@ final class ComposeIT {
     }
 
     @Test
+    void onlyOneServiceBuildsTheImage() throws Exception {
+        assertThat(run("config").output().lines().map(String::strip)).containsOnlyOnce("build:");
+    }
+
+    @Test
     void configuresItsObservers() throws Exception {
         Run config = run("--profile", "observability", "config");
         assertThat(config.output()).contains("/charts/kadmos/files/prometheus.yml",
