@@ -38,8 +38,8 @@ COPY --from=trained --chown=10001:10001 /data /data
 COPY --from=trained /kadmos/lib /kadmos/lib
 COPY src/main/docker/healthcheck.sh /kadmos/
 COPY src/main/docker/kadmos /usr/bin/
-COPY --from=trained /kadmos/kadmos.jar /kadmos/java.options /kadmos/kadmos.aot /kadmos/cli.options /kadmos/cli.aot \
-     /kadmos/
+COPY --from=trained /kadmos/kadmos.jar /kadmos/java.options /kadmos/java.flags /kadmos/kadmos.aot \
+     /kadmos/cli.options /kadmos/cli.aot /kadmos/
 # The node writes only to /data, apart from short-lived files in /tmp. Without the variable for the C library, RocksDB
 # would start a process to detect it.
 ENV KADMOS_NODE_DATADIR=/data \

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Trains the AOT cache: starts a node as the image will, sends it some requests and stops it. The JVM saves the loaded,
-# linked and profiled classes in kadmos.aot. Writes the JVM options to java.options.
+# linked and profiled classes in kadmos.aot. Writes the JVM options to java.options and java.flags.
 set -euo pipefail
 
 HTTP=8080
@@ -21,15 +21,21 @@ is_ready() {
     ask "$MANAGEMENT" GET /actuator/health/readiness 2> /dev/null | grep -q '"reason":"ready"'
 }
 
+# The command line would override JAVA_TOOL_OPTIONS. The JVM reads a flags file first, so users can override its flags.
+sed -n -e 's/^-XX://p' -e 's/^-Xms\(.*\)/MinHeapSize=\1\nInitialHeapSize=\1/p' jvm.options container.options > java.flags
+
 # Lists the class path in full: the JVM uses the cache only with an identical class path, and the order in which *
 # expands is unspecified.
 {
-    cat jvm.options container.options
+    echo -XX:Flags=java.flags
+    grep -hv -e '^#' -e '^-XX:' -e '^-Xms' jvm.options container.options
     echo "-cp kadmos.jar:$(printf '%s\n' lib/*.jar | paste -sd :)"
 } > java.options
 
+# The heap is fixed, because half of a large build machine would turn off compressed pointers, and every small container
+# would then reject the cache.
 data=$(mktemp -d)
-KADMOS_NODE_DATADIR=$data java -XX:AOTCacheOutput=kadmos.aot @java.options io.kadmos.Kadmos &
+KADMOS_NODE_DATADIR=$data java -Xmx256m -XX:AOTCacheOutput=kadmos.aot @java.options io.kadmos.Kadmos &
 node=$!
 until is_ready; do
     if [ "$SECONDS" -gt "$PATIENCE_SECONDS" ] || ! kill -0 "$node"; then
@@ -48,7 +54,7 @@ done > /dev/null
 # The command line client needs few libraries, and gets an AOT cache of its own.
 echo "-cp $(printf '%s\n' "$PWD"/kadmos.jar "$PWD"/lib/{picocli,jackson-core,spring-boot,spring-core}-[0-9]*.jar \
     | paste -sd :)" > cli.options
-java -XX:+UseSerialGC -XX:AOTCacheOutput=cli.aot -Xlog:disable @cli.options io.kadmos.cli.Cli \
+java -Xmx64m -XX:+UseSerialGC -XX:AOTCacheOutput=cli.aot -Xlog:disable @cli.options io.kadmos.cli.Cli \
     put training/cli value --json > /dev/null
 
 ask "$HTTP" GET /cluster > /dev/null
