@@ -15,21 +15,31 @@ import tools.jackson.databind.JsonNode;
 final class ContainerCluster implements AutoCloseable {
 
     static final String SECRET = "correct horse battery staple";
-    private static final List<String> INITIAL_MEMBERS = List.of("alice", "bob", "carol");
 
     private final String image;
+    private final List<String> initialMembers;
     private final String prefix = "kadmos-test-" + UUID.randomUUID() + "-";
     private final Network network = Network.newNetwork();
     private final List<ContainerNode> nodes = new ArrayList<>();
 
-    private ContainerCluster(String image) {
+    private ContainerCluster(String image, List<String> initialMembers) {
         this.image = image;
+        this.initialMembers = initialMembers;
     }
 
     /** Starts three nodes from an image and waits until they are ready. */
     static ContainerCluster formed(String image) throws InterruptedException {
-        ContainerCluster cluster = new ContainerCluster(image);
-        for (String initial : INITIAL_MEMBERS) {
+        return formed(image, List.of("alice", "bob", "carol"));
+    }
+
+    /** Starts a cluster of the one node alice and waits until it is ready. */
+    static ContainerCluster single(String image) throws InterruptedException {
+        return formed(image, List.of("alice"));
+    }
+
+    private static ContainerCluster formed(String image, List<String> initialMembers) throws InterruptedException {
+        ContainerCluster cluster = new ContainerCluster(image, initialMembers);
+        for (String initial : initialMembers) {
             cluster.add(initial, SECRET).start();
         }
         for (ContainerNode node : cluster.nodes) {
@@ -45,11 +55,16 @@ final class ContainerCluster implements AutoCloseable {
                 "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1",
                 "KADMOS_NODE_STOPDELAY", "0s",
                 "KADMOS_CLUSTER_SECRET", secret,
-                "KADMOS_CLUSTER_INITIALMEMBERS", String.join(",", INITIAL_MEMBERS),
-                "KADMOS_PEER_SEEDS", "alice:7400,bob:7400,carol:7400"));
+                "KADMOS_CLUSTER_INITIALMEMBERS", String.join(",", initialMembers),
+                "KADMOS_PEER_SEEDS", String.join(":7400,", initialMembers) + ":7400"));
         nodes.removeIf(each -> each.name().equals(name));
         nodes.add(node);
         return node;
+    }
+
+    /** The network of the nodes, on which each is reachable by its name. */
+    Network network() {
+        return network;
     }
 
     /** All nodes, in the order in which they were added. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.testcontainers.junit.jupiter.Testcontainers;
+
+import io.kadmos.chart.BackupJob;
 
 /**
  * Runs three nodes from the Dockerfile's image, and disconnects, freezes, kills, moves and wipes their containers, or
@@ -27,11 +30,13 @@ final class ContainerClusterIT {
 
     private static final int TRIES = 10;
 
+    private static String image;
     private static ContainerCluster cluster;
 
     @BeforeAll
     static void form() throws IOException, InterruptedException {
-        cluster = ContainerCluster.formed(KadmosImage.build());
+        image = KadmosImage.build();
+        cluster = ContainerCluster.formed(image);
     }
 
     @BeforeEach
@@ -59,6 +64,36 @@ final class ContainerClusterIT {
         assertThat(alice.run("id", "-u")).isEqualTo("10001\n");
         assertThat(alice.run("sh", "-c", "touch /kadmos/x 2>&1")).contains("Read-only file system");
         assertThat(alice.run("bash", "healthcheck.sh")).contains("\"reason\":\"ready\"");
+    }
+
+    @Test
+    void javaToolOptionsOverrideTheDefaultsAndKeepTheAotCacheUsable() throws Exception {
+        String java = "java -XX:AOTCache=kadmos.aot -XX:AOTMode=on @java.options -XX:+PrintFlagsFinal -version";
+        ContainerNode alice = cluster.node("alice");
+
+        assertThat(alice.run("sh", "-c", java)).containsPattern("MaxRAMPercentage += 50\\.")
+                .containsPattern("UseG1GC += true").containsPattern("InitialHeapSize += 50331648");
+        assertThat(alice.run("sh", "-c", "JAVA_TOOL_OPTIONS=-XX:MaxRAMPercentage=40 " + java + " && echo started"))
+                .containsPattern("MaxRAMPercentage += 40\\.").endsWith("started\n");
+    }
+
+    @Test
+    void aBackupByTheCronJobsCommandRestoresIntoANewCluster() throws Exception {
+        String key = put(cluster.node("alice"));
+
+        try (BackupVolume volume = new BackupVolume(image); ContainerCluster fresh = ContainerCluster.single(image)) {
+            volume.run(cluster.network(), "bob", BackupJob.command());
+            String file = volume.run(cluster.network(), "bob", List.of("ls", "-A", "/backups")).strip();
+            assertThat(file).matches("kadmos-\\S+\\.ndjson\\.gz");
+            ContainerNode restored = fresh.node("alice");
+            assertThat(restored.get(key).statusCode()).isEqualTo(404);
+
+            volume.run(fresh.network(), "alice", List.of("kadmos", "restore", "/backups/" + file));
+
+            expect(restored, key);
+            assertThat(restored.run("kadmos", "list")).contains(key)
+                    .isEqualTo(cluster.node("carol").run("kadmos", "list"));
+        }
     }
 
     @Test
