@@ -65,7 +65,7 @@ final class ControlPlaneIT {
     @ValueSource(strings = {"helm3", "helm4"})
     void secretsSurviveUpgradeRollbackAndReinstallation(String helm) throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, helm);
-        release.helm("install", UNCHECKED);
+        release.helm("install", UNCHECKED + " --set=backup.enabled=true");
         Map<String, String> token = release.secret("kadmos-admin-token");
         assertThat(release.secret("kadmos-peer")).containsOnlyKeys("main.key", "primary");
         assertThat(release.kubectl("get", "roles,serviceaccounts,secrets,jobs")).doesNotContain("hook");
@@ -82,9 +82,9 @@ final class ControlPlaneIT {
         List<String> claims = release.uids("persistentvolumeclaims");
         release.helm("uninstall", "");
         release.until("no pods", () -> release.uids("pods").isEmpty());
-        release.helm("install", UNCHECKED);
+        release.helm("install", UNCHECKED + " --set=backup.enabled=true");
         expectSecrets(release, ROTATED, token);
-        assertThat(release.uids("persistentvolumeclaims")).hasSize(3).isEqualTo(claims);
+        assertThat(release.uids("persistentvolumeclaims")).hasSize(4).isEqualTo(claims);
     }
 
     static List<Arguments> releasedCharts() throws IOException {
@@ -130,7 +130,7 @@ final class ControlPlaneIT {
     void anUpgradeOfAReleasedChartIsRefusedWhileAPodIsDown() throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, "helm4");
         release.helm("install", RELEASED.resolve("kadmos-0.2.0.tgz").toString());
-        kubelet.keepDown(release.namespace(), "kadmos-0");
+        kubelet.fail(release.namespace(), "kadmos-0");
         release.until("a pod is down", () -> release.statefulSet().at("/status/readyReplicas").asInt() == 2);
 
         assertThat(release.helmFails("upgrade", CHART + " --reuse-values"))

@@ -35,8 +35,6 @@ final class KubeletDouble implements AutoCloseable {
     private final Path directory;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final ScheduledFuture<?> loop;
-    /** By namespace and name. */
-    private final Set<String> downPods = ConcurrentHashMap.newKeySet();
     /** By namespace. */
     private final Map<String, String> serviceAddresses = new ConcurrentHashMap<>();
     /** By namespace and Job, of its latest pod. */
@@ -58,8 +56,9 @@ final class KubeletDouble implements AutoCloseable {
         return new Tool(directory.resolve("bin").resolve("kadmos"));
     }
 
-    void keepDown(String namespace, String pod) {
-        downPods.add(namespace + "/" + pod);
+    /** Makes a running pod not ready, until it is replaced. */
+    void fail(String namespace, String pod) throws IOException, InterruptedException {
+        reportReady(plane.get(path(namespace, "pods", pod)), "False");
     }
 
     /** Sends the requests of a namespace's Jobs to this port of localhost. */
@@ -84,12 +83,11 @@ final class KubeletDouble implements AutoCloseable {
 
     private void synchronize() {
         try {
-            for (JsonNode pod : plane.get("/api/v1/pods?fieldSelector=status.phase!=Succeeded,status.phase!=Failed")
-                    .path("items")) {
+            for (JsonNode pod : plane.get("/api/v1/pods?fieldSelector=status.phase=Pending").path("items")) {
                 if (pod.at("/metadata/ownerReferences/0/kind").asString("").equals("Job")) {
                     runJob(pod);
                 } else {
-                    reportReadiness(pod);
+                    startNode(pod);
                 }
             }
         } catch (IOException | InterruptedException e) {
@@ -97,17 +95,16 @@ final class KubeletDouble implements AutoCloseable {
         }
     }
 
-    private void reportReadiness(JsonNode pod) throws IOException, InterruptedException {
-        boolean isDown = downPods.contains(namespace(pod) + "/" + pod.at("/metadata/name").asString());
-        String ready = isDown ? "False" : "True";
-        if (pod.at("/status/conditions/0/status").asString("").equals(ready)) {
-            return;
-        }
+    private void startNode(JsonNode pod) throws IOException, InterruptedException {
         for (String secret : pod.at("/spec/volumes").findValuesAsString("secretName")) {
             if (plane.send("GET", path(namespace(pod), "secrets", secret), null).statusCode() == 404) {
                 return;
             }
         }
+        reportReady(pod, "True");
+    }
+
+    private void reportReady(JsonNode pod, String ready) throws IOException, InterruptedException {
         report(pod, Map.of("phase", "Running", "conditions", List.of(Map.of("type", "Ready", "status", ready,
                 "lastTransitionTime", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString()))));
     }
