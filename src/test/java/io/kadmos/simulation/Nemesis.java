@@ -18,6 +18,8 @@ import io.kadmos.dht.record.RecoveryOrder.Intent;
 final class Nemesis {
 
     /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
+    private static final Set<Fault> REMOVING_A_DISK = Set.of(Fault.DRAINS, Fault.DISK_LOSSES, Fault.ROLLBACKS,
+            Fault.GIVE_UPS);
     private static final long SHORTEST_ABSENCE_NANOS = 4_000_000L;
     /** About ten years. */
     private static final double MOST_HOURS = 100_000;
@@ -105,6 +107,9 @@ final class Nemesis {
         }
         Fault fault = faults.get(random.nextInt(faults.size()));
         Machine victim = cluster.present().get(random.nextInt(cluster.present().size()));
+        if (REMOVING_A_DISK.contains(fault) && cluster.present().stream().anyMatch(Machine::isRolledBack)) {
+            return; // a rollback is detected only while disks with its watermarks remain (protocol.md B1)
+        }
         switch (fault) {
             case LOSS, DUPLICATION, BIT_FLIPS, SLOW_DATAGRAMS -> inject(fault, "the network has " + changeWeather());
             case SLOW_SYNCS, READ_ERRORS -> inject(fault, "the disk of node-" + changeDisks().index() + " changes");

@@ -40,6 +40,8 @@ final class Simulation {
     private final FollowingClients followers;
     /** The time after healing from which all nodes have a trusted clock. */
     private long certainFrom = Attempt.NEVER;
+    /** The reads after healing that have neither succeeded nor been reported as a finding. */
+    private int pendingReads;
 
     Simulation(SimulationOptions options) {
         this.options = options;
@@ -125,6 +127,7 @@ final class Simulation {
         until(TO_HEAR_THE_TIME, () -> false);
         certainFrom = world.scheduler().nowNanos() - 1;
         for (Key key : workload.history().keys()) {
+            pendingReads += cluster.present().size();
             cluster.present().forEach(machine -> readUntilItWorks(machine, key, began));
         }
         cluster.present().stream().findFirst().ifPresent(counters::judge);
@@ -140,6 +143,7 @@ final class Simulation {
             world.findings().add("unused chunks remain after " + LIVENESS_BOUND + ": " + cluster.chunks().garbage());
         }
         if (options.endsWithBrokenLinks() && cluster.present().size() > options.copies()) {
+            until(SAFETY_BOUND, () -> pendingReads == 0);
             nemesis.breakLinks();
             cluster.placement().awaitRest();
         }
@@ -160,15 +164,18 @@ final class Simulation {
     private void readUntilItWorks(Machine machine, Key key, long began) {
         workload.gateway().read(machine, key, READ_TIMEOUT, outcome -> {
             boolean late = world.scheduler().nowNanos() - began > LIVENESS_BOUND.toNanos();
-            if (late && !identifiesItself(outcome)) {
+            if (isAnswered(outcome)) {
+                pendingReads--;
+            } else if (late) {
+                pendingReads--;
                 world.findings().add(key, "not readable through node-" + machine.index() + " after healing");
-            } else if (!identifiesItself(outcome)) {
+            } else {
                 world.scheduler().after(STEP.toNanos() * 8, () -> readUntilItWorks(machine, key, began));
             }
         });
     }
 
-    private static boolean identifiesItself(Outcome outcome) {
+    private static boolean isAnswered(Outcome outcome) {
         return outcome instanceof Outcome.Found || outcome instanceof Outcome.Nothing;
     }
 
