@@ -84,7 +84,9 @@ volumeMounts:
 - { name: KADMOS_CLUSTER_INITIALMEMBERS, value: {{ include "kadmos.initialMembers" . | quote }} }
 - { name: KADMOS_REPLICATION_FACTOR, value: {{ .Values.replication.factor | quote }} }
 - { name: KADMOS_REPLICATION_REPLACEAFTER, value: {{ .Values.replication.replaceAfter | quote }} }
+{{- if not (include "kadmos.isOldImage" .) }}
 - { name: KADMOS_REPLICATION_PLACEMENT, value: {{ .Values.replication.placement | default "auto" | quote }} }
+{{- end }}
 {{- if ne (include "kadmos.zoneSource" .) "none" }}
 # Kubernetes 1.35 and later copy this label from the node. It is empty if the pod lacks the label.
 - name: KADMOS_NODE_ZONE

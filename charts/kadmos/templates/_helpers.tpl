@@ -47,6 +47,11 @@ annotations:
 {{- if or (kindIs "float64" $tag) (kindIs "int64" $tag) }}{{ int64 $tag }}{{ else }}{{ default .Chart.AppVersion $tag }}{{ end -}}
 {{- end }}
 
+{{/* "true" if the tag names a release before 0.3.0, which has neither the command line nor the settings for zones. */}}
+{{- define "kadmos.isOldImage" -}}
+{{- if regexMatch "^v?0\\.[12]\\." (include "kadmos.imageTag" .) }}true{{ end -}}
+{{- end }}
+
 {{- define "kadmos.image" -}}
 {{- with .Values.image -}}
 {{- $registry := default .registry $.Values.global.imageRegistry -}}
@@ -102,7 +107,9 @@ imagePullSecrets:
 
 {{/* "true" if a hook Job creates the generated Secrets. Otherwise they are part of the manifest. */}}
 {{- define "kadmos.hasSecretsJob" -}}
-{{- if .Values.rbac.create }}{{ include "kadmos.unlessFalse" (.Values.secretsJob).enabled }}{{ end -}}
+{{- if and .Values.rbac.create (not (include "kadmos.isOldImage" .)) -}}
+{{- include "kadmos.unlessFalse" (.Values.secretsJob).enabled -}}
+{{- end -}}
 {{- end }}
 
 {{/* The tokens that the chart generates, as a YAML list. */}}
@@ -164,7 +171,9 @@ offline renderers fail on lookup; they are recognized by the old Kubernetes vers
 {{/* zones.source, with auto resolved. A release that keeps its pods away from the API server gets no new permission. */}}
 {{- define "kadmos.zoneSource" -}}
 {{- $source := (.Values.zones).source | default "auto" }}
-{{- if ne $source "auto" }}
+{{- if include "kadmos.isOldImage" . -}}
+none
+{{- else if ne $source "auto" }}
 {{- $source }}
 {{- else if and .Values.scaleDownDetection.enabled (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) -}}
 endpointSlice

@@ -11,6 +11,8 @@ import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1PodSpec;
 import io.kubernetes.client.openapi.models.V1PolicyRule;
 import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1Secret;
+import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +43,16 @@ final class ChartJobsTest {
                                 List.of("kadmos-peer", "kadmos-tokens", "kadmos-admin-token", "kadmos-backup-token")));
         assertThat(RenderedChart.withHooks(directory, Map.of("auth.enabled", false, "peer.encryption.enabled", false))
                 .all(V1Job.class)).isEmpty();
+    }
+
+    @Test
+    void aPinnedOldImageRunsNoJobAndGetsNoNewSetting() throws IOException {
+        RenderedChart chart = RenderedChart.withHooks(directory, Map.of("image.tag", "0.2.0"));
+        assertThat(chart.all(V1Job.class)).isEmpty();
+        assertThat(chart.one(V1Secret.class, "kadmos-peer").getData()).containsKey("main.key");
+        assertThat(chart.one(V1StatefulSet.class, "kadmos").getSpec().getTemplate().getSpec().getContainers()
+                .getFirst().getEnv()).map(V1EnvVar::getName).contains("KADMOS_NODE_NAME")
+                .noneMatch(name -> name.matches(".*(ZONE|PLACEMENT|KUBERNETES_NODENAME).*"));
     }
 
     @Test
