@@ -759,6 +759,12 @@
                                 </configuration>
                             </execution>
                             <execution>
+                                <id>cold</id>
+                                <configuration>
+                                    <commandlineArgs>-cp %classpath io.kadmos.benchmark.ColdBenchmark ${load}</commandlineArgs>
+                                </configuration>
+                            </execution>
+                            <execution>
                                 <id>join</id>
                                 <configuration>
                                     <commandlineArgs>-cp %classpath io.kadmos.benchmark.JoinBenchmark ${load}</commandlineArgs>

@@ -117,7 +117,7 @@ final class Load {
                 Duration.ofNanos(System.nanoTime() - startNanos), Collections.min(responded));
     }
 
-    private static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
+    static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
             List<T> results = new ArrayList<>();
             for (Future<T> client : threads.invokeAll(IntStream.range(0, clients).mapToObj(task).toList())) {

@@ -179,7 +179,11 @@ final class Session implements AutoCloseable {
      * cannot compress them.
      */
     static byte[] value(int key, LoadOptions options) {
-        byte[] value = new byte[options.valueBytes()];
+        return value(key, options.valueBytes());
+    }
+
+    static byte[] value(int key, int length) {
+        byte[] value = new byte[length];
         new SplittableRandom(key).nextBytes(value);
         for (int i = 0; i < value.length; i++) {
             value[i] = (byte) ('a' + (value[i] & 0xf));
