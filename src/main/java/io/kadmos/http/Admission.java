@@ -1,32 +1,47 @@
 package io.kadmos.http;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
 /**
  * Admission control. Limits concurrent requests, because virtual threads impose no limit, and the memory held for
  * clients, because a few requests can hold a lot: request bodies as they arrive, and values until they are sent. A
- * request over a limit immediately gets 503 with {@code Retry-After: 1}, which is cheaper for both sides than queueing.
- * While a body is being read or a response written, only its bytes count. Thread-safe.
+ * request over a limit immediately gets 503 with {@code Retry-After: 1}. The exception is a large request body, which
+ * waits for memory while the rest of it stays with the client. While a body is being read or a response written, only
+ * its bytes count. Thread-safe.
  */
 public final class Admission implements MemoryBudget {
 
+    /** Reservations of up to this size are small. */
+    static final int SMALL_BYTES = 16 << 10;
+
     /** The last eighth of the budget is kept for small reservations, so that large requests cannot starve them. */
     private static final int SHARE_OF_SMALL = 8;
-    private static final int SMALL_BYTES = 16 << 10;
+    /** The small buffers of the waiting bodies may fill a quarter of the budget. */
+    private static final int SHARE_OF_WAITING = 4;
+    private static final Duration STALL = Duration.ofSeconds(5);
 
     private final int max;
     private final long maxBytes;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
+    private final WaitQueue bodies;
 
     /** Admits up to {@code max} concurrent requests and {@code maxBytes} of bodies and values. */
     public Admission(int max, long maxBytes) {
+        this(max, maxBytes, STALL);
+    }
+
+    /** As above; bodies stop waiting for memory if none has received any for the duration {@code stall}. */
+    public Admission(int max, long maxBytes, Duration stall) {
         this.max = max;
         this.maxBytes = maxBytes;
+        this.bodies = new WaitQueue(Math.clamp(maxBytes / SHARE_OF_WAITING / SMALL_BYTES, 1, max), stall);
     }
 
     /** Admits a request, which must call {@link #leave} at its end. @throws Problem if the bound is reached */
@@ -54,6 +69,33 @@ public final class Admission implements MemoryBudget {
         return tryReserve(more, more <= SMALL_BYTES ? maxBytes : maxBytes - maxBytes / SHARE_OF_SMALL);
     }
 
+    /**
+     * Reserves memory for a request body to grow from {@code size} bytes, and returns its new size. While half of the
+     * budget is free, the body grows only to {@code wanted}. Otherwise it waits until all of {@code most} fits, because
+     * incomplete bodies that wait for each other's memory would never finish.
+     *
+     * @throws Problem if the memory does not become available
+     */
+    int grow(int size, int wanted, int most) {
+        if (wanted <= SMALL_BYTES) {
+            reserve(wanted - size);
+            return wanted;
+        }
+        if (bodies.length() == 0 && tryReserve(wanted - size, maxBytes / 2)) {
+            return wanted;
+        }
+        if (!bodies.await(() -> tryReserve(most - size))) {
+            throw Outcomes.notApplied(NotApplied.Reason.NO_MEMORY);
+        }
+        bodies.recordProgress();
+        return most;
+    }
+
+    /** The number of request bodies that wait for memory. */
+    public int waiting() {
+        return bodies.length();
+    }
+
     /** A view limited to half of the budget, for values that can be read again if they do not fit. */
     MemoryBudget spare() {
         return new MemoryBudget() {
@@ -71,16 +113,13 @@ public final class Admission implements MemoryBudget {
     }
 
     private boolean tryReserve(int more, long limit) {
-        if (bytes.addAndGet(more) <= limit) {
-            return true;
-        }
-        bytes.addAndGet(-more);
-        return false;
+        return bytes.getAndUpdate(held -> held + more <= limit ? held + more : held) + more <= limit;
     }
 
     @Override
     public void release(int fewer) {
         bytes.addAndGet(-fewer);
+        bodies.signal();
     }
 
     /** The bytes that are admitted now. */

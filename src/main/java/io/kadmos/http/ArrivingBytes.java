@@ -16,12 +16,12 @@ public final class ArrivingBytes {
     private static final int GROWTH = 4;
 
     private final int most;
-    private final MemoryBudget budget;
+    private final Admission budget;
     private byte[] bytes = {};
     private int length;
 
     /** An empty buffer with a maximum size. */
-    public ArrivingBytes(int most, MemoryBudget budget) {
+    public ArrivingBytes(int most, Admission budget) {
         this.most = most;
         this.budget = budget;
     }
@@ -32,13 +32,14 @@ public final class ArrivingBytes {
     }
 
     /**
-     * Grows the buffer if needed, and returns whether more bytes fit.
+     * Grows the buffer if needed, which may wait for memory, and returns whether more bytes fit.
      *
      * @throws io.kadmos.http.problem.Problem if the memory budget is exhausted
      */
     public boolean ensureCapacity() {
         if (length == bytes.length && length < most) {
-            resize(Math.min(most, Math.max(FIRST_BYTES, GROWTH * length)));
+            int wanted = Math.min(most, Math.max(FIRST_BYTES, GROWTH * length));
+            bytes = Arrays.copyOf(bytes, budget.grow(length, wanted, most));
         }
         return length < bytes.length;
     }
@@ -52,7 +53,11 @@ public final class ArrivingBytes {
 
     /** The bytes received. The caller must release their reservation. */
     public byte[] complete() {
-        resize(length);
+        int unused = bytes.length - length;
+        if (unused > 0) {
+            bytes = Arrays.copyOf(bytes, length);
+            budget.release(unused);
+        }
         return bytes;
     }
 
@@ -61,14 +66,5 @@ public final class ArrivingBytes {
         budget.release(bytes.length);
         bytes = new byte[0];
         length = 0;
-    }
-
-    private void resize(int size) {
-        if (size != bytes.length) {
-            budget.reserve(size);
-            int before = bytes.length;
-            bytes = Arrays.copyOf(bytes, size);
-            budget.release(before);
-        }
     }
 }

@@ -189,6 +189,13 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 .strongReference(true).register(registry);
     }
 
+    /** Registers the gauge for writes that wait to be admitted. */
+    public void queuedWrites(IntSupplier count) {
+        Gauge.builder("kadmos.queued.writes", count::getAsInt)
+                .description("Writes of more than 16 KiB that wait for memory or for earlier writes")
+                .strongReference(true).register(registry);
+    }
+
     /** Registers the gauge for one kind of subscriber. */
     public void followers(String kind, IntSupplier count) {
         Gauge.builder("kadmos.followers", count::getAsInt).description("Clients that watch keys").tag("kind", kind)

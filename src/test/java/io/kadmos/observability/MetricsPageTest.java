@@ -59,6 +59,7 @@ final class MetricsPageTest {
         NodeMeters meters = new NodeMeters(registry);
         meters.storageBytes(() -> 0);
         meters.inFlightRequests(() -> 0);
+        meters.queuedWrites(() -> 0);
         List.of("stream", "wait").forEach(kind -> meters.followers(kind, () -> 0));
         new NodeGauges(() -> CompletableFuture.failedFuture(new IllegalStateException("no node"))).bindTo(registry);
         CallTimers calls = new CallTimers(registry);

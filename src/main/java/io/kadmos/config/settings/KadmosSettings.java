@@ -302,9 +302,9 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     /**
      * Limits and access rules of the gateway.
      *
-     * @param requestDeadline Maximum time to process a request. Range: between 100ms and 1m. Reason: Allows four
-     *        transmissions between nodes at the longest retransmission timeout, and is well below the timeouts of
-     *        common clients.
+     * @param requestDeadline Maximum time to process a request, not counting the time that a large write waits to be
+     *        admitted. Range: between 100ms and 1m. Reason: Allows four transmissions between nodes at the longest
+     *        retransmission timeout, and is well below the timeouts of common clients.
      * @param maxInFlight Maximum number of concurrent requests. Further requests get 503 immediately. Range: between 1
      *        and 100000. Reason: A few hundred times what a node's cores can process at once.
      * @param maxBatchOperations Maximum number of operations in a batch request (POST /kv/). Range: between 1 and

@@ -41,6 +41,7 @@ import io.kadmos.http.Admission;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.OperationListener;
 import io.kadmos.http.ValueLimit;
+import io.kadmos.http.WriteWindow;
 import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.http.following.FollowListener;
@@ -86,6 +87,13 @@ class NodeConfiguration {
         Admission admission = new Admission(settings.maxInFlight(), shares.clientBytes());
         meters.inFlightRequests(admission::inFlight);
         return admission;
+    }
+
+    @Bean
+    WriteWindow writeWindow(GatewaySettings settings, Admission admission, NodeMeters meters) {
+        WriteWindow window = new WriteWindow(settings.requestDeadline());
+        meters.queuedWrites(() -> admission.waiting() + window.waiting());
+        return window;
     }
 
     @Bean

@@ -9,6 +9,7 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.http.LargeValues;
 import io.kadmos.http.Operations;
+import io.kadmos.http.WriteWindow;
 
 /**
  * The handlers for requests under {@code /kv/} other than simple operations on one key.
@@ -20,7 +21,7 @@ import io.kadmos.http.Operations;
  * @param folders handles PROPFIND and MKCOL
  */
 public record KeyHandlers(Handler listings, Handler batches, Handler streams, WaitingReads waits, Handler folders,
-        Permissions permissions, LargeValues largeValues) {
+        Permissions permissions, LargeValues largeValues, WriteWindow writeWindow) {
 
     /** Checks a permission that depends on the request body or on the stored value. */
     @FunctionalInterface

@@ -45,7 +45,7 @@ public final class KeyValueServlet extends HttpServlet {
     public KeyValueServlet(GatewaySettings settings, Operations operations, RequestTracing tracing, Admission admission,
             KeyHandlers handlers, ProblemWriter problems) {
         this.keys = new KeyPath(settings.maxKeyBytes());
-        this.writes = new KeyWrites(settings, admission, handlers.largeValues());
+        this.writes = new KeyWrites(settings, admission, handlers.largeValues(), handlers.writeWindow());
         this.locks = new Locks(settings, admission, handlers.permissions(), handlers.largeValues());
         this.operations = operations;
         this.tracing = tracing;

@@ -31,6 +31,7 @@ import io.kadmos.http.EntityTags;
 import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.LargeValues;
 import io.kadmos.http.Operations;
+import io.kadmos.http.WriteWindow;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
@@ -51,8 +52,10 @@ final class KeyWrites {
     private final Results results;
     private final Admission admission;
     private final LargeValues large;
+    private final WriteWindow window;
 
-    KeyWrites(GatewaySettings settings, Admission admission, LargeValues large) {
+    KeyWrites(GatewaySettings settings, Admission admission, LargeValues large, WriteWindow window) {
+        this.window = window;
         this.large = large;
         this.keys = new KeyPath(settings.maxKeyBytes());
         this.maxValueBytes = settings.maxValueBytes();
@@ -89,7 +92,8 @@ final class KeyWrites {
         try {
             Effect put = new Effect.Put(new Body(commit.contentType(), commit.contentEncoding(), value),
                     commit.timeToLive());
-            return traced.write(key, new Mutation(commit.op(), commit.conditions(), put), admission);
+            Mutation mutation = new Mutation(commit.op(), commit.conditions(), put);
+            return window.run(value.length(), () -> traced.write(key, mutation, admission));
         } finally {
             admission.release(value.length());
         }

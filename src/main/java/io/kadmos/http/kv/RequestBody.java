@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.http.Admission;
 import io.kadmos.http.ArrivingBytes;
-import io.kadmos.http.MemoryBudget;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
@@ -31,7 +31,7 @@ final class RequestBody extends InputStream {
     private final HttpServletRequest request;
     private final long maxBytes;
     private final Supplier<Problem> tooLarge;
-    private final MemoryBudget budget;
+    private final Admission budget;
     private final BodyDigests digests;
     /** Bytes that {@link #readIfAtMost} has taken from the connection but not returned. Reserved in the budget. */
     private ByteBuffer readAhead = ByteBuffer.allocate(0);
@@ -41,7 +41,7 @@ final class RequestBody extends InputStream {
     private boolean hasEnded;
 
     /** Reads nothing yet. @throws Problem if the Content-Length is too large or a digest is malformed */
-    RequestBody(HttpServletRequest request, long maxBytes, Supplier<Problem> tooLarge, MemoryBudget budget) {
+    RequestBody(HttpServletRequest request, long maxBytes, Supplier<Problem> tooLarge, Admission budget) {
         if (request.getContentLengthLong() > maxBytes) {
             throw tooLarge.get().with("size", request.getContentLengthLong());
         }

@@ -2,7 +2,14 @@ package io.kadmos.http.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
 
@@ -13,7 +20,7 @@ final class BodyReaderTest {
 
     private static final int MIB = 1 << 20;
 
-    private final Admission admission = new Admission(1, 4 * MIB);
+    private final Admission admission = new Admission(1, 4 * MIB, Duration.ofMillis(10));
     private final BodyReader reader = new BodyReader(MIB, admission);
 
     @Test
@@ -65,6 +72,27 @@ final class BodyReaderTest {
         assertThatThrownBy(() -> reader.read(announcing(100, 99))).isInstanceOf(Problem.class);
         assertThat(admission.bytes()).isEqualTo(3L * MIB);
         assertThat(reader.read(announcing(100, 100)).length()).isEqualTo(100);
+    }
+
+    @Test
+    void aBurstOfBodiesWaitsForMemoryAndNeverExceedsTheBudget() throws Exception {
+        Admission shared = new Admission(100, 4 * MIB, Duration.ofMinutes(1));
+        BodyReader waiting = new BodyReader(MIB, shared);
+        shared.reserve(3 * MIB);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Long>> held = IntStream.range(0, 20).mapToObj(i -> threads.submit(() -> {
+                int length = waiting.read(announcing(i % 2 == 0 ? MIB : -1, MIB)).length();
+                long bytes = shared.bytes();
+                shared.release(length);
+                return bytes;
+            })).toList();
+            await().atMost(Duration.ofSeconds(15)).until(() -> shared.waiting() == held.size());
+            shared.release(3 * MIB);
+            for (Future<Long> bytes : held) {
+                assertThat(bytes.get()).isBetween((long) MIB, 4L * MIB);
+            }
+        }
+        assertThat(shared.bytes()).isZero();
     }
 
     /** A request with a declared content length (-1 for none) that may differ from the length of its body. */
