@@ -42,7 +42,7 @@ public final class WriteWindow {
         this.queue = new WaitQueue(Integer.MAX_VALUE, deadline.multipliedBy(STALL_DEADLINES));
     }
 
-    /** Runs a write once it fits into the window. Returns {@link NotApplied} without running it if it waits too long. */
+    /** Runs a write once it fits into the window, or returns {@link NotApplied} if it waits too long. */
     public WriteOutcome run(int bytes, Supplier<WriteOutcome> write) {
         if (bytes <= Admission.SMALL_BYTES) {
             return write.get();
