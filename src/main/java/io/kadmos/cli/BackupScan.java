@@ -4,12 +4,11 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
-
 import org.jspecify.annotations.Nullable;
-
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -26,8 +25,10 @@ final class BackupScan {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final JsonParser parser;
-    private @Nullable Json header;
+    /** The header, and the line that announces version 2 once it has been read. */
+    private final List<Json> preamble = new ArrayList<>();
     private @Nullable Json end;
+    private long lines;
     private long keys;
     /** The number of bytes that the current large value still lacks. */
     private long lacking;
@@ -43,7 +44,7 @@ final class BackupScan {
     }
 
     /** Checks for the magic number of gzip, without consuming it. */
-    static boolean isCompressed(InputStream in) throws IOException {
+    private static boolean isCompressed(InputStream in) throws IOException {
         in.mark(2);
         boolean isCompressed = (in.read() | in.read() << Byte.SIZE) == GZIPInputStream.GZIP_MAGIC;
         in.reset();
@@ -64,6 +65,7 @@ final class BackupScan {
                     end == null ? "a line must be a JSON object" : "nothing must follow the number of keys");
             Json line = Json.read(parser);
             check(line);
+            lines++;
             return line;
         } catch (JacksonException e) {
             throw unreadable(e);
@@ -74,9 +76,9 @@ final class BackupScan {
         if (line.has("error")) {
             throw new IOException("the backup is incomplete, because the export failed: " + line.text("error"));
         }
-        if (header == null) {
+        if (preamble.isEmpty()) {
             require(line.number("kadmos") == 1, "a backup must begin with a header that has \"kadmos\":1");
-            header = line;
+            preamble.add(line);
         } else if (lacking > 0) {
             checkChunk(line);
         } else if (line.has("key")) {
@@ -89,6 +91,9 @@ final class BackupScan {
             end = line;
         } else {
             require(line.number("kadmos") == 2, "a line must be a key or the number of keys");
+            if (preamble.size() == 1) {
+                preamble.add(line);
+            }
         }
     }
 
@@ -131,6 +136,31 @@ final class BackupScan {
                 : new IOException("line " + e.getLocation().getLineNr() + ": a line must be a JSON object", e);
     }
 
+    /** Reads until this many lines have been read. */
+    void skipTo(long line) throws IOException {
+        while (lines < line) {
+            require(next() != null, "the backup has become shorter");
+        }
+    }
+
+    /** The number of lines so far, without blank ones. */
+    long lines() {
+        return lines;
+    }
+
+    /** The lines with which a backup must begin if it continues at this position. */
+    List<Json> preamble() {
+        return List.copyOf(preamble);
+    }
+
+    boolean isInLargeValue() {
+        return lacking > 0;
+    }
+
+    boolean hasEnded() {
+        return end != null;
+    }
+
     /** The number of keys so far. */
     long keys() {
         return keys;
@@ -138,7 +168,7 @@ final class BackupScan {
 
     /** The ID of the exported cluster; empty before the first line. */
     String clusterId() {
-        return header == null ? "" : header.text("clusterId");
+        return preamble.isEmpty() ? "" : preamble.getFirst().text("clusterId");
     }
 
     /** What the export had to leave out, according to the last line; null if nothing. */

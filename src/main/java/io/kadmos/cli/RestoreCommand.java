@@ -1,11 +1,9 @@
 package io.kadmos.cli;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code kadmos restore}. */
 @Command(description = "Import the keys of a backup. Overwrites keys that exist, and deletes none.", footer = {
-        "%nThe whole file is verified before any key is written. If a node fails, the import starts again",
+        "%nThe whole file is verified before any key is written. If a node fails, the import continues",
         "on the next one, and each key is still written only once.", "%nExample:",
         "  kadmos restore backup.ndjson.gz"})
 final class RestoreCommand implements Action {
@@ -39,17 +37,17 @@ final class RestoreCommand implements Action {
         if (!Files.isRegularFile(file)) {
             throw new Failure(file + " must be an existing regular file, because it is read twice");
         }
-        Request request = new Request("POST", "/cluster/import").parameter("existing", keepsExisting ? "keep" : null)
-                .idempotent().slow().header("Content-Type", "application/x-ndjson");
-        try (InputStream in = new BufferedInputStream(open("verifying", terminal))) {
-            boolean isCompressed = BackupScan.isCompressed(in);
+        try (InputStream in = open("verifying", terminal)) {
             verify(new BackupScan(in), terminal);
-            request.header("Content-Encoding", isCompressed && prefix.isEmpty() ? "gzip" : null);
         } catch (IOException e) {
             throw Failure.cannot("restore " + file + ", and nothing was written", e);
         }
-        request.body(new Request.Body(() -> body(terminal), -1));
-        Json result = nodes.send(request, Response::json);
+        Json result;
+        try (Restore restore = new Restore(() -> open("restoring", terminal), prefix, keepsExisting)) {
+            result = restore.run(nodes, terminal);
+        } catch (IOException e) {
+            throw Failure.cannot("close " + file, e);
+        }
         terminal.print(options.isJson
                 ? result.toString()
                 : "Restored " + result.number("imported") + " keys; skipped " + result.number("skipped")
@@ -67,15 +65,6 @@ final class RestoreCommand implements Action {
         }
         if (omissions != null) {
             terminal.report("Warning: the backup lacks " + omissions);
-        }
-    }
-
-    private InputStream body(Terminal terminal) {
-        try {
-            InputStream all = open("restoring", terminal);
-            return prefix.isEmpty() ? all : new FilteredBackup(all, prefix);
-        } catch (IOException e) {
-            throw Failure.cannot("read " + file, e);
         }
     }
 

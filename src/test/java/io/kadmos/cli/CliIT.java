@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,6 +119,28 @@ final class CliIT {
         assertThat(run("list", "p/").succeeded()).isEqualTo("p/a/large\n");
         assertThat(run("restore", file, "--keep-existing").succeeded()).startsWith("Restored 1 keys; skipped 1");
         assertThat(Arrays.equals(run("get", "p/b/large").bytes(), large)).isTrue();
+    }
+
+    /** One large value spans the end of the first part, and another needs the version line in the second part. */
+    @Test
+    void aBackupIsRestoredInParts() throws IOException {
+        byte[] chunk = random(1 << 20);
+        String chunkLine = "{\"chunk\":\"" + Base64.getEncoder().encodeToString(chunk) + "\"}\n";
+        String large = "{\"key\":\"parts/%s\",\"contentType\":\"a/b\",\"length\":" + 2 * chunk.length + "}\n"
+                + chunkLine.repeat(2);
+        int others = BackupPart.LINES - 4;
+        Path file = Files.writeString(directory.resolve("parts.ndjson"),
+                "{\"kadmos\":1,\"cluster\":\"c\",\"clusterId\":\"\",\"startedAt\":\"2026-01-01T00:00:00Z\"}\n"
+                        + "{\"key\":\"other\",\"contentType\":\"a/b\",\"value\":\"\"}\n".repeat(others)
+                        + "{\"kadmos\":2}\n" + large.formatted("first") + large.formatted("second")
+                        + "{\"keys\":" + (others + 2) + "}\n");
+        try (InputStream in = Files.newInputStream(file)) {
+            assertThat(new BackupPart(new BackupScan(in), "parts/")).asString(StandardCharsets.UTF_8)
+                    .contains("parts/first").endsWith("{\"keys\":1}\n");
+        }
+        assertThat(run("restore", file.toString(), "--prefix", "parts/").succeeded()).startsWith("Restored 2 keys");
+        assertThat(run("get", "parts/first").bytes()).hasSize(2 * chunk.length);
+        assertThat(run("get", "parts/second").bytes()).hasSize(2 * chunk.length);
     }
 
     @ParameterizedTest
