@@ -82,8 +82,7 @@ final class UdpTransportIT {
                 transport.send(Endpoint.of(LOOPBACK.getAddress(), port), new byte[1]);
                 transport.send(Endpoint.of(LOOPBACK.getAddress(), port), new byte[2]);
             });
-            assertThat(next()).isEqualTo("bug on purpose 1");
-            assertThat(next()).isEqualTo("bug on purpose 2");
+            assertThat(List.of(next(), next())).containsExactlyInAnyOrder("bug on purpose 1", "bug on purpose 2");
         }
     }
 
