@@ -6,6 +6,9 @@
 {{- if and .Values.auth.enabled .Values.auth.existingSecret (not $backup.tokenSecret) }}
 {{- fail "backup.tokenSecret must be set with auth.existingSecret: a Secret whose key \"token\" has the backup permission" }}
 {{- end }}
+{{- if include "kadmos.isOldImage" . }}
+{{- fail "backup.enabled requires an image of 0.3.0 or later; upgrade image.tag first" }}
+{{- end }}
 {{- $mount := dict "name" "backups" "mountPath" "/backups" }}
 {{- $volume := dict "name" "backups" "persistentVolumeClaim" (dict "claimName" (default $name $persistence.existingClaim)) }}
 {{- $tokenSecret := default (print (include "kadmos.fullname" .) "-backup-token") $backup.tokenSecret }}

@@ -53,6 +53,8 @@ final class ChartJobsTest {
         assertThat(chart.one(V1StatefulSet.class, "kadmos").getSpec().getTemplate().getSpec().getContainers()
                 .getFirst().getEnv()).map(V1EnvVar::getName).contains("KADMOS_NODE_NAME")
                 .noneMatch(name -> name.matches(".*(ZONE|PLACEMENT|KUBERNETES_NODENAME).*"));
+        assertThatThrownBy(() -> RenderedChart.of(Map.of("image.tag", "0.2.0", "backup.enabled", true)))
+                .hasMessageContaining("backup.enabled requires an image of 0.3.0");
     }
 
     @Test
