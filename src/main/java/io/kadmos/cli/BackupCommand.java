@@ -49,8 +49,11 @@ final class BackupCommand implements Action {
     @Override
     public void run(Terminal terminal) {
         boolean isDirectory = Files.isDirectory(target);
-        if (keep != null && (keep < 1 || !isDirectory)) {
-            throw Failure.usage("--keep must be at least 1, and FILE must then be an existing directory");
+        if (keep != null && keep < 1) {
+            throw Failure.usage("--keep must be at least 1");
+        }
+        if (keep != null && !isDirectory) {
+            throw Failure.usage("with --keep, " + target + " must be an existing directory");
         }
         if (target.toString().equals("-") || (!isDirectory && Files.exists(target, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {

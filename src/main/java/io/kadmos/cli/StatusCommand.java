@@ -48,8 +48,8 @@ final class StatusCommand implements Action {
         for (Json node : state.nodes()) {
             String name = node.text("name");
             if (node.text("state").equals("suspect") && node.number("slots") > 0) {
-                problems.add(name + " does not respond. Start it, or if its data is lost, run: kadmos remove-node "
-                        + name);
+                problems.add(name + " does not respond. Start it, with an empty data directory if its data is lost."
+                        + " To remove it permanently instead, run: kadmos remove-node " + name);
             } else if (node.text("state").equals("joining")) {
                 problems.add(name + " serves no slot. If it has not just started, read the reason at"
                         + " /actuator/health/readiness on its management port.");

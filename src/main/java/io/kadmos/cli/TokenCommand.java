@@ -30,6 +30,7 @@ final class TokenCommand implements Action {
     @Command(name = "create", description = "Print a new token and its entry for the tokens file.", footer = {
             "%nThe token is shown only once. It works as soon as the entry is in every node's tokens file.",
             "%nExamples:", "  kadmos token create shop --prefix carts/ --allow read,write",
+            "  kadmos token create operator --allow read,write,delete,admin",
             "  kadmos token create nightly --allow backup"})
     static final class Create implements Action {
 

@@ -96,7 +96,7 @@ final class CliIT {
                 .until(() -> Invocation.of(node, "backup", backup, "--token-file", file.toString()).exitCode() == 0);
         for (String command : List.of("status", "get k", "put k v", "restore " + backup, "drain --yes")) {
             assertThat(Invocation.of(Map.of("KADMOS_URL", url, "KADMOS_TOKEN", token), command.split(" ")).err())
-                    .containsPattern("admin permission|does not allow");
+                    .containsPattern("admin permission|missing permission: (read|write)");
         }
         assertThat(Invocation.of(node, "status").err()).contains("KADMOS_TOKEN");
     }

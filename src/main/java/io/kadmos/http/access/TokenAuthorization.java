@@ -2,9 +2,11 @@ package io.kadmos.http.access;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.http.GatewaySettings;
@@ -94,8 +96,11 @@ public final class TokenAuthorization {
     }
 
     private static void require(AccessToken token, Set<Right> needed, Key key) {
-        require(needed.stream().allMatch(right -> token.allows(right, key)),
-                "the token does not allow this method for this key");
+        if (!needed.stream().allMatch(right -> token.allows(right, key))) {
+            throw forbidden("the token does not allow this method for this key; missing permission: "
+                    + needed.stream().filter(right -> !token.allows(right, key)).sorted()
+                            .map(right -> right.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(", ")));
+        }
     }
 
     /** The prefixes of all keys that may be read with a token, now. @throws Problem if it is not known */
@@ -123,9 +128,13 @@ public final class TokenAuthorization {
 
     private static void require(boolean allowed, String detail) {
         if (!allowed) {
-            throw new Problem(Kind.FORBIDDEN, detail)
-                    .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
+            throw forbidden(detail);
         }
+    }
+
+    private static Problem forbidden(String detail) {
+        return new Problem(Kind.FORBIDDEN, detail)
+                .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
     }
 
 }
