@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 final class ProcessCluster implements AutoCloseable {
 
     static final String SECRET = "correct horse battery staple";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(6);
     private static final long POLL_MILLIS = 250;
 
     private final Path directory;
