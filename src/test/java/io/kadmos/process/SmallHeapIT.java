@@ -87,11 +87,20 @@ final class SmallHeapIT {
     /** Small requests are served, and the management port responds. */
     private void assertThatOthersGoOn() throws Exception {
         for (int i = 0; i < 10; i++) {
-            Socket socket = send(CLIENT, "PUT /kv/small HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-                    + "Content-Length: 2\r\n\r\nhi");
-            assertThat(status(socket)).as(node.tail()).isIn("201", "204");
+            String status = putSmallValue();
+            for (int retry = 0; retry < RETRIES && status.equals("503"); retry++) {
+                Thread.sleep(RETRY_AFTER_MILLIS);
+                status = putSmallValue();
+            }
+            assertThat(status).as(node.tail()).isIn("201", "204");
             assertThat(node.readiness()).contains("\"reason\":\"ready\"");
         }
+    }
+
+    /** May get 503 for a moment: a connection cannot be evicted while its request waits for the node. */
+    private String putSmallValue() throws IOException {
+        return status(send(CLIENT, "PUT /kv/small HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+                + "Content-Length: 2\r\n\r\nhi"));
     }
 
     /** New connections evict connections from the same address that have been idle for a second. */
