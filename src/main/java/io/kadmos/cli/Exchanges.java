@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Exchanges {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /** Above this size, the node may reject a body before it is sent. */
     private static final int SMALL_BODY_BYTES = 1 << 20;
     private static final long CHECK_MILLIS = 500;

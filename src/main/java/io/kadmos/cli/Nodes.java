@@ -15,8 +15,9 @@ import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Sends requests to the cluster. After a temporary failure, it repeats the request on the next node, until the retry
- * time has passed and every node has been tried. If no node has ever accepted a connection, one attempt per node
- * suffices, since the URL is most likely wrong. Every request that is sent through this class must be safe to repeat.
+ * time has passed and every node has been tried. If every connection has been refused, one attempt per node
+ * suffices, since the URL is most likely wrong. A timeout is no such evidence, because the first TLS handshake of a
+ * JVM can be slow. Every request that is sent through this class must be safe to repeat.
  */
 final class Nodes {
 
@@ -30,7 +31,7 @@ final class Nodes {
     private final Map<String, String> failures = new LinkedHashMap<>();
     private long firstFailureNanos;
     private int current;
-    private boolean hasConnected;
+    private boolean mayBeReachable;
 
     /** Consumes a response. An {@link IOException} causes a retry, and a {@link Failure} ends the command. */
     @FunctionalInterface
@@ -67,7 +68,7 @@ final class Nodes {
         for (int attempt = 1;; attempt++) {
             Request request = requests.get();
             try (Response response = exchanges.send(urls.get(current), request)) {
-                hasConnected = true;
+                mayBeReachable = true;
                 return handler.handle(response);
             } catch (IOException e) {
                 mayBeApplied |= !request.method().equals("GET") && !isNotApplied(e);
@@ -93,11 +94,11 @@ final class Nodes {
         if (failures.isEmpty()) {
             firstFailureNanos = System.nanoTime();
         }
-        hasConnected |= !isUnreachable(failure) && !(failure instanceof SSLException);
+        mayBeReachable |= !(failure instanceof ConnectException || failure instanceof SSLException);
         String reason = describe(failure);
         String previous = failures.put(urls.get(current), reason);
         boolean mayRetry = failures.size() < urls.stream().distinct().count()
-                || (hasConnected && System.nanoTime() - firstFailureNanos < retryFor.toNanos());
+                || (mayBeReachable && System.nanoTime() - firstFailureNanos < retryFor.toNanos());
         if (mayRetry && !reason.equals(previous)) {
             terminal.report("Warning: " + urls.get(current) + ": " + reason + "; retrying");
         }

@@ -8,12 +8,14 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +83,16 @@ final class CliTest {
                 "--retry-for=0");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("may or may not have been applied");
+    }
+
+    /** The socket accepts connections and never responds to the TLS handshake. */
+    @Test
+    @Tag("long")
+    void aConnectionThatTimesOutIsRetried() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            assertThat(Invocation.of(Map.of("KADMOS_URL", "https://127.0.0.1:" + silent.getLocalPort()), "get", "k",
+                    "--retry-for=2").err()).contains("timed out; retrying");
+        }
     }
 
     @Test
