@@ -66,7 +66,11 @@ public final class Admission implements MemoryBudget {
 
     @Override
     public boolean tryReserve(int more) {
-        return tryReserve(more, more <= SMALL_BYTES ? maxBytes : maxBytes - maxBytes / SHARE_OF_SMALL);
+        return tryReserve(more, more <= SMALL_BYTES ? maxBytes : largeLimit());
+    }
+
+    private long largeLimit() {
+        return maxBytes - maxBytes / SHARE_OF_SMALL;
     }
 
     /**
@@ -84,7 +88,7 @@ public final class Admission implements MemoryBudget {
         if (bodies.length() == 0 && tryReserve(wanted - size, maxBytes / 2)) {
             return wanted;
         }
-        if (!bodies.await(() -> tryReserve(most - size))) {
+        if (!bodies.await(() -> tryReserve(most - size, largeLimit()))) {
             throw Outcomes.notApplied(NotApplied.Reason.NO_MEMORY);
         }
         bodies.recordProgress();

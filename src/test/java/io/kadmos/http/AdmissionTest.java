@@ -3,6 +3,7 @@ package io.kadmos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.http.problem.Problem;
@@ -22,6 +23,14 @@ final class AdmissionTest {
         admission.leave();
         admission.enter();
         assertThat(admission.inFlight()).isEqualTo(2);
+    }
+
+    @Test
+    void aLargeBodyCannotTakeTheLastBytesByGrowingALittle() {
+        Admission admission = new Admission(2, 1 << 20, Duration.ofMillis(10));
+        admission.reserve(7 << 17);
+        assertThatThrownBy(() -> admission.grow(16_384, 20_000, 20_000)).hasMessageContaining("memory");
+        assertThat(admission.grow(4_096, 16_384, 16_384)).isEqualTo(16_384);
     }
 
     @Test
