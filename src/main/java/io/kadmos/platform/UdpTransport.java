@@ -1,38 +1,71 @@
 package io.kadmos.platform;
 
-import io.netty.buffer.Unpooled;
-import io.vertx.core.datagram.DatagramPacket;
-import io.vertx.core.datagram.DatagramSocket;
-import io.vertx.core.datagram.DatagramSocketOptions;
-import io.vertx.core.internal.buffer.BufferInternal;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.nio.NioIoOps;
+import io.netty.channel.nio.NioSelectableChannelIoHandle;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.concurrent.TimeoutException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
 
-/** A UDP socket on its node's event loop. A datagram that cannot be sent is dropped, as the network might drop it. */
+/**
+ * A UDP socket on its node's event loop. A datagram that cannot be sent is dropped, as the network might drop it.
+ *
+ * <p>
+ * The socket is registered directly with the loop's selector. Vert.x's datagram socket would resolve the destination
+ * and allocate a buffer for every datagram, which costs more than the system calls.
+ */
 public final class UdpTransport implements Transport, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UdpTransport.class);
-    /** The first socket loads the classes of the network library, which takes seconds where the machine is busy. */
-    private static final Duration BIND_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    /** The largest UDP payload, because peers may send larger datagrams than this node. */
+    private static final int BUFFER_BYTES = 0xffff;
     /**
-     * Every receive buffer holds the largest UDP payload, because peers may be configured to send larger datagrams than
-     * this node. The buffers are pooled, and only the received bytes are copied.
+     * The size of the kernel's queues and of the backlog. All peers may respond while the loop is briefly busy. The
+     * kernel may grant less (net.core.rmem_max and wmem_max).
      */
-    private static final int RECEIVE_BUFFER_BYTES = 0xffff;
+    private static final int QUEUE_BYTES = 4 << 20;
+    /** Enough to drain a burst, few enough to let timers and tasks run in between. */
+    private static final int DATAGRAMS_PER_WAKE_UP = 32;
 
     private final VertxEventLoop loop;
-    private final DatagramSocket socket;
+    private final DatagramChannel socket;
+    private final IoRegistration registration;
+    private final ByteBuffer incoming = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final ByteBuffer outgoing = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    /** Datagrams that wait for room in the kernel's send queue. */
+    private final Queue<Departure> backlog = new ArrayDeque<>();
+    private int backlogBytes;
+    private boolean forbidsFragments;
+    private volatile @Nullable Receiver receiver;
 
-    private UdpTransport(VertxEventLoop loop, DatagramSocket socket) {
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Departure(Endpoint to, byte[] datagram, boolean isUnfragmented) {}
+
+    @SuppressWarnings("try") // the handle inherits close() from Netty
+    private UdpTransport(VertxEventLoop loop, DatagramChannel socket) {
         this.loop = loop;
         this.socket = socket;
+        this.registration = loop.register(new NioSelectableChannelIoHandle<>(socket) {
+
+            @Override
+            protected void handle(DatagramChannel channel, SelectionKey key) {
+                loop.dispatch(UdpTransport.this::serve);
+            }
+        });
     }
 
     /**
@@ -41,47 +74,111 @@ public final class UdpTransport implements Transport, AutoCloseable {
      * @throws PortUnavailableException if the address cannot be bound
      */
     public static UdpTransport bind(VertxEventLoop loop, InetAddress host, int port) {
-        var options = new DatagramSocketOptions()
-                .setIpV6(host.getAddress().length > 4)
-                .setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
         try {
-            DatagramSocket socket = loop.open(vertx -> vertx.createDatagramSocket(options)
-                    .listen(port, host.getHostAddress())).await(BIND_TIMEOUT);
-            return new UdpTransport(loop, socket);
-        } catch (TimeoutException e) {
-            throw new PortUnavailableException(host, port, "bind timed out after " + BIND_TIMEOUT, e);
-        } catch (Exception e) { // Vert.x throws the reason of its failure, undeclared
+            UdpTransport transport = new UdpTransport(loop, open(host, port));
+            transport.registration.submit(NioIoOps.READ);
+            return transport;
+        } catch (IOException | UnsupportedOperationException e) { // the latter without IPv6
             throw new PortUnavailableException(host, port, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static DatagramChannel open(InetAddress host, int port) throws IOException {
+        DatagramChannel socket = DatagramChannel
+                .open(host.getAddress().length > 4 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET);
+        try {
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, QUEUE_BYTES)
+                    .setOption(StandardSocketOptions.SO_SNDBUF, QUEUE_BYTES)
+                    .bind(new InetSocketAddress(host, port)).configureBlocking(false);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
         }
     }
 
     @Override
     public void send(Endpoint to, byte[] datagram) {
-        socket.send(BufferInternal.buffer(Unpooled.wrappedBuffer(datagram)), to.port(), to.host())
-                .onFailure(reason -> {
-                    FatalErrorHandler.check(reason);
-                    LOG.trace("cannot send a datagram to {}: {}", to, reason.toString());
-                });
+        send(new Departure(to, datagram, false));
     }
 
     @Override
-    public void onReceive(Receiver receiver) {
-        socket.exceptionHandler(FatalErrorHandler::check);
-        socket.handler(packet -> loop.run(() -> receiver.receive(senderOf(packet), packet.data().getBytes())));
+    public void sendUnfragmented(Endpoint to, byte[] datagram) {
+        send(new Departure(to, datagram, true));
+    }
+
+    @Override
+    public void onReceive(Receiver first) {
+        receiver = first;
     }
 
     /** Closes the socket and waits for it; not to be called on the loop. */
     @Override
     public void close() {
+        loop.runAndWait(() -> {
+            registration.cancel();
+            try {
+                socket.close();
+            } catch (IOException e) {
+                LOG.warn("cannot close the UDP socket: {}", e.toString());
+            }
+        });
+    }
+
+    private void send(Departure departure) {
+        if ((backlog.isEmpty() && trySend(departure)) || backlogBytes >= QUEUE_BYTES) {
+            return;
+        }
+        backlog.add(departure);
+        backlogBytes += departure.datagram.length;
+        registration.submit(NioIoOps.READ_AND_WRITE);
+    }
+
+    /** Returns false if the kernel's send queue is full. */
+    private boolean trySend(Departure departure) {
         try {
-            socket.close().await(CLOSE_TIMEOUT);
-        } catch (TimeoutException e) {
-            LOG.warn("the UDP socket did not close within {}", CLOSE_TIMEOUT);
+            if (departure.isUnfragmented != forbidsFragments) {
+                socket.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, departure.isUnfragmented);
+                forbidsFragments = departure.isUnfragmented;
+            }
+            var to = new InetSocketAddress(InetAddress.getByAddress(departure.to.address()), departure.to.port());
+            return socket.send(outgoing.clear().put(departure.datagram).flip(), to) == departure.datagram.length;
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+            // Also if the system cannot forbid fragmentation, or if an IPv4 socket is given an IPv6 address.
+            LOG.trace("cannot send a datagram to {}: {}", departure.to, e.toString());
+            return true;
         }
     }
 
-    private static Endpoint senderOf(DatagramPacket packet) {
-        var sender = packet.sender();
-        return Endpoint.of(InetAddress.ofLiteral(sender.hostAddress()).getAddress(), sender.port());
+    private void serve() {
+        if (!backlog.isEmpty()) {
+            while (!backlog.isEmpty() && trySend(backlog.element())) {
+                backlogBytes -= backlog.remove().datagram.length;
+            }
+            registration.submit(backlog.isEmpty() ? NioIoOps.READ : NioIoOps.READ_AND_WRITE);
+        }
+        int received = 0;
+        while (received < DATAGRAMS_PER_WAKE_UP && receive()) {
+            received++;
+        }
+    }
+
+    /** Returns whether a datagram was waiting. */
+    private boolean receive() {
+        try {
+            if (!(socket.receive(incoming.clear()) instanceof InetSocketAddress sender)) {
+                return false;
+            }
+            Receiver current = receiver;
+            if (current != null && sender.getPort() != 0) {
+                byte[] datagram = new byte[incoming.flip().remaining()];
+                incoming.get(datagram);
+                current.receive(Endpoint.of(sender.getAddress().getAddress(), sender.getPort()), datagram);
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.debug("cannot receive a datagram: {}", e.toString());
+            return false;
+        }
     }
 }

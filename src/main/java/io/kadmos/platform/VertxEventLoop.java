@@ -1,7 +1,8 @@
 package io.kadmos.platform;
 
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoRegistration;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -11,16 +12,13 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * A node's single thread: a Vert.x event loop with one context, captured at startup, on which everything runs. A
- * handler registered from another thread would get its own context and possibly its own thread, so sockets must be
- * opened through {@link #open}.
+ * A node's single thread: a Vert.x event loop with one context, captured at startup, on which everything runs.
  */
 public final class VertxEventLoop implements EventLoop, AutoCloseable {
 
@@ -46,7 +44,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
      *     halts the process
      */
     public static VertxEventLoop start(Consumer<Throwable> bugs) {
-        // Otherwise Vert.x opens a UDP socket on all addresses for DNS queries. It is given only numeric addresses.
+        // Otherwise Vert.x opens a UDP socket on all addresses for DNS queries, which the node never makes.
         System.setProperty("vertx.disableDnsResolver", "true");
         var options = new VertxOptions()
                 .setEventLoopPoolSize(1)
@@ -54,7 +52,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
                 .setInternalBlockingPoolSize(1)
                 .setFileSystemOptions(
                         new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false));
-        return new VertxEventLoop(Vertx.builder().with(options).withTransport(new DeepQueueTransport()).build(), bugs);
+        return new VertxEventLoop(Vertx.vertx(options), bugs);
     }
 
     @Override
@@ -90,7 +88,7 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
     }
 
     /** Runs a task that must not end the loop, on the loop. */
-    void run(Runnable task) {
+    private void run(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
@@ -100,10 +98,20 @@ public final class VertxEventLoop implements EventLoop, AutoCloseable {
         }
     }
 
-    /** Opens something that belongs to this loop, on the loop: elsewhere it would get a context of its own. */
-    <T> Future<T> open(Function<Vertx, Future<T>> opening) {
-        Promise<T> opened = Promise.promise();
-        context.runOnContext(_ -> opening.apply(vertx).onComplete(opened));
-        return opened.future();
+    /** Registers a socket with the loop's selector and waits for that; not to be called on the loop. */
+    IoRegistration register(IoHandle socket) {
+        return ((IoEventLoop) context.nettyEventLoop()).register(socket).syncUninterruptibly().getNow();
+    }
+
+    /** Runs the handler of a registered socket as a task of this loop. Event loop only. */
+    void dispatch(Runnable handler) {
+        context.dispatch(_ -> run(handler));
+    }
+
+    /** Runs a task of the shutdown and waits for it, unless the loop is stuck; not to be called on the loop. */
+    void runAndWait(Runnable task) {
+        if (!context.nettyEventLoop().submit(task).awaitUninterruptibly(CLOSE_TIMEOUT.toMillis())) {
+            LOG.warn("the event loop did not respond within {}", CLOSE_TIMEOUT);
+        }
     }
 }

@@ -56,6 +56,21 @@ final class UdpTransportIT {
         }
     }
 
+    @Test
+    void alternatesBetweenUnfragmentedAndOrdinaryDatagrams() throws Exception {
+        int port = freePort();
+        Endpoint here = Endpoint.of(LOOPBACK.getAddress(), port);
+        try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
+            transport.onReceive((_, datagram) -> seen.add(datagram.length + " bytes"));
+            loop.execute(() -> {
+                transport.sendUnfragmented(here, new byte[1_400]);
+                transport.send(Endpoint.of(InetAddress.ofLiteral("::1").getAddress(), port), new byte[1]);
+                transport.send(here, new byte[MAX_BYTES]);
+            });
+            assertThat(List.of(next(), next())).containsExactlyInAnyOrder("1400 bytes", "1200 bytes");
+        }
+    }
+
     /** Covers IPv6-only machines, and clusters that also contain dual-stack machines. */
     @Test
     void speaksIpv6AndIpv4OnOneSocket() throws Exception {
