@@ -34,6 +34,7 @@
         <!-- Newer than the version that Spring Boot manages; no Spring Boot component uses it here. -->
         <opentelemetry.version>1.69.1</opentelemetry.version>
         <rocksdb.version>11.8.1</rocksdb.version>
+        <conscrypt.version>2.10.0</conscrypt.version>
 
         <picocli.version>4.7.7</picocli.version>
         <d3.version>7.9.0</d3.version>
@@ -109,6 +110,12 @@
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
             <version>${rocksdb.version}</version>
+        </dependency>
+        <!-- AES-GCM for the datagrams between nodes. -->
+        <dependency>
+            <groupId>org.conscrypt</groupId>
+            <artifactId>conscrypt-openjdk-uber</artifactId>
+            <version>${conscrypt.version}</version>
         </dependency>
         <dependency>
             <groupId>io.opentelemetry</groupId>
@@ -341,7 +348,7 @@
                               Aliases for these licenses. The Bouncy Castle license is MIT, and EDL 1.0 is BSD-3-Clause.
                             -->
                             <licenseMerges>
-                                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                                <licenseMerge>Apache-2.0|Apache 2|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
                                 <licenseMerge>BSD-3-Clause|EDL 1.0|Eclipse Distribution License - v 1.0</licenseMerge>
                                 <licenseMerge>EPL-2.0|EPL 2.0|Eclipse Public License - v 2.0|Eclipse Public License v2.0</licenseMerge>
                                 <licenseMerge>MIT|Bouncy Castle Licence</licenseMerge>

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Copies the runtime libraries into a directory. Of RocksDB's dozen native libraries only the one
-# for this machine is kept, as a file next to the jars, so that nothing is unpacked at startup.
+# Copies the runtime libraries into a directory. Of the native libraries of RocksDB and Conscrypt only those
+# for this machine are kept, as files next to the jars, so that nothing is unpacked at startup.
 # Usage: libraries.sh DIRECTORY
 set -eu
 
@@ -19,4 +19,12 @@ jar --extract --file "$rocksdb"
 mv "$native" "$lib/librocksdbjni.so"
 rm librocksdbjni-*
 jar --create --file "$rocksdb" --manifest META-INF/MANIFEST.MF org
+rm -r ./*
+
+conscrypt=$(echo "$lib"/conscrypt-*.jar)
+jar --extract --file "$conscrypt"
+for file in META-INF/native/*-linux-"$(uname -m | sed 's/aarch64/aarch_64/')".so; do
+    [ ! -f "$file" ] || mv "$file" "$lib"
+done
+jar --create --file "$conscrypt" --manifest META-INF/MANIFEST.MF org
 rm -r "$unpacked"

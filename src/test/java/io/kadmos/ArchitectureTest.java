@@ -98,7 +98,8 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyMachineKnowsVertxAndRocksDb = noClasses().that().resideOutsideOfPackage(MACHINE)
-            .should().dependOnClassesThat().resideInAnyPackage("io.vertx..", "io.netty..", "org.rocksdb..");
+            .should().dependOnClassesThat().resideInAnyPackage("io.vertx..", "io.netty..", "org.rocksdb..",
+                    "org.conscrypt..");
 
     @ArchTest
     static final ArchRule onlyOnePackageKnowsTomcat = noClasses().that().resideOutsideOfPackage("io.kadmos.http.tomcat")

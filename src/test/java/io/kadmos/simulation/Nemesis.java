@@ -17,6 +17,8 @@ import io.kadmos.dht.record.RecoveryOrder.Intent;
 /** Injects the faults that the seed's options enable until it is stopped, and then heals them. */
 final class Nemesis {
 
+    /** Each change of the weather widens or narrows all paths, also during transfers. */
+    private static final List<Integer> PATH_BYTES = List.of(65_507, SimulatedNetwork.MAX_DATAGRAM_BYTES, 8_972, 1_472);
     /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
     private static final Set<Fault> REMOVING_A_DISK = Set.of(Fault.DRAINS, Fault.DISK_LOSSES, Fault.ROLLBACKS,
             Fault.GIVE_UPS);
@@ -44,6 +46,7 @@ final class Nemesis {
     private final DiskCopies copies;
     private boolean active;
     private long longPartitionEndsNanos;
+    private int weatherChanges;
 
     Nemesis(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
@@ -148,6 +151,7 @@ final class Nemesis {
                 rate(Fault.SLOW_DATAGRAMS, 0.005), rate(Fault.LOSS, 0.3 * severity),
                 rate(Fault.DUPLICATION, 0.2 * severity), rate(Fault.BIT_FLIPS, 0.001));
         world.network().weather(weather);
+        world.network().pathBytes(PATH_BYTES.get(weatherChanges++ % PATH_BYTES.size()));
         return weather;
     }
 

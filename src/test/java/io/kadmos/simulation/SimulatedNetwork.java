@@ -21,7 +21,7 @@ import io.kadmos.dht.runtime.Transport;
  */
 final class SimulatedNetwork {
 
-    /** The payload that an IPv6 network must carry without fragmentation; larger datagrams are never delivered. */
+    /** The payload that an IPv6 network must carry without fragmentation; the initial limit of all paths. */
     static final int MAX_DATAGRAM_BYTES = 1_200;
     /** How many datagrams the kernel buffers for a process that does not read them. */
     private static final int SOCKET_BUFFER = 512;
@@ -36,6 +36,7 @@ final class SimulatedNetwork {
     private final Map<Endpoint, Link> links = new HashMap<>();
     private Supplier<Link> newLink = Link::wide;
     private NetworkWeather weather = NetworkWeather.CALM;
+    private int pathBytes = MAX_DATAGRAM_BYTES;
     private long carried;
     private BiConsumer<Endpoint, byte[]> recorder = (to, datagram) -> {};
 
@@ -58,6 +59,11 @@ final class SimulatedNetwork {
 
     void weather(NetworkWeather changed) {
         weather = changed;
+    }
+
+    /** From now on, silently drops datagrams above this size, and carries all others. */
+    void pathBytes(int bytes) {
+        pathBytes = bytes;
     }
 
     /** From now on, routes all traffic to each endpoint through one link from the supplier. */
@@ -96,7 +102,7 @@ final class SimulatedNetwork {
         scheduler.note(hash(datagram));
         recorder.accept(to, datagram);
         Socket receiver = sockets.get(to);
-        boolean lost = datagram.length > MAX_DATAGRAM_BYTES || happens(weather.lossRate())
+        boolean lost = datagram.length > pathBytes || happens(weather.lossRate())
                 || (receiver != null && isCut(from.machine, receiver.machine));
         if (!lost) {
             carry(from, to, datagram);

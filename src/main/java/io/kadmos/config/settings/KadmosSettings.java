@@ -3,6 +3,7 @@ package io.kadmos.config.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -143,22 +144,31 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        every 3 seconds. If empty, the bind host is used or, for a wildcard, the first non-loopback address.
      * @param seeds Comma-separated host:port addresses of nodes to contact when joining. Each name is resolved to all
      *        its addresses, again whenever seeds are needed.
-     * @param maxDatagramBytes Maximum UDP payload in bytes, including encryption overhead. Lower it if readiness
-     *        reports mtu. Range: between 576 and 65507. Reason: Crosses practically every network path without
-     *        fragmentation (RFC 9000, section 14.1).
+     * @param maxDatagramBytes Maximum UDP payload in bytes, including encryption overhead. The value auto means 1200,
+     *        and up to 16000 for large values on paths that a probe has shown to carry more. Set a number below 1200 if
+     *        readiness reports mtu. Range: auto, or between 576 and 65507. Reason: 1200 bytes cross practically every
+     *        network path without fragmentation (RFC 9000, section 14.1).
      * @param insecure Run without a cluster secret. Anyone who can reach the UDP port can read and write all data, so
      *        tokens and client certificates protect nothing. A configured secret or keyring takes precedence.
      */
     public record Peer(int port, String bindHost, @Nullable String advertisedHost, List<String> seeds,
-            int maxDatagramBytes,
-            boolean insecure) {
+            String maxDatagramBytes, boolean insecure) {
 
         public Peer {
             Setting.range("kadmos.peer.port", port, 1, 0xffff);
             advertisedHost = Setting.optional(advertisedHost);
             seeds = List.copyOf(seeds);
             seeds.forEach(Setting::seed);
-            Setting.range("kadmos.peer.max-datagram-bytes", maxDatagramBytes, ChannelSettings.MIN_DATAGRAM_BYTES,
+            var _ = datagramBytes(maxDatagramBytes);
+        }
+
+        /** The configured size of datagrams; empty for {@code auto}. */
+        public OptionalInt explicitDatagramBytes() {
+            return datagramBytes(maxDatagramBytes);
+        }
+
+        private static OptionalInt datagramBytes(String value) {
+            return Setting.numberOrAuto("kadmos.peer.max-datagram-bytes", value, ChannelSettings.MIN_DATAGRAM_BYTES,
                     ChannelSettings.MAX_DATAGRAM_BYTES);
         }
     }

@@ -4,11 +4,13 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.NumberUtils;
 import org.springframework.util.unit.DataSize;
 
 import io.kadmos.dht.record.NodeProfile;
@@ -90,6 +92,21 @@ public final class Setting {
         }
         range(key, size, maxBytes);
         return OptionalLong.of(size.toBytes());
+    }
+
+    /** Parses a number between two inclusive limits; empty for the word {@code auto}. */
+    static OptionalInt numberOrAuto(String key, String value, int min, int max) {
+        if (value.strip().equalsIgnoreCase("auto")) {
+            return OptionalInt.empty();
+        }
+        int number;
+        try {
+            number = NumberUtils.parseNumber(value, Integer.class);
+        } catch (IllegalArgumentException e) {
+            throw refusal(key, value, "a whole number between " + min + " and " + max + ", or auto");
+        }
+        range(key, number, min, max);
+        return OptionalInt.of(number);
     }
 
     static void seed(String value) {

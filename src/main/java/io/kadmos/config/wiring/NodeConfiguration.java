@@ -2,7 +2,9 @@ package io.kadmos.config.wiring;
 
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -35,6 +37,7 @@ import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.routing.KademliaSettings;
+import io.kadmos.dht.runtime.AesGcm;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.storage.BodyTable;
 import io.kadmos.http.Admission;
@@ -49,6 +52,7 @@ import io.kadmos.http.tomcat.RequestListener;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestTimers;
 import io.kadmos.platform.DnsSeeds;
+import io.kadmos.platform.NativeAesGcm;
 import io.kadmos.platform.SeedAddress;
 import io.kadmos.platform.UdpTransport;
 import io.kadmos.platform.VertxEventLoop;
@@ -206,19 +210,25 @@ class NodeConfiguration {
     private static NodeSettings nodeSettings(KadmosSettings settings, HeapShares shares, String nodeName,
             NodeProfile profile) {
         KademliaSettings paper = KademliaSettings.DEFAULT;
-        ChannelSettings channel = ChannelSettings.DEFAULT;
         return new NodeSettings(
                 new FormingPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
                         SlotSpace.DEFAULT),
                 new KademliaSettings(settings.kademlia().k(), settings.kademlia().alpha(), paper.replacements(),
                         paper.bucketRefresh(), paper.callTimeout()),
                 MembershipSettings.DEFAULT,
-                new ChannelSettings(settings.peer().maxDatagramBytes(), shares.reassemblyBytes(),
-                        shares.sendingBytes(), channel.largeMessageIdle(), channel.wireVersions()),
+                channelSettings(settings.peer(), shares),
                 RegisterSettings.DEFAULT.within(shares.rowCacheBytes(), shares.valuesUnderWay()).with(
                         new LargeValueSettings(LargeValueSettings.MAX_CHUNK_BYTES, settings.storage().reclaimAfter())),
                 SlotSettings.DEFAULT.replacingAfter(settings.replication().replaceAfter()), profile,
                 BodyTable.INLINE_BYTES);
+    }
+
+    private static ChannelSettings channelSettings(KadmosSettings.Peer peer, HeapShares shares) {
+        ChannelSettings usual = ChannelSettings.DEFAULT;
+        OptionalInt fixedBytes = peer.explicitDatagramBytes();
+        return new ChannelSettings(fixedBytes.orElse(usual.maxDatagramBytes()), shares.reassemblyBytes(),
+                shares.sendingBytes(), usual.largeMessageIdle(), usual.wireVersions(), fixedBytes.isEmpty(),
+                NativeAesGcm.load().<Supplier<AesGcm>>map(cipher -> () -> cipher).orElse(usual.ciphers()));
     }
 
     private static NodeProfile profile(KadmosSettings settings) {

@@ -2,6 +2,7 @@ package io.kadmos.dht.channel;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +78,7 @@ public final class Channel {
         this.loop = loop;
         this.transport = transport;
         this.events = events;
-        this.seal = new DatagramCipher(credentials, settings.wireVersions(), random);
+        this.seal = new DatagramCipher(credentials, settings.wireVersions(), random, settings.ciphers());
         this.outboxes = new Outboxes(settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES, loop, this::depart);
         this.outbound = new OutboundMessages(settings, outboxes, random);
         this.inbound = new InboundMessages(settings);
@@ -101,6 +102,16 @@ public final class Channel {
      */
     public void onUnverifiedSender(Consumer<Contact> listener) {
         strangers = listener;
+    }
+
+    /**
+     * Sets the peers whose version supports path MTU discovery (protocol.md W17). An older version would truncate a
+     * probe, and count it as a datagram with a wrong key.
+     */
+    public void discoverPathsTo(Predicate<Id> peers) {
+        if (settings.discoversPaths()) {
+            outbound.probe(peers);
+        }
     }
 
     /** Whether the address has sent datagrams but has not been validated as a peer's (protocol.md W15). */
@@ -195,7 +206,11 @@ public final class Channel {
             return;
         }
         byte[] datagram = seal.seal(outbox.to().id(), outbox.gathered(), loop.uptime());
-        transport.send(outbox.to().endpoint(), datagram);
+        if (datagram.length > settings.maxDatagramBytes()) {
+            transport.sendUnfragmented(outbox.to().endpoint(), datagram);
+        } else {
+            transport.send(outbox.to().endpoint(), datagram);
+        }
         events.accept(new NodeEvent.DatagramSent(datagram.length));
     }
 
@@ -234,11 +249,17 @@ public final class Channel {
         switch (Frame.read(frames)) {
             case Frame.Whole(var message) -> deliver(from, message, addressing);
             case Frame _ when addressing == Addressing.UNADDRESSED -> abandonRest(frames, DropReason.UNADDRESSED);
-            case Frame.Part _ when proofs.isUnverified(from.endpoint()) -> drop(DropReason.UNPROVEN);
+            case Frame.Part _, Frame.Probe _ when proofs.isUnverified(from.endpoint()) -> drop(DropReason.UNPROVEN);
             case Frame.Part part -> receivePart(from, part);
             case Frame.Ack ack -> {
                 long nowNanos = nowNanos();
                 outbound.acknowledge(from.id(), ack, nowNanos);
+                ringBy(outbound.advance(from.id(), nowNanos), nowNanos);
+            }
+            case Frame.Probe(int bytes) -> new Frame.Probed(bytes).writeTo(outboxes.reserve(from, Frame.PROBED_BYTES));
+            case Frame.Probed probed -> {
+                long nowNanos = nowNanos();
+                outbound.acknowledge(from.id(), probed);
                 ringBy(outbound.advance(from.id(), nowNanos), nowNanos);
             }
             case Frame.Abandon(var messageId) -> inbound.abandon(from.id(), messageId);

@@ -1,19 +1,24 @@
 package io.kadmos.dht.channel;
 
 import java.time.Duration;
+import java.util.function.Supplier;
+
+import io.kadmos.dht.runtime.AesGcm;
 
 /**
  * Channel settings.
  *
- * @param maxDatagramBytes the maximum UDP payload, including the encryption overhead; may differ between nodes
+ * @param maxDatagramBytes the UDP payload that every path must carry, including the encryption overhead; may differ
+ *     between nodes
  * @param reassemblyBytes the memory budget for partly received large messages, across all peers
  * @param sendingBytes the memory budget for outgoing large messages, in flight or queued
  * @param largeMessageIdle how long a large message may make no progress before it is aborted
  * @param wireVersions the wire versions that this node supports; in production {@link WireVersions#CURRENT}
+ * @param discoversPaths whether large messages use larger datagrams on paths that carry them (protocol.md W17)
+ * @param ciphers supplies the cipher for one key
  */
-public record ChannelSettings(int maxDatagramBytes, int reassemblyBytes, int sendingBytes,
-        Duration largeMessageIdle,
-        WireVersions wireVersions) {
+public record ChannelSettings(int maxDatagramBytes, int reassemblyBytes, int sendingBytes, Duration largeMessageIdle,
+        WireVersions wireVersions, boolean discoversPaths, Supplier<AesGcm> ciphers) {
 
     /** Every IPv4 path carries a datagram of this size. A smaller datagram leaves too little space for payload. */
     public static final int MIN_DATAGRAM_BYTES = 576;
@@ -27,9 +32,16 @@ public record ChannelSettings(int maxDatagramBytes, int reassemblyBytes, int sen
     public static final ChannelSettings DEFAULT = new ChannelSettings(1_200, 64 << 20, 64 << 20, Duration.ofSeconds(10),
             WireVersions.CURRENT);
 
+    /** Settings with path MTU discovery and the JDK's cipher. */
+    public ChannelSettings(int maxDatagramBytes, int reassemblyBytes, int sendingBytes, Duration largeMessageIdle,
+            WireVersions wireVersions) {
+        this(maxDatagramBytes, reassemblyBytes, sendingBytes, largeMessageIdle, wireVersions, true, JdkAesGcm::new);
+    }
+
     /** Returns these settings with different wire versions. */
     public ChannelSettings speaking(WireVersions versions) {
-        return new ChannelSettings(maxDatagramBytes, reassemblyBytes, sendingBytes, largeMessageIdle, versions);
+        return new ChannelSettings(maxDatagramBytes, reassemblyBytes, sendingBytes, largeMessageIdle, versions,
+                discoversPaths, ciphers);
     }
 
     /** Checks every bound. */

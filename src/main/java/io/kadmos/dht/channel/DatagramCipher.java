@@ -7,16 +7,16 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import javax.crypto.AEADBadTagException;
-import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.runtime.AesGcm;
 
 /**
  * Encrypts outgoing and decrypts incoming datagrams (protocol.md W1). It uses AES-256-GCM with a key per sender
@@ -39,7 +39,7 @@ import io.kadmos.dht.id.Id;
 final class DatagramCipher {
 
     static final int HEADER_BYTES = 20;
-    static final int TAG_BYTES = 16;
+    static final int TAG_BYTES = AesGcm.TAG_BYTES;
     /** The size of a datagram excluding its frames. */
     static final int OVERHEAD_BYTES = HEADER_BYTES + Id.BYTES + TAG_BYTES;
     /** Enough for 4,096 peers with two instances each; about 11 MiB. */
@@ -67,9 +67,10 @@ final class DatagramCipher {
     private final SpokenVersions spoken;
     private final RandomGenerator random;
     private final SessionKeys sessionKeys = new SessionKeys();
-    private final Cipher sealing = newCipher();
+    private final Supplier<AesGcm> ciphers;
+    private final AesGcm sealing;
     /** Decrypts the first datagram of an instance that has no session yet. */
-    private final Cipher first = newCipher();
+    private final AesGcm first;
     private final Map<Instance, Session> sessions = new LruMap<>(MAX_SESSIONS);
     private final Map<Instance, Session> guests = new LruMap<>(MAX_GUESTS);
     /** The AAD of a datagram: header, cluster hash, destination. */
@@ -85,6 +86,13 @@ final class DatagramCipher {
     private Duration ownSince = Duration.ZERO;
 
     DatagramCipher(Credentials credentials, WireVersions versions, RandomGenerator random) {
+        this(credentials, versions, random, JdkAesGcm::new);
+    }
+
+    DatagramCipher(Credentials credentials, WireVersions versions, RandomGenerator random, Supplier<AesGcm> ciphers) {
+        this.ciphers = ciphers;
+        this.sealing = ciphers.get();
+        this.first = ciphers.get();
         this.credentials = credentials;
         this.versions = versions;
         this.spoken = new SpokenVersions(versions);
@@ -120,8 +128,7 @@ final class DatagramCipher {
         credentials.self().writeTo(out);
         out.put(frames);
         try {
-            begin(sealing, Cipher.ENCRYPT_MODE, key, packetsSealed, datagram, destination);
-            sealing.doFinal(datagram, HEADER_BYTES, out.position() - HEADER_BYTES, datagram, HEADER_BYTES);
+            sealing.encrypt(key, nonce(packetsSealed), associated(datagram, destination), datagram, HEADER_BYTES);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot encrypt packet " + packetsSealed, e);
         }
@@ -167,14 +174,14 @@ final class DatagramCipher {
         Session admitted = sessions.get(instance);
         Session session = admitted == null ? guests.get(instance) : admitted;
         SecretKey key = session == null ? sessionKeys.derive(clusterKey, number) : session.key();
-        Cipher cipher = session == null ? first : session.cipher();
+        AesGcm cipher = session == null ? first : session.cipher();
         ByteBuffer opened = decrypt(cipher, key, datagram, packetNumber, addressing);
         if (opened == null) {
             return Opening.Rejected.NOT_AUTHENTIC;
         }
         Id sender = Id.from(opened);
         if (session == null) {
-            session = new Session(key, newCipher(), new Contact(sender, from));
+            session = new Session(key, ciphers.get(), new Contact(sender, from));
             guests.put(instance, session);
         }
         if (!session.peer().equals(sender)) {
@@ -201,15 +208,15 @@ final class DatagramCipher {
         return sessions.size() + guests.size();
     }
 
-    private @Nullable ByteBuffer decrypt(Cipher cipher, SecretKey key, byte[] datagram, long packetNumber,
+    private @Nullable ByteBuffer decrypt(AesGcm cipher, SecretKey key, byte[] datagram, long packetNumber,
             Addressing addressing) {
         if (plaintext.length < datagram.length) {
             plaintext = new byte[ChannelSettings.MAX_DATAGRAM_BYTES];
         }
         Id destination = addressing == Addressing.ADDRESSED ? credentials.self() : Id.ZERO;
         try {
-            begin(cipher, Cipher.DECRYPT_MODE, key, packetNumber, datagram, destination);
-            int length = cipher.doFinal(datagram, HEADER_BYTES, datagram.length - HEADER_BYTES, plaintext, 0);
+            int length = cipher.decrypt(key, nonce(packetNumber), associated(datagram, destination), datagram,
+                    HEADER_BYTES, plaintext);
             return ByteBuffer.wrap(plaintext, 0, length);
         } catch (AEADBadTagException _) {
             return null;
@@ -218,13 +225,14 @@ final class DatagramCipher {
         }
     }
 
-    private void begin(Cipher cipher, int mode, SecretKey key, long packetNumber, byte[] datagram, Id destination)
-            throws GeneralSecurityException {
-        byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(NONCE_BYTES - Long.BYTES, packetNumber).array();
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
+    private static byte[] nonce(long packetNumber) {
+        return ByteBuffer.allocate(NONCE_BYTES).putLong(NONCE_BYTES - Long.BYTES, packetNumber).array();
+    }
+
+    private byte[] associated(byte[] datagram, Id destination) {
         associated.put(0, datagram, 0, HEADER_BYTES);
         destination.writeTo(associated.position(DESTINATION_OFFSET));
-        cipher.updateAAD(associated.array());
+        return associated.array();
     }
 
     /** This node's instance key. A new instance starts when the current one reaches its packet or age limit. */
@@ -238,14 +246,6 @@ final class DatagramCipher {
             ownSince = now;
         }
         return key;
-    }
-
-    private static Cipher newCipher() {
-        try {
-            return Cipher.getInstance("AES/GCM/NoPadding");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform must offer AES-GCM", e);
-        }
     }
 
     /** One run of a peer's process, under one of the cluster's keys. */

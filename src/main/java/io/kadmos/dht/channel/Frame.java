@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
  * PART     0x02 u8 | message u64  | total bytes u32 | bytes per part u16 | index u16 | bytes
  * ACK      0x03 u8 | message u64  | cumulative u16 | bitmap u64
  * ABANDON  0x04 u8 | message u64                                       no more parts will come
+ * PROBE    0x05 u8 | zeros to the end of the datagram                  tests the size of the path
+ * PROBED   0x06 u8 | datagram bytes u16                                a probe of this size arrived
  * </pre>
  *
  * All parts of a large message but the last have the same length, so a part's length follows from the other fields. An
@@ -22,10 +24,13 @@ sealed interface Frame {
     int PART_TYPE = 2;
     int ACK_TYPE = 3;
     int ABANDON_TYPE = 4;
+    int PROBE_TYPE = 5;
+    int PROBED_TYPE = 6;
     int MESSAGE_OVERHEAD = 1 + 2;
     int PART_OVERHEAD = 1 + 8 + 4 + 2 + 2;
     int ACK_BYTES = 1 + 8 + 2 + 8;
     int ABANDON_BYTES = 1 + 8;
+    int PROBED_BYTES = 1 + 2;
     /** The number of parts after the first missing one that an ACK can cover. */
     int BITMAP_BITS = Long.SIZE;
 
@@ -57,6 +62,22 @@ sealed interface Frame {
         }
     }
 
+    /** Asks whether a datagram of this size arrives. A probe is the only frame of its datagram. */
+    record Probe(int datagramBytes) implements Frame {
+
+        void writeTo(ByteBuffer out) {
+            out.put((byte) PROBE_TYPE).put(new byte[datagramBytes - DatagramCipher.OVERHEAD_BYTES - 1]);
+        }
+    }
+
+    /** Acknowledges a probe. */
+    record Probed(int datagramBytes) implements Frame {
+
+        void writeTo(ByteBuffer out) {
+            out.put((byte) PROBED_TYPE).putShort((short) datagramBytes);
+        }
+    }
+
     /** Bytes that are not a valid frame in this wire version. The receiver drops the rest of the datagram. */
     record Unreadable() implements Frame {
 
@@ -73,6 +94,10 @@ sealed interface Frame {
                     ? Unreadable.INSTANCE
                     : new Ack(in.getLong(), Short.toUnsignedInt(in.getShort()), in.getLong());
             case ABANDON_TYPE -> in.remaining() < ABANDON_BYTES - 1 ? Unreadable.INSTANCE : new Abandon(in.getLong());
+            case PROBE_TYPE -> new Probe(DatagramCipher.OVERHEAD_BYTES + 1 + take(in, in.remaining()).remaining());
+            case PROBED_TYPE -> in.remaining() < PROBED_BYTES - 1
+                    ? Unreadable.INSTANCE
+                    : new Probed(Short.toUnsignedInt(in.getShort()));
             default -> Unreadable.INSTANCE;
         };
     }

@@ -20,7 +20,7 @@ final class OutboundMessage {
     private final int partBytes;
     private final int count;
     private final Path path;
-    private final Sending sending = Sending.underWay();
+    private final Sending sending;
 
     /** All parts below this one are acknowledged. */
     private int base;
@@ -40,8 +40,9 @@ final class OutboundMessage {
     private final boolean[] repeated = new boolean[WINDOW];
     private long lastProgressNanos;
 
-    OutboundMessage(long id, byte[] message, int maxPartBytes, Path path) {
+    OutboundMessage(long id, byte[] message, int maxPartBytes, Path path, Sending sending) {
         this.id = id;
+        this.sending = sending;
         this.message = message;
         // Equal parts: the last datagram is not a tiny one.
         this.partBytes = Math.ceilDiv(message.length, Math.ceilDiv(message.length, maxPartBytes));

@@ -3,6 +3,8 @@ package io.kadmos.dht.channel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.channel.Frame.Ack;
@@ -20,7 +22,7 @@ final class OutboundMessages {
     /** Maximum number of peers whose path state is kept between messages. */
     private static final int MAX_PATHS = 1_024;
 
-    private final int maxPartBytes;
+    private final int baseDatagramBytes;
     /** Maximum total size of messages in flight or queued. */
     private final int maxBytes;
     /** Maximum total size per peer; always enough for one message of any size. */
@@ -29,11 +31,15 @@ final class OutboundMessages {
     private final Outboxes outboxes;
     private final Map<Id, OutboundQueue> queues = new LinkedHashMap<>();
     /** The path that was used last comes last. */
-    private final Map<Id, Path> paths = new LruMap<>(MAX_PATHS);
+    private final Map<Id, Known> paths = new LruMap<>(MAX_PATHS);
+    private Predicate<Id> understandsProbes = _ -> false;
     private long nextId;
 
+    /** What is known about the path to a peer. */
+    private record Known(Path path, PathSize size) {}
+
     OutboundMessages(ChannelSettings settings, Outboxes outboxes, RandomGenerator random) {
-        this.maxPartBytes = settings.maxDatagramBytes() - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
+        this.baseDatagramBytes = settings.maxDatagramBytes();
         this.maxBytes = settings.sendingBytes();
         this.maxBytesPerPeer = Math.max(maxBytes / PEERS_AT_LEAST, Channel.MAX_MESSAGE_BYTES);
         this.idleNanos = settings.largeMessageIdle().toNanos();
@@ -41,14 +47,20 @@ final class OutboundMessages {
         this.nextId = random.nextLong();
     }
 
+    /** Sets the peers whose paths may be probed. */
+    void probe(Predicate<Id> peers) {
+        understandsProbes = peers;
+    }
+
     /** Begins to send a message to a node, or queues it. The caller calls {@link #advance} next. */
     Sending start(Contact to, byte[] message) {
         if (!hasCapacity(to.id(), message.length)) {
             return Sending.FAILED;
         }
-        Path path = paths.computeIfAbsent(to.id(), _ -> new Path());
-        OutboundQueue queue = queues.computeIfAbsent(to.id(), _ -> new OutboundQueue(to, path, outboxes));
-        return queue.add(nextId++, message, maxPartBytes, to);
+        Known known = paths.computeIfAbsent(to.id(),
+                peer -> new Known(new Path(), new PathSize(baseDatagramBytes, () -> understandsProbes.test(peer))));
+        return queues.computeIfAbsent(to.id(), _ -> new OutboundQueue(to, known.path(), known.size(), outboxes))
+                .add(nextId++, message, to);
     }
 
     /** Whether a message of this length is within the limits. */
@@ -69,6 +81,15 @@ final class OutboundMessages {
         OutboundQueue queue = queues.get(peer);
         if (queue != null) {
             queue.acknowledge(ack, nowNanos);
+        }
+    }
+
+    /** Processes the acknowledgement of a probe. The caller must call {@link #advance} next. */
+    void acknowledge(Id peer, Frame.Probed probed) {
+        Known known = paths.get(peer);
+        if (known != null && known.size().acknowledge(probed.datagramBytes())) {
+            known.path().resetWindow();
+            Optional.ofNullable(queues.get(peer)).ifPresent(OutboundQueue::endOversized);
         }
     }
 

@@ -3,6 +3,7 @@ package io.kadmos.dht.channel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 
 import io.kadmos.dht.channel.Frame.Ack;
 import io.kadmos.dht.id.Contact;
@@ -21,13 +22,19 @@ final class OutboundQueue {
 
     private final Outboxes outboxes;
     private final Path path;
+    private final PathSize size;
     /** The messages in flight; the first has the next turn. */
     private final Deque<OutboundMessage> active = new ArrayDeque<>();
-    private final Deque<OutboundMessage> waiting = new ArrayDeque<>();
+    private final Deque<Queued> waiting = new ArrayDeque<>();
     private Contact to;
     private int bytes;
 
-    OutboundQueue(Contact to, Path path, Outboxes outboxes) {
+    /** A message that is not cut into parts yet, because the size of the path may change until its turn. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Queued(long id, byte[] message, Sending sending) {}
+
+    OutboundQueue(Contact to, Path path, PathSize size, Outboxes outboxes) {
+        this.size = size;
         this.to = to;
         this.path = path;
         this.outboxes = outboxes;
@@ -43,8 +50,8 @@ final class OutboundQueue {
     }
 
     /** Queues a message; all go to the newest address of the peer. */
-    Sending add(long id, byte[] message, int maxPartBytes, Contact newest) {
-        OutboundMessage large = new OutboundMessage(id, message, maxPartBytes, path);
+    Sending add(long id, byte[] message, Contact newest) {
+        Queued large = new Queued(id, message, Sending.underWay());
         to = newest;
         bytes += message.length;
         waiting.add(large);
@@ -55,6 +62,15 @@ final class OutboundQueue {
         for (OutboundMessage large : active) {
             if (large.id() == ack.messageId()) {
                 large.acknowledge(ack, nowNanos);
+            }
+        }
+    }
+
+    /** Aborts the messages whose parts no longer fit the path. Their senders repeat them (protocol.md W8, W9). */
+    void endOversized() {
+        for (OutboundMessage large : active) {
+            if (DatagramCipher.OVERHEAD_BYTES + large.frameBytes(0) > size.bytes()) {
+                large.sending().end(Sending.State.FAILED);
             }
         }
     }
@@ -75,11 +91,13 @@ final class OutboundQueue {
     long advance(long nowNanos) {
         dropEnded();
         while (active.size() < MAX_ACTIVE && !waiting.isEmpty()) {
-            OutboundMessage large = waiting.remove();
+            Queued large = waiting.remove();
             if (large.sending().state() == Sending.State.UNDER_WAY) {
-                active.add(large);
+                probe(size.search(nowNanos));
+                int maxPartBytes = size.bytes() - DatagramCipher.OVERHEAD_BYTES - Frame.PART_OVERHEAD;
+                active.add(new OutboundMessage(large.id(), large.message(), maxPartBytes, path, large.sending()));
             } else {
-                bytes -= large.totalBytes();
+                bytes -= large.message().length;
             }
         }
         long timeoutNanos = path.timeoutNanos();
@@ -87,8 +105,18 @@ final class OutboundQueue {
         for (OutboundMessage large : active) {
             dueNanos = Math.min(dueNanos, large.findLost(nowNanos, timeoutNanos));
         }
+        if (path.takeLoss()) {
+            probe(size.check(nowNanos, timeoutNanos));
+        }
         sendParts(nowNanos);
         return dueNanos;
+    }
+
+    private void probe(List<Integer> sizes) {
+        for (int datagramBytes : sizes) {
+            outboxes.sendAlone(to, datagramBytes - DatagramCipher.OVERHEAD_BYTES,
+                    new Frame.Probe(datagramBytes)::writeTo);
+        }
     }
 
     /** Ends all messages; those that were not delivered have failed. */
@@ -131,7 +159,8 @@ final class OutboundQueue {
             return false;
         }
         do {
-            large.send(part, outboxes.reserve(to, large.frameBytes(part)), nowNanos);
+            int sent = part;
+            outboxes.append(to, large.frameBytes(sent), out -> large.send(sent, out, nowNanos));
             part = large.next();
         } while (part != OutboundMessage.NONE && large.isAwaited());
         return true;

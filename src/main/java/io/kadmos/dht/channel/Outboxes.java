@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.runtime.EventLoop;
@@ -28,6 +29,7 @@ final class Outboxes {
     private final Consumer<Outbox> departure;
     private final Map<Contact, Outbox> open = new LinkedHashMap<>();
     private final Deque<Outbox> spare = new ArrayDeque<>();
+    private @Nullable Outbox single;
     private boolean flushAwaited;
 
     /** Outboxes whose gathered frames go to {@code departure}. */
@@ -46,6 +48,25 @@ final class Outboxes {
             depart(outbox);
         }
         return outbox.frames();
+    }
+
+    /** Appends a frame of any length. A frame that exceeds the capacity is sent at once, in a datagram of its own. */
+    void append(Contact to, int frameBytes, Consumer<ByteBuffer> frame) {
+        if (frameBytes <= capacityBytes) {
+            frame.accept(reserve(to, frameBytes));
+        } else {
+            sendAlone(to, frameBytes, frame);
+        }
+    }
+
+    /** Sends a frame at once, in a datagram of its own. */
+    void sendAlone(Contact to, int frameBytes, Consumer<ByteBuffer> frame) {
+        Outbox outbox = single != null && single.hasCapacity(frameBytes)
+                ? single.reuseFor(to)
+                : new Outbox(to, frameBytes);
+        single = outbox;
+        frame.accept(outbox.frames());
+        depart(outbox);
     }
 
     /** Sends all gathered frames, in the order in which the peers were first written to. */

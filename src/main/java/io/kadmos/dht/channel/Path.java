@@ -9,8 +9,8 @@ final class Path {
     /** The slowest round trip decays over about this many parts. */
     private static final int MEMORY_PARTS = 256;
 
-    private final CongestionWindow window = new CongestionWindow();
     private final RoundTripEstimator roundTrip = new RoundTripEstimator();
+    private CongestionWindow window = new CongestionWindow();
     /** The slowest recent round trip; 0 before the first sample. */
     private long slowestNanos;
     /** The number of the next transmission. */
@@ -20,6 +20,19 @@ final class Path {
     /** All transmissions that were in flight when the window was last halved have lower numbers. */
     private long beyondHalving;
     private boolean full;
+    private boolean hasLost;
+
+    /** Returns to the initial window, because the parts that it counts have a new size. */
+    void resetWindow() {
+        window = new CongestionWindow();
+    }
+
+    /** Whether a transmission was lost since the previous call. */
+    boolean takeLoss() {
+        boolean result = hasLost;
+        hasLost = false;
+        return result;
+    }
 
     /** Whether the window allows another part, given the number in flight. */
     boolean hasCapacity(int underWay) {
@@ -67,6 +80,7 @@ final class Path {
      * 9002 §7.3.2). If the loss was detected by the timeout, the timeout doubles.
      */
     void lose(long number, long timeoutNanos) {
+        hasLost = true;
         if (number >= beyondHalving) {
             window.halve();
             beyondHalving = next;

@@ -1,26 +1,26 @@
 package io.kadmos.dht.channel;
 
-import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.runtime.AesGcm;
 
 /**
  * The receive state for one instance of a peer: its key, replay window and latest endpoint. Each session has its own
- * cipher, because AES repeats the key expansion whenever a cipher's key changes, which costs as much as decrypting a
- * small datagram.
+ * cipher, because the JDK repeats the key expansion whenever a cipher's key changes, which costs as much as decrypting
+ * a small datagram.
  */
 final class Session {
 
     private final SecretKey key;
-    private final Cipher cipher;
+    private final AesGcm cipher;
     private final Id peer;
     private final ReplayWindow replayWindow = new ReplayWindow();
     private Contact contact;
 
-    Session(SecretKey key, Cipher cipher, Contact contact) {
+    Session(SecretKey key, AesGcm cipher, Contact contact) {
         this.key = key;
         this.cipher = cipher;
         this.peer = contact.id();
@@ -32,7 +32,7 @@ final class Session {
     }
 
     /** The cipher that decrypts this instance's datagrams. */
-    Cipher cipher() {
+    AesGcm cipher() {
         return cipher;
     }
 

@@ -30,7 +30,7 @@ final class AddressesTest {
             IPV4 + ", 10.0.0.5, , 10.0.0.5, 10.0.0.5:7400", IPV4 + ", ::1, , ::1, [::1]:7400"})
     void bindsWhatOthersCanReach(String machine, String bindHost, @Nullable String advertisedHost, String bind,
             String advertised) {
-        var peer = new KadmosSettings.Peer(7400, bindHost, advertisedHost, List.of(), 1200, false);
+        var peer = new KadmosSettings.Peer(7400, bindHost, advertisedHost, List.of(), "auto", false);
         List<InetAddress> addresses = Arrays.stream(machine.split(" ")).filter(each -> !each.isEmpty())
                 .map(InetAddress::ofLiteral).toList();
 
@@ -55,7 +55,7 @@ final class AddressesTest {
     @Test
     void refusesNamesWithoutAnAddress() {
         assertThatThrownBy(() -> Addresses.of(new KadmosSettings.Peer(7400, "0.0.0.0", "no.such.invalid", List.of(),
-                1200, false), List.of()))
+                "auto", false), List.of()))
                 .hasMessageStartingWith("invalid value \"no.such.invalid\" for kadmos.peer.advertised-host");
     }
 }

@@ -27,6 +27,7 @@ public final class FakeNetwork extends FakeLoop {
     private double lossRate;
     private double duplicationRate;
     private double flipRate;
+    private int pathBytes = Integer.MAX_VALUE;
     private Duration latency = Duration.ofMillis(1);
     private Duration jitter = Duration.ZERO;
     private Supplier<Link> links = Link::wide;
@@ -47,6 +48,12 @@ public final class FakeNetwork extends FakeLoop {
 
     FakeNetwork duplicationRate(double share) {
         duplicationRate = share;
+        return this;
+    }
+
+    /** From now on, silently drops larger datagrams. */
+    FakeNetwork pathBytes(int bytes) {
+        pathBytes = bytes;
         return this;
     }
 
@@ -83,6 +90,9 @@ public final class FakeNetwork extends FakeLoop {
 
     private void carry(Endpoint from, Endpoint to, byte[] datagram) {
         sent.add(datagram.clone());
+        if (datagram.length > pathBytes) {
+            return;
+        }
         int copies = random.nextDouble() < lossRate ? 0 : random.nextDouble() < duplicationRate ? 2 : 1;
         for (int copy = 0; copy < copies; copy++) {
             byte[] arriving = datagram.clone();

@@ -1,0 +1,86 @@
+package io.kadmos.dht.channel;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Path MTU discovery for one peer, after RFC 8899 (protocol.md W17). This class decides which probes to send and what
+ * their acknowledgements mean; it does no I/O. Sizes are UDP payloads in bytes, and times are uptime in nanoseconds.
+ */
+final class PathSize {
+
+    /**
+     * The sizes that fit into Ethernet frames and into jumbo frames, both with room for a tunnel, and a size for
+     * loopback. Larger datagrams would overflow a socket queue of Linux's default size.
+     */
+    static final List<Integer> CANDIDATES = List.of(1_400, 8_800, 16_000);
+    /** Every path carries a probe of this size, so its acknowledgement shows that the peer is responding. */
+    static final int CONTROL_BYTES = 100;
+    /** The path has narrowed if this many control probes arrive in a row, without a full-size probe among them. */
+    static final int MAX_CONTROLS = 4;
+
+    private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private final int baseBytes;
+    private final BooleanSupplier understandsProbes;
+    private int bytes;
+    private int controls;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long searchDueNanos = Long.MIN_VALUE;
+    private long checkDueNanos = Long.MIN_VALUE;
+    /** False from a fallback until the next search, so that a delayed acknowledgement cannot undo the fallback. */
+    private boolean isSearching;
+
+    /**
+     * Creates a path that has not been probed.
+     *
+     * @param baseBytes the size that every path must carry
+     * @param understandsProbes whether the peer's current version receives larger datagrams and acknowledges probes
+     */
+    PathSize(int baseBytes, BooleanSupplier understandsProbes) {
+        this.understandsProbes = understandsProbes;
+        this.baseBytes = baseBytes;
+        this.bytes = baseBytes;
+    }
+
+    /** The largest size that the path is known to carry. */
+    int bytes() {
+        return bytes > baseBytes && understandsProbes.getAsBoolean() ? bytes : baseBytes;
+    }
+
+    /** The probes that look for a larger size now. The pause between two searches doubles. */
+    List<Integer> search(long nowNanos) {
+        if (nowNanos < searchDueNanos || !understandsProbes.getAsBoolean()) {
+            return List.of();
+        }
+        searchDueNanos = nowNanos + pauseNanos;
+        pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+        isSearching = true;
+        return CANDIDATES.stream().filter(size -> size > bytes).toList();
+    }
+
+    /** The probes that check the current size after parts were lost, at most once per timeout. */
+    List<Integer> check(long nowNanos, long timeoutNanos) {
+        if (bytes() == baseBytes || nowNanos < checkDueNanos) {
+            return List.of();
+        }
+        checkDueNanos = nowNanos + timeoutNanos;
+        return List.of(bytes, CONTROL_BYTES);
+    }
+
+    /** Processes the acknowledgement of a probe. Returns whether the size has changed. */
+    boolean acknowledge(int probeBytes) {
+        int before = bytes;
+        if (probeBytes == CONTROL_BYTES && ++controls >= MAX_CONTROLS) {
+            bytes = baseBytes;
+            isSearching = false;
+            controls = 0;
+        } else if (probeBytes >= bytes && isSearching && CANDIDATES.contains(probeBytes)) {
+            bytes = probeBytes;
+            controls = 0;
+        }
+        return bytes != before;
+    }
+}

@@ -1,0 +1,107 @@
+package io.kadmos.dht.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import io.kadmos.dht.record.Bytes;
+
+/** Path MTU discovery (protocol.md W17). */
+class PathDiscoveryTest {
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final FakeNetwork network = new FakeNetwork(42);
+    private final Station alice = new Station(network, 1);
+    private final Station bob = new Station(network, 2);
+    private boolean isBobCurrent = true;
+
+    @BeforeEach
+    void allowProbes() {
+        alice.channel().discoverPathsTo(_ -> isBobCurrent);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1200, 1200", "1472, 1400", "8972, 8800", "65507, 16000"})
+    void usesTheLargestSizeThatThePathCarries(int pathBytes, int expected) {
+        network.pathBytes(pathBytes);
+        largestDatagramOfATransfer();
+        assertThat(largestDatagramOfATransfer()).isBetween(expected * 9 / 10, expected);
+    }
+
+    @Test
+    void keepsSmallMessagesInSmallDatagrams() {
+        largestDatagramOfATransfer();
+        network.sent().clear();
+        for (int i = 0; i < 30; i++) {
+            alice.channel().send(bob.contact(), new byte[100]);
+        }
+        network.run(SECOND);
+        assertThat(network.sent()).hasSize(3).allMatch(datagram -> datagram.length <= 1_200);
+    }
+
+    @Test
+    void sendsNoLargeDatagramToAnOlderVersion() {
+        largestDatagramOfATransfer();
+        isBobCurrent = false;
+        network.run(Duration.ofHours(1));
+        assertThat(largestDatagramOfATransfer()).isLessThanOrEqualTo(1_200);
+        assertThat(network.sent()).allMatch(datagram -> datagram.length <= 1_200);
+    }
+
+    @Test
+    void aConfiguredSizeIsNeverExceeded() {
+        ChannelSettings usual = ChannelSettings.DEFAULT;
+        Station fixed = new Station(network, 3, new ChannelSettings(1_200, usual.reassemblyBytes(),
+                usual.sendingBytes(), usual.largeMessageIdle(), usual.wireVersions(), false, usual.ciphers()),
+                Station.CLUSTER, Station.KEYRING);
+        fixed.channel().discoverPathsTo(_ -> true);
+        fixed.channel().send(bob.contact(), new byte[100_000]);
+        network.run(SECOND);
+        assertThat(bob.messages()).hasSize(1);
+        assertThat(network.sent()).allMatch(datagram -> datagram.length <= 1_200);
+    }
+
+    @Test
+    void aTransferEndsWithinASecondWhenThePathNarrowsAndTheNextOneSucceeds() {
+        largestDatagramOfATransfer();
+        Sending interrupted = alice.channel().send(bob.contact(), new byte[1 << 20]);
+        network.run(Duration.ofMillis(3));
+        network.pathBytes(1_472);
+        alice.channel().send(bob.contact(), new byte[1]);
+        network.run(SECOND);
+        assertThat(interrupted.state()).isEqualTo(Sending.State.FAILED);
+        assertThat(bob.messages().getLast().length()).isOne();
+        largestDatagramOfATransfer();
+        network.run(Duration.ofMinutes(10));
+        largestDatagramOfATransfer();
+        assertThat(largestDatagramOfATransfer()).isBetween(1_300, 1_400);
+    }
+
+    @Test
+    void aSilentPeerIsNotMistakenForANarrowPath() {
+        largestDatagramOfATransfer();
+        Sending delayed = alice.channel().send(bob.contact(), new byte[1 << 20]);
+        network.wire(bob.contact().endpoint()).cut(true);
+        network.run(Duration.ofSeconds(3));
+        network.wire(bob.contact().endpoint()).cut(false);
+        network.run(Duration.ofSeconds(5));
+        assertThat(delayed.state()).isEqualTo(Sending.State.DELIVERED);
+        assertThat(largestDatagramOfATransfer()).isGreaterThan(15_000);
+    }
+
+    /** Sends a message, checks its arrival, and returns the size of the last full part. */
+    private int largestDatagramOfATransfer() {
+        byte[] message = new byte[500_000];
+        network.random().nextBytes(message);
+        network.sent().clear();
+        alice.channel().send(bob.contact(), message);
+        network.run(SECOND);
+        assertThat(bob.messages().getLast()).isEqualTo(Bytes.wrap(message));
+        return network.sent().reversed().stream().limit(10).mapToInt(datagram -> datagram.length).max().orElseThrow();
+    }
+}
