@@ -171,6 +171,7 @@ class ExtremeNumbersTest {
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(members.getFirst().disk(), new DiskId(1, 2), 5),
                 new Request.AskRoutingTable(), new Request.SurveySlots(SLOT),
+                new Request.EndRound(WHERE, KEY, ballot),
                 new Request.AskRelease(new DiskId(1, 2)),
                 new Request.AskView(-1),
                 new Request.GiveUpDisks(List.of(stranger)));

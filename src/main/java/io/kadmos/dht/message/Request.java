@@ -44,7 +44,7 @@ public sealed interface Request extends Message {
      */
     default boolean isReexecuted() {
         return this instanceof Query || this instanceof ListKeys || this instanceof SurveySlots
-                || this instanceof AskRoutingTable || this instanceof FollowKeys;
+                || this instanceof AskRoutingTable || this instanceof FollowKeys || this instanceof EndRound;
     }
 
     /** A request about the rows of one slot in one epoch. */
@@ -164,6 +164,12 @@ public sealed interface Request extends Message {
             return ballot.hlc();
         }
     }
+
+    /**
+     * A gateway reports that it will send no ACCEPT at a ballot, so that the member need not delay other rounds
+     * (protocol.md R23). The promise remains. Response: {@link Response.RoundEnded} or a {@link Response.Refusal}.
+     */
+    record EndRound(SlotEpoch where, Key key, Ballot ballot) implements KeyRequest {}
 
     /**
      * CASPaxos phase 2: a gateway asks a member to accept a record at the record's ballot. Repair sends this request to

@@ -10,6 +10,7 @@ import io.kadmos.dht.message.Request.AskView;
 import io.kadmos.dht.message.Request.CompareConfigurations;
 import io.kadmos.dht.message.Request.CompareDisk;
 import io.kadmos.dht.message.Request.CompareSlots;
+import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.FindNode;
 import io.kadmos.dht.message.Request.FindSlot;
@@ -67,6 +68,7 @@ final class RequestCodec {
             case FetchRecords(var where, var keys) -> out.where(where).list(keys, Writer::key);
             case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
+            case EndRound(var where, var key, var ballot) -> out.where(where).key(key).ballot(ballot);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
             case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
@@ -108,6 +110,7 @@ final class RequestCodec {
             case ASK_ROUTING_TABLE -> new AskRoutingTable();
             case SURVEY_SLOTS -> new SurveySlots(in.slot());
             case ASK_VIEW -> new AskView(in.u64());
+            case END_ROUND -> new EndRound(in.where(), in.key(), in.ballot());
             case ASK_RELEASE -> new AskRelease(in.disk());
             case GIVE_UP_DISKS -> new GiveUpDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());

@@ -39,7 +39,8 @@ public enum RequestType {
     LIST_KEYS(0x1a, "list-keys"),
     FOLLOW_KEYS(0x1b, "follow-keys"),
     ASK_RELEASE(0x1c, "ask-release"),
-    ASK_VIEW(0x1d, "ask-view");
+    ASK_VIEW(0x1d, "ask-view"),
+    END_ROUND(0x1e, "end-round");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -74,6 +75,7 @@ public enum RequestType {
             case Request.AskFormation _ -> ASK_FORMATION;
             case Request.Query _ -> QUERY;
             case Request.Prepare _ -> PREPARE;
+            case Request.EndRound _ -> END_ROUND;
             case Request.Accept _ -> ACCEPT;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;

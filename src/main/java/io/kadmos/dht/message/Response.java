@@ -163,6 +163,9 @@ public sealed interface Response extends Message {
     /** Response to {@link Request.Accept}: the record is accepted and durable. */
     record Accepted() implements Response {}
 
+    /** Response to {@link Request.EndRound}. */
+    record RoundEnded() implements Response {}
+
     /**
      * Response to {@link Request.CompareSlots}: the slots whose digests differ and that the responder serves in the
      * same epoch.

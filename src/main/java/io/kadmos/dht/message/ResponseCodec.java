@@ -22,6 +22,7 @@ import io.kadmos.dht.message.Response.Pong;
 import io.kadmos.dht.message.Response.Promised;
 import io.kadmos.dht.message.Response.Records;
 import io.kadmos.dht.message.Response.Released;
+import io.kadmos.dht.message.Response.RoundEnded;
 import io.kadmos.dht.message.Response.RoutingTable;
 import io.kadmos.dht.message.Response.Rows;
 import io.kadmos.dht.message.Response.SalvagedRows;
@@ -85,8 +86,11 @@ final class ResponseCodec {
             case Surveyed(var slots) -> out.list(slots, ResponseCodec::writeSurvey);
             case WrongEpoch(var newer) -> out.transition(newer);
             case View view -> writeView(view, out);
-            case Accepted(), Released(), DisksGivenUp(), NotActive(), Damaged(), Busy(), Unsupported() -> {
+            case Accepted(), RoundEnded(), Released(), DisksGivenUp() -> {
                 // These have no fields.
+            }
+            case NotActive(), Damaged(), Busy(), Unsupported() -> {
+                // These rejections have no fields either.
             }
         }
     }
@@ -125,6 +129,7 @@ final class ResponseCodec {
             case DISK_SEEN -> new DiskSeen(in.u64());
             case ROUTING_TABLE -> new RoutingTable(RoutingReportCodec.read(in));
             case SURVEYED -> new Surveyed(in.list(Request.MAX_BATCH, ResponseCodec::readSurvey));
+            case ROUND_ENDED -> new RoundEnded();
             case RELEASED -> new Released();
             case VIEW -> readView(in);
             case DISKS_GIVEN_UP -> new DisksGivenUp();

@@ -40,6 +40,7 @@ public enum ResponseType {
     KEYS_CHANGED(0x9b, "keys-changed"),
     RELEASED(0x9c, "released"),
     VIEW(0x9d, "view"),
+    ROUND_ENDED(0x9e, "round-ended"),
     OUTBID(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -97,6 +98,7 @@ public enum ResponseType {
             case Response.DiskSeen _ -> DISK_SEEN;
             case Response.RoutingTable _ -> ROUTING_TABLE;
             case Response.Surveyed _ -> SURVEYED;
+            case Response.RoundEnded _ -> ROUND_ENDED;
             case Response.Released _ -> RELEASED;
             case Response.View _ -> VIEW;
             case Response.DisksGivenUp _ -> DISKS_GIVEN_UP;

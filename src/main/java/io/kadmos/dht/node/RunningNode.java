@@ -92,9 +92,9 @@ final class RunningNode {
         slots = new SlotParts(context, membership, features, rpc,
                 new RollbackDetector.OwnDisk(disk, metadata, stored.watermarks()), participation::rolledBack);
         registers = new RegisterParts(context, slots,
-                new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone), ceiling,
-                settings.registers(),
-                membership);
+                new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone,
+                        this::announcesFeatures),
+                ceiling, settings.registers(), membership);
         StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
                 new StatusReport.Watches(wrongSecrets, disk, features));
         operations = new NodeOperations(self, membership, rpc, slots, registers, report);
@@ -106,11 +106,17 @@ final class RunningNode {
 
     private void connectMembership(HybridClock clock) {
         channel.onUnverifiedSender(membership::challenge);
+        channel.discoverPathsTo(this::announcesFeatures);
         rpc.onContest(membership::hasLost, membership::challenge);
         rpc.exclude(membership::isTooOld);
         membership.time().among(stored.table()::otherMembers);
         clock.heed(membership.time());
         rpc.onReading(membership.time());
+    }
+
+    /** Whether a peer runs version 0.3.0 or later. */
+    private boolean announcesFeatures(Id peer) {
+        return membership.peer(peer).filter(known -> !known.profile().supported().isEmpty()).isPresent();
     }
 
     private List<Id> otherMembers() {

@@ -48,6 +48,11 @@ public final class Fanout {
         ask(firstWave);
     }
 
+    /** The members that the request was sent to. */
+    public List<Member> asked() {
+        return members.subList(0, asked);
+    }
+
     /** Sends the request to all remaining members. */
     private void widen() {
         hedge.cancel();

@@ -32,6 +32,7 @@ public final class WiredGateway {
                 aside.wire(LoneReplica.OTHER_CONTACT.endpoint()), aside.random(), _ -> {});
         Rpc rpc = new Rpc(idle, aside, aside.random(), node.clock(), _ -> {});
         return new RegisterClient(node, new SlotLocator(node.table(), IdleMembership.membership()),
-                new PreferredMembers(self, node.calls(), rpc, suspected, _ -> false), settings, time, () -> false);
+                new PreferredMembers(self, node.calls(), rpc, suspected, _ -> false, _ -> false), settings, time,
+                () -> false);
     }
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,11 +31,13 @@ public final class PreferredMembers {
     private static final int OVERDUE = 3;
     private static final int SUSPECTED = 4;
 
+    private final Comparator<Member> quickest = this::compare;
     private final Id self;
     private final MemberCalls calls;
     private final Rpc rpc;
     private final Predicate<Id> suspected;
     private final Predicate<Id> isInOwnZone;
+    private final Predicate<Id> understandsEndRound;
 
     /**
      * Reaches members through {@code calls}.
@@ -44,9 +45,11 @@ public final class PreferredMembers {
      * @param rpc provides the round-trip times of other nodes
      * @param suspected whether a node has been silent
      * @param isInOwnZone whether a node is in this node's zone, where traffic is faster and usually free
+     * @param understandsEndRound whether another node's version has the request {@link Request.EndRound}
      */
     public PreferredMembers(Id self, MemberCalls calls, Rpc rpc, Predicate<Id> suspected,
-            Predicate<Id> isInOwnZone) {
+            Predicate<Id> isInOwnZone, Predicate<Id> understandsEndRound) {
+        this.understandsEndRound = understandsEndRound;
         this.isInOwnZone = isInOwnZone;
         this.self = self;
         this.calls = calls;
@@ -60,9 +63,19 @@ public final class PreferredMembers {
      */
     List<Member> quickestFirst(Configuration configuration) {
         List<Member> ranked = new ArrayList<>(configuration.members());
-        ranked.sort(Comparator.<Member>comparingInt(member -> rank(member.node()))
-                .thenComparing(member -> rpc.expectedRoundTrip(member.node())));
+        ranked.sort(quickest);
         return ranked;
+    }
+
+    private int compare(Member one, Member other) {
+        int order = Integer.compare(rank(one.node()), rank(other.node()));
+        return order != 0 ? order : rpc.expectedRoundTrip(one.node()).compareTo(rpc.expectedRoundTrip(other.node()));
+    }
+
+    /** Whether a round can end its turn at all these members without an ACCEPT (protocol.md R23). */
+    boolean canEndRound(List<Member> members) {
+        return members.stream().allMatch(member -> member.node().equals(self)
+                || understandsEndRound.test(member.node()));
     }
 
     /** Whether a member is likely to respond. */
@@ -96,16 +109,22 @@ public final class PreferredMembers {
      */
     Duration hedgeDelay(List<Member> asked, Deadline deadline) {
         Duration latest = deadline.share(PATIENCE_DIVISOR);
-        return slowest(asked).filter(overdue -> overdue.compareTo(latest) < 0).orElse(latest);
+        Duration slowest = slowest(asked);
+        return slowest.compareTo(latest) < 0 ? slowest : latest;
     }
 
     /** The time after which the responses of all members of a configuration are overdue. */
     public Duration hedgeDelay(Configuration configuration) {
-        return slowest(configuration.members()).orElseThrow();
+        return slowest(configuration.members());
     }
 
-    private Optional<Duration> slowest(List<Member> asked) {
-        return asked.stream().map(member -> rpc.hedgeDelay(member.node())).max(Duration::compareTo);
+    private Duration slowest(List<Member> asked) {
+        Duration slowest = Duration.ZERO;
+        for (Member member : asked) {
+            Duration delay = rpc.hedgeDelay(member.node());
+            slowest = delay.compareTo(slowest) > 0 ? delay : slowest;
+        }
+        return slowest;
     }
 
     private int rank(Id node) {

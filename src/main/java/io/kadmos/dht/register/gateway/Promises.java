@@ -18,7 +18,11 @@ record Promises(List<ReplicaValue> held, boolean full) {
 
     /** What was accepted at the greatest ballot (protocol.md R7). */
     ReplicaValue newest(int epoch) {
-        return held.stream().reduce((a, b) -> ReplicaValue.newer(a, b, epoch)).orElseThrow();
+        ReplicaValue newest = held.getFirst();
+        for (ReplicaValue each : held) {
+            newest = ReplicaValue.newer(newest, each, epoch);
+        }
+        return newest;
     }
 
     /**
@@ -27,7 +31,12 @@ record Promises(List<ReplicaValue> held, boolean full) {
      */
     boolean unanimous(int epoch) {
         Ballot first = held.getFirst().accepted(epoch);
-        return held.stream().allMatch(each -> each.accepted(epoch).equals(first));
+        for (ReplicaValue each : held) {
+            if (!each.accepted(epoch).equals(first)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether no member of the quorum has a row for the key. */

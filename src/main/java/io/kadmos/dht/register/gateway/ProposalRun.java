@@ -15,6 +15,7 @@ import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.quorum.Fanout;
 import io.kadmos.dht.quorum.Gather;
@@ -90,7 +91,7 @@ final class ProposalRun {
          *
          * @param durable how many members have confirmed it
          * @param replicas how many members the configuration has
-         * @param seen null if the members had nothing to accept
+         * @param seen null if the run did not determine the key's version
          */
         record Succeeded(Result result, int durable, int replicas, @Nullable Seen seen) implements Ending {}
 
@@ -189,6 +190,8 @@ final class ProposalRun {
         private final List<Member> members;
         private final Fanout prepare;
         private final ConfigurationPoller whereabouts;
+        private final Duration began = gateway.loop().uptime();
+        private boolean hasProposed;
         private @Nullable Timer waitLimit;
         private @Nullable Seen seen;
         /** Whether the requests or responses of the current phase may carry a large value. */
@@ -211,6 +214,9 @@ final class ProposalRun {
         }
 
         void prepare() {
+            if (operation instanceof Write write) {
+                write.endEarlyIf(() -> gateway.members().canEndRound(prepare.asked()));
+            }
             int quorum = configuration.quorum();
             prepare.start(quorum, gateway.loop(),
                     gateway.members().hedgeDelay(members.subList(0, quorum), deadline));
@@ -265,6 +271,7 @@ final class ProposalRun {
         }
 
         private void accept(StoredRecord record) {
+            hasProposed = true;
             stopWaiting();
             watch.ended(RoundEnd.SUCCEEDED);
             watch = gateway.rounds().begin(Phase.ACCEPT);
@@ -306,10 +313,7 @@ final class ProposalRun {
                     learn(known -> known.withChosen(op));
                     attempt();
                 }
-                case Step.Done(var result, var durable) -> {
-                    end(RoundEnd.SUCCEEDED);
-                    ProposalRun.this.end(new Ending.Succeeded(result, durable, configuration.members().size(), seen));
-                }
+                case Step.Done(var result, var durable) -> succeed(result, durable);
                 case Step.Outbid(var by) -> {
                     end(RoundEnd.FAILED);
                     gateway.clock().observe(by.hlc());
@@ -338,6 +342,17 @@ final class ProposalRun {
                     ProposalRun.this.end(new Ending.Uncertain());
                 }
             }
+        }
+
+        private void succeed(Result result, int durable) {
+            end(RoundEnd.SUCCEEDED);
+            if (!hasProposed && gateway.members().canEndRound(prepare.asked())) {
+                // If this request is lost, the member ends the turn after its time limit.
+                EndRound request = new EndRound(where, key, ballot);
+                prepare.asked().forEach(member -> gateway.members().ask(member, request, deadline.call(), _ -> {}));
+                seen = result instanceof Result.Failed(var version) ? new Seen(version, began) : null;
+            }
+            ProposalRun.this.end(new Ending.Succeeded(result, durable, configuration.members().size(), seen));
         }
 
         private void check(CommitGuard guard) {

@@ -2,7 +2,6 @@ package io.kadmos.dht.register.gateway;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -15,8 +14,9 @@ import io.kadmos.dht.record.Member;
 
 /**
  * The single round trip of a read, which checks whether a quorum agrees. If a quorum holds the highest accepted ballot
- * of the current epoch, or holds nothing, that is the result. Otherwise an identity round must decide (protocol.md R8,
- * R9). Pure: it takes the members' responses and returns the next step. Event loop only.
+ * of the current epoch, or holds nothing, that is the result. A record of an older epoch is the result only if all
+ * members hold it. Otherwise an identity round must decide (protocol.md R8, R9). Pure: it takes the members' responses
+ * and returns the next step. Event loop only.
  */
 final class QuorumRead {
 
@@ -79,27 +79,29 @@ final class QuorumRead {
                 .allMatch(member -> held.containsKey(member) || isSuspect.test(member));
     }
 
-    private Step step() {
-        int epoch = configuration.epoch();
-        Optional<ReplicaValue> newest = held.values().stream().reduce((a, b) -> ReplicaValue.newer(a, b, epoch));
-        if (newest.isEmpty()) {
-            return replies.open() > 0 ? new Step.Wait() : new Step.Disagreement();
-        }
-        Votes alike = alike(newest.get().accepted(epoch));
-        if (alike.isWon()) {
-            return new Step.Agreed(newest.get(), alike.granting());
-        }
-        boolean mayAgree = replies.open() > 0 && (!hasQuorum() || !alike.isLost());
-        return mayAgree ? new Step.Wait() : new Step.Disagreement();
+    /** Whether a member has returned a record of the current epoch, whose ACCEPT may still be reaching the others. */
+    boolean sawCurrentEpoch() {
+        return held.values().stream()
+                .anyMatch(each -> each.header() != null && each.header().accepted().epoch() == configuration.epoch());
     }
 
-    /**
-     * The votes for the highest ballot. A member that holds something else, or whose request failed, votes against it.
-     * A member that has not responded yet has no vote. A ballot of an older epoch gets no vote, however many members
-     * hold it (protocol.md R9).
-     */
-    private Votes alike(Ballot greatest) {
-        return replies.narrowed(member -> greatest.epoch() == configuration.epoch() && holds(member, greatest));
+    private Step step() {
+        int epoch = configuration.epoch();
+        ReplicaValue newest = null;
+        for (ReplicaValue each : held.values()) {
+            newest = newest == null ? each : ReplicaValue.newer(newest, each, epoch);
+        }
+        if (newest == null) {
+            return replies.open() > 0 ? new Step.Wait() : new Step.Disagreement();
+        }
+        Ballot greatest = newest.accepted(epoch);
+        Votes alike = replies.narrowed(member -> holds(member, greatest));
+        int needed = greatest.epoch() == epoch ? configuration.quorum() : configuration.members().size();
+        if (alike.granted() >= needed) {
+            return new Step.Agreed(newest, alike.granting());
+        }
+        boolean mayAgree = replies.open() > 0 && (!hasQuorum() || alike.possible() >= needed);
+        return mayAgree ? new Step.Wait() : new Step.Disagreement();
     }
 
     private boolean holds(Member member, Ballot accepted) {

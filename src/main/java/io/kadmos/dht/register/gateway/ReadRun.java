@@ -224,7 +224,7 @@ final class ReadRun {
                     ReadRun.this.start();
                 }
                 case Step.Disagreement() -> {
-                    if (read.hasQuorum() && looks < MAX_LOOKS) {
+                    if (read.hasQuorum() && looks < MAX_LOOKS && read.sawCurrentEpoch()) {
                         looks++;
                         gateway.loop().schedule(backoff.brief(deadline.remaining()), ReadRun.this::start);
                     } else if (read.hasQuorum()) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private @Nullable Ballot guardedAt;
     /** Whether the cluster was restored from a backup of another one, so that the write needs a timed chain. */
     private boolean needsTimedChain;
+    /** Whether the current round could end without an ACCEPT and not delay other rounds. */
+    private BooleanSupplier canEndEarly = () -> false;
     /** The step between fences in the chain of the latest result. */
     private long fenceStep = 1;
     /** The value to which the latest round applied the function; null if the key had none. */
@@ -99,6 +102,11 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     /** Makes the fence of the write exceed those of the cluster that this one was restored from (protocol.md R24). */
     void useTimedChain() {
         needsTimedChain = true;
+    }
+
+    /** Lets the next round refuse the mutation after its first phase, if the condition holds then (protocol.md R10). */
+    void endEarlyIf(BooleanSupplier condition) {
+        canEndEarly = condition;
     }
 
     /** Makes every proposal of the write depend on a guard, if one is given (protocol.md L3). */
@@ -202,7 +210,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         }
         Optional<Version> there = current.version(now);
         if (!mutation.conditions().hold(there)) {
-            return keep(current, promises, ballot, new Result.Failed(there));
+            return refuse(promises, ballot, now, new Result.Failed(there));
         }
         if (promises.full() && mutation.needsFreeSpace() && !isSent()) {
             return new Decision.Full();
@@ -215,7 +223,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
             return new Decision.CheckGuard(guard);
         }
         return mutation.effect() instanceof Effect.Update update
-                ? update(update, current, promises, ballot)
+                ? update(update, current, promises, ballot, now)
                 : propose(history, there.isEmpty(), ballot);
     }
 
@@ -223,7 +231,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
      * Applies the function to the newest value. The result may differ between rounds, so each round uses its own
      * version: a version never identifies two values (protocol.md R1, R20).
      */
-    private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot) {
+    private Decision update(Effect.Update update, ReplicaValue current, Promises promises, Ballot ballot,
+            TrustedTime now) {
         if (!current.hasBody()) {
             return new Decision.NeedsBody();
         }
@@ -231,7 +240,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         base = isThere ? current.body() : null;
         version = new Version(ballot.hlc(), version.writer());
         return switch (update.function().apply(base)) {
-            case Next.None(var reason) -> keep(current, promises, ballot, new Result.Refused(reason));
+            case Next.None(var reason) -> refuse(promises, ballot, now, new Result.Refused(reason));
             case Next.Value(var body, int updates) -> {
                 if (update.function().isSmall()) {
                     small.put(version, new Made(base, body));
@@ -306,6 +315,22 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         sent = sent == null
                 ? new Sent(ballot.epoch(), base, ballot)
                 : new Sent(sent.epoch, Math.min(sent.base, base), ballot);
+    }
+
+    /** Refuses the mutation because of the newest record, which must first be chosen (protocol.md R10). */
+    private Decision refuse(Promises promises, Ballot ballot, TrustedTime now, Result refusal) {
+        ReplicaValue newest = promises.newest(ballot.epoch());
+        return promises.areChosen(ballot.epoch()) && !needsAccept(newest, now) && canEndEarly.getAsBoolean()
+                ? new Decision.Answer(refusal)
+                : keep(newest.at(now, ballot), promises, ballot, refusal);
+    }
+
+    /**
+     * Whether even a chosen record must be accepted again before a refusal: to outrank an ACCEPT of this write, or of
+     * its earlier attempt through another gateway, or to replace an expired value (protocol.md G5).
+     */
+    private boolean needsAccept(ReplicaValue chosen, TrustedTime now) {
+        return isSent() || mutation.op().isKeyed() || chosen.isExpiredAt(now);
     }
 
     /**

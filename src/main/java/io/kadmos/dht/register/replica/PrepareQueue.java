@@ -72,6 +72,14 @@ final class PrepareQueue {
         }
     }
 
+    /** Ends a round that sends no ACCEPT, if it still has the promise. */
+    void abandon(Row row, Ballot ballot) {
+        if (row.promised(ballot.epoch()).equals(ballot)) {
+            row.awaitSince(null);
+            end(row.key());
+        }
+    }
+
     /** The round that had the promise has ended: the oldest that waits is next, and the others wait for that one. */
     void end(Key key) {
         Line line = lines.remove(key);

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.Accept;
+import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.KeyRequest;
 import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.message.Request.Query;
@@ -53,11 +54,15 @@ public final class ReplicaServer {
         this.turns = new PrepareQueue(loop, waitLimit);
     }
 
-    /** Registers the three handlers. */
+    /** Registers the handlers. */
     public void register(HandlerRegistry server) {
         server.on(Query.class, (query, caller, reply) -> query(query, reply));
         server.on(Prepare.class, (prepare, caller, reply) -> prepare(prepare, reply));
         server.on(Accept.class, (accept, caller, reply) -> accept(accept, reply));
+        server.on(EndRound.class, (end, caller, reply) -> withRow(end, reply, row -> {
+            turns.abandon(row, end.ballot());
+            reply.accept(new Response.RoundEnded());
+        }));
     }
 
     void query(Query query, Consumer<Response> reply) {

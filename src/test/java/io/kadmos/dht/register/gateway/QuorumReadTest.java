@@ -89,10 +89,20 @@ class QuorumReadTest {
     }
 
     @Test
-    void recordsOfAnOlderEpochAreNeverToldInOneRoundTrip() {
+    void aRecordOfAnOlderEpochIsReadIfAllMembersHoldIt() {
+        StoredRecord older = record(new Ballot(EPOCH - 1, ballot(1).hlc(), 7), 1, "older", RecordHeader.NEVER);
+        read.responded(A, current(older));
+        assertThat(read.responded(B, header(older))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(C, header(older))).isEqualTo(new Step.Agreed(held(older), Set.of(A, B, C)));
+    }
+
+    @Test
+    void aRecordOfAnOlderEpochIsNotReadFromAQuorum() {
         StoredRecord older = record(new Ballot(EPOCH - 1, ballot(1).hlc(), 7), 1, "older", RecordHeader.NEVER);
         assertThat(read.responded(A, current(older))).isEqualTo(new Step.Wait());
-        assertThat(read.responded(B, current(older))).isEqualTo(new Step.Disagreement());
+        assertThat(read.responded(B, current(older))).isEqualTo(new Step.Wait());
+        assertThat(read.failed(C)).isEqualTo(new Step.Disagreement());
+        assertThat(read.sawCurrentEpoch()).isFalse();
         assertThat(read.hasQuorum()).isTrue();
     }
 

@@ -54,6 +54,16 @@ class PrepareQueueTest {
     }
 
     @Test
+    void aRoundWithoutAnAcceptEndsOnlyItsOwnTurn() {
+        prepare(ballot(1, A));
+        prepare(ballot(2, B));
+        prepare(ballot(3, C));
+        turns.abandon(row, ballot(1, A));
+        turns.abandon(row, ballot(1, A));
+        assertThat(promised).containsExactly(ballot(1, A), ballot(2, B));
+    }
+
+    @Test
     void nobodyWaitsForAGatewayThatIsGone() {
         prepare(ballot(1, A));
         tasks.pause(USUAL.minusNanos(1));
