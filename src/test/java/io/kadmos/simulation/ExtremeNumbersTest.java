@@ -172,6 +172,7 @@ class ExtremeNumbersTest {
                 new Request.CompareDisk(members.getFirst().disk(), new DiskId(1, 2), 5),
                 new Request.AskRoutingTable(), new Request.SurveySlots(SLOT),
                 new Request.EndRound(WHERE, KEY, ballot),
+                new Request.VerifyRow(WHERE, KEY),
                 new Request.AskRelease(new DiskId(1, 2)),
                 new Request.AskView(-1),
                 new Request.GiveUpDisks(List.of(stranger)));

@@ -166,6 +166,12 @@ public sealed interface Request extends Message {
     }
 
     /**
+     * Before a slot shrinks, a proposer asks a member to make sure that its disk has the value of a row
+     * (protocol.md R25). Response: {@link Response.Current} without a body, or a {@link Response.Refusal}.
+     */
+    record VerifyRow(SlotEpoch where, Key key) implements KeyRequest {}
+
+    /**
      * A gateway reports that it will send no ACCEPT at a ballot, so that the member need not delay other rounds
      * (protocol.md R23). The promise remains. Response: {@link Response.RoundEnded} or a {@link Response.Refusal}.
      */

@@ -30,6 +30,7 @@ import io.kadmos.dht.message.Request.ProposeForming;
 import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Request.TellSuccessions;
+import io.kadmos.dht.message.Request.VerifyRow;
 import io.kadmos.dht.message.Request.WarmUp;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Formation;
@@ -69,6 +70,7 @@ final class RequestCodec {
             case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
             case EndRound(var where, var key, var ballot) -> out.where(where).key(key).ballot(ballot);
+            case VerifyRow(var where, var key) -> out.where(where).key(key);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
             case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
@@ -111,6 +113,7 @@ final class RequestCodec {
             case SURVEY_SLOTS -> new SurveySlots(in.slot());
             case ASK_VIEW -> new AskView(in.u64());
             case END_ROUND -> new EndRound(in.where(), in.key(), in.ballot());
+            case VERIFY_ROW -> new VerifyRow(in.where(), in.key());
             case ASK_RELEASE -> new AskRelease(in.disk());
             case GIVE_UP_DISKS -> new GiveUpDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());

@@ -40,7 +40,8 @@ public enum RequestType {
     FOLLOW_KEYS(0x1b, "follow-keys"),
     ASK_RELEASE(0x1c, "ask-release"),
     ASK_VIEW(0x1d, "ask-view"),
-    END_ROUND(0x1e, "end-round");
+    END_ROUND(0x1e, "end-round"),
+    VERIFY_ROW(0x1f, "verify-row");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -76,6 +77,7 @@ public enum RequestType {
             case Request.Query _ -> QUERY;
             case Request.Prepare _ -> PREPARE;
             case Request.EndRound _ -> END_ROUND;
+            case Request.VerifyRow _ -> VERIFY_ROW;
             case Request.Accept _ -> ACCEPT;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;

@@ -82,7 +82,7 @@ public final class BodyTable {
     }
 
     /** A manifest stays in its row, because listings report the length and content type that it contains. */
-    private boolean isSeparate(@Nullable StoredRecord record) {
+    boolean isSeparate(@Nullable StoredRecord record) {
         return record != null && record.body().value().length() > inlineBytes && !Manifest.isIn(record.body())
                 && isOn.getAsBoolean();
     }

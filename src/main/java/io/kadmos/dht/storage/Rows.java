@@ -174,6 +174,18 @@ public final class Rows {
         write(row, record, changes.isYoung(record) ? record : null, () -> {});
     }
 
+    /** Writes a row again if its value is stored apart from it, which replaces undetected corruption on the disk. */
+    public void rewriteSeparateValue(Row row) {
+        if (bodies.isSeparate(row.recordOrNull())) {
+            write(row, row.recordOrNull(), null, () -> {});
+        }
+    }
+
+    /** Whether {@link #load} would return a row without reading the disk. */
+    public boolean isCached(Key key) {
+        return cached.get(key) != null;
+    }
+
     /** Removes a row that the members of the slot do not have, at once in memory and soon on the disk. */
     public void erase(Row row) {
         write(row, null, null, () -> {});

@@ -97,6 +97,7 @@ final class Examples {
                 new Request.AskRoutingTable(),
                 new Request.SurveySlots(SLOT),
                 new Request.EndRound(WHERE, KEY, BALLOT),
+                new Request.VerifyRow(WHERE, KEY),
                 new Request.AskRelease(DISK),
                 new Request.AskView(0x0102030405060708L),
                 new Request.GiveUpDisks(List.of(MEMBER)),

@@ -93,6 +93,7 @@ public final class RandomMessages {
                 new Request.AskRoutingTable(),
                 new Request.SurveySlots(slot()),
                 new Request.EndRound(where(), key(), ballot()),
+                new Request.VerifyRow(where(), key()),
                 new Request.AskRelease(disk()),
                 new Request.AskView(random.nextLong()),
                 new Request.GiveUpDisks(list(Request.MAX_BATCH, this::member)),

@@ -20,7 +20,7 @@ final class TypeNamesTest {
                         "0f tell-successions", "10 compare-configurations", "11 warm-up", "12 list-takeover",
                         "13 fetch-records", "14 compare-disk", "15 ask-routing-table", "16 survey-slots",
                         "17 give-up-disks", "18 probe-path", "19 list-slots", "1a list-keys", "1b follow-keys",
-                        "1c ask-release", "1d ask-view", "1e end-round");
+                        "1c ask-release", "1d ask-view", "1e end-round", "1f verify-row");
     }
 
     @Test

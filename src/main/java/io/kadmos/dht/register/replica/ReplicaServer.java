@@ -12,6 +12,7 @@ import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.KeyRequest;
 import io.kadmos.dht.message.Request.Prepare;
 import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Request.VerifyRow;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
 import io.kadmos.dht.record.Ballot;
@@ -59,6 +60,7 @@ public final class ReplicaServer {
         server.on(Query.class, (query, caller, reply) -> query(query, reply));
         server.on(Prepare.class, (prepare, caller, reply) -> prepare(prepare, reply));
         server.on(Accept.class, (accept, caller, reply) -> accept(accept, reply));
+        server.on(VerifyRow.class, (verify, caller, reply) -> verify(verify, reply));
         server.on(EndRound.class, (end, caller, reply) -> withRow(end, reply, row -> {
             turns.abandon(row, end.ballot());
             reply.accept(new Response.RoundEnded());
@@ -73,6 +75,20 @@ public final class ReplicaServer {
             }
             StoredRecord record = row.record().orElse(null);
             row.whenDurable(() -> reply.accept(new Response.Current(header(record), body(record, query.bodies()))));
+        });
+    }
+
+    /** Loading a row verifies its value. A cached row is not loaded, so its value is written again instead. */
+    private void verify(VerifyRow verify, Consumer<Response> reply) {
+        boolean wasCached = rows.isCached(verify.key());
+        withRow(verify, reply, row -> {
+            if (wasCached) {
+                rows.rewriteSeparateValue(row);
+            }
+            Response response = row.isDamaged()
+                    ? new Response.Damaged()
+                    : new Response.Current(header(row.record().orElse(null)), null);
+            row.whenDurable(() -> reply.accept(response));
         });
     }
 

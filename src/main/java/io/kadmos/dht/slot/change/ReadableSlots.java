@@ -11,9 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.message.Bodies;
 import io.kadmos.dht.message.Request.ListRows;
-import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Request.VerifyRow;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Member;
@@ -28,7 +27,7 @@ import io.kadmos.dht.slot.SlotContext;
  *
  * <p>
  * A listing does not read values that are stored apart from their rows (protocol.md R25). Before a slot loses a copy,
- * the members therefore also load every row. A corrupt value then appears in their listings, and the state transfer
+ * the members therefore also verify every row. A corrupt value then appears in their listings, and the state transfer
  * replaces it while an intact copy still exists. Event loop only.
  */
 final class ReadableSlots {
@@ -79,13 +78,15 @@ final class ReadableSlots {
         });
     }
 
-    /** Has a member load rows one by one, and then lists the page after {@code last}, if there is one. */
+    /** Has a member verify rows one by one, and then lists the page after {@code last}, if there is one. */
     private void load(Member member, SlotEpoch where, Iterator<RowDigest> rows, @Nullable Key last) {
         if (rows.hasNext()) {
             open++;
-            context.calls().ask(member, new Query(where, rows.next().key(), Bodies.IF_SMALL), TIMEOUT, result -> {
+            context.calls().ask(member, new VerifyRow(where, rows.next().key()), TIMEOUT, result -> {
                 open--;
-                if (result instanceof CallResult.Answered(var response, _)
+                if (result.equals(CallResult.UNSUPPORTED)) { // an older version, which has no separate values
+                    load(member, where, Collections.emptyIterator(), last);
+                } else if (result instanceof CallResult.Answered(var response, _)
                         && (response instanceof Response.Current || response instanceof Response.Damaged)) {
                     load(member, where, rows, last);
                 } else {
