@@ -27,14 +27,19 @@ import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
  * Pre-copies the rows of slots that this node may join, while the current members keep serving. The rows are only a
  * cache: the replica serves nothing from them, and only those that the state transfer confirms survive
  * (protocol.md T9). The number of concurrent pre-copies is chosen so that their responses together are about as large
- * as one full response, and each pauses after every response with records, which gives clients priority. A slot that no
- * proposer has asked about for a minute is dropped. Event loop only.
+ * as one full response of small records, and each pauses after every response with records, which gives clients
+ * priority. A slot that no proposer has asked about for a minute is dropped. Event loop only.
  */
 public final class WarmUps {
 
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
     /** The maximum number of concurrent pre-copies. */
     private static final int MAX_RUNNING = 32;
+    /** From this average size of a record on, a response costs little more than copying its bytes. */
+    private static final int LARGE_RECORD_BYTES = 16 << 10;
+    /** Such responses may be awaited up to these limits. The pauses keep about half of them in flight. */
+    private static final int LARGE_RESPONSE_BYTES = 4 << 20;
+    private static final int MAX_RUNNING_LARGE = 8;
     /** The estimated response size decays by only this fraction per slot, because a few empty slots predict little. */
     private static final int FADING = 16;
 
@@ -49,6 +54,8 @@ public final class WarmUps {
     private int tried = 1;
     /** The estimated size of a response with records. It rises at once and falls slowly. */
     private long answerBytes = 1;
+    /** Whether the latest response with records had large ones. */
+    private boolean hasLargeRecords;
     private boolean isDraining;
 
     /** The pre-copy of one slot. */
@@ -147,8 +154,13 @@ public final class WarmUps {
                 .filter(known -> Integer.compareUnsigned(known.epoch(), entry.where.epoch()) <= 0).isPresent();
     }
 
+    private int limit() {
+        long ofLarge = hasLargeRecords ? Math.min(LARGE_RESPONSE_BYTES / answerBytes, MAX_RUNNING_LARGE) : 0;
+        return Math.clamp(Math.max(TransferServer.FULL_BYTES / answerBytes, ofLarge), 1, tried);
+    }
+
     private void next() {
-        while (running < Math.clamp(TransferServer.FULL_BYTES / answerBytes, 1, tried) && !waiting.isEmpty()) {
+        while (running < limit() && !waiting.isEmpty()) {
             Entry entry = waiting.remove();
             if (isWanted(entry)) {
                 running++;
@@ -189,6 +201,7 @@ public final class WarmUps {
                 after -> new ListRows(entry.where, after), () -> isWanted(entry));
         new SlotTransfer(context, entry.where.slot(), plan, Pace.BELOW_CLIENTS, (rows, bytes) -> {
             answerBytes = Math.max(answerBytes, bytes);
+            hasLargeRecords = bytes >= (long) rows * LARGE_RECORD_BYTES;
             progress.moved(rows, bytes);
         }, complete -> {
             if (complete.isPresent()) {

@@ -48,11 +48,15 @@ class WarmUpCourseTest {
     }
 
     @Test
-    void largeSlotsWarmUpOneAfterTheOther() {
-        warmUpSlotsOf(200_000);
-        trio.pass(ofSeconds(1));
-        assertThat(warmUps.expected()).isEqualTo(handover.slots.size());
-        assertThat(handover.mostSlotsAtOnce()).isOne();
+    void slotsWithTheLargestValuesWarmUpAboutFourAtATime() {
+        Handover dense = new Handover(new SlotSpace(4));
+        WarmUps many = new WarmUps(dense.newcomer.context, progress);
+        many.register(dense.newcomer);
+        dense.slots.forEach(slot -> dense.offer(slot, 1_000_000));
+        warmUp(dense, dense.slots);
+        dense.trio.pass(ofSeconds(5));
+        assertThat(many.expected()).isEqualTo(dense.slots.size());
+        assertThat(dense.mostSlotsAtOnce()).isBetween(4, 5);
     }
 
     /**
@@ -67,7 +71,7 @@ class WarmUpCourseTest {
         warmUp(sparse, sparse.slots);
         sparse.trio.pass(ofSeconds(5));
         assertThat(many.expected()).isEqualTo(sparse.slots.size());
-        assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(2);
+        assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(8);
     }
 
     @Test
