@@ -18,12 +18,17 @@ public final class NativeHeap {
     private static final int MMAP_THRESHOLD = -3;
     private static final int ARENA_MAX = -8;
 
-    private static final int LARGE_BYTES = 128 << 10;
+    /**
+     * Larger blocks are returned to the system when they are freed. RocksDB copies each value several times, and with a
+     * threshold below the size of a write batch every copy would fault in new pages.
+     */
+    private static final int LARGE_BYTES = 6 << 20;
+    private static final int KEPT_BYTES = 2 * LARGE_BYTES;
     /** Few threads allocate native memory concurrently: the JIT compilers and the disk writer. */
     private static final int ARENAS = 2;
 
     private static final Map<Integer, Integer> PARAMETERS = Map.of(ARENA_MAX, ARENAS, MMAP_THRESHOLD, LARGE_BYTES,
-            TRIM_THRESHOLD, LARGE_BYTES);
+            TRIM_THRESHOLD, KEPT_BYTES);
 
     private NativeHeap() {}
 

@@ -59,6 +59,7 @@ final class RocksStore implements AutoCloseable {
     private static final int MAX_OPEN_FILES = 256;
     private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int LOG_FILES = 2;
+    private static final int ENTRY_OVERHEAD_BYTES = 16;
     /** The write-ahead log of the memtables, plus one memtable being flushed. */
     private static final long LOG_BYTES = (MEMTABLES + 1) * MEMTABLE_BYTES;
     /** A small volume gets small tables, so that compaction needs little free space. */
@@ -175,7 +176,7 @@ final class RocksStore implements AutoCloseable {
     /** Applies batches in their order, all in one write; once it returns they are as durable as the settings ask. */
     void commit(List<List<Edit>> batches) throws RocksDBException {
         boolean changesBodies = false;
-        try (WriteBatch all = new WriteBatch()) {
+        try (WriteBatch all = new WriteBatch(size(batches))) {
             for (List<Edit> batch : batches) {
                 for (Edit edit : batch) {
                     add(all, edit);
@@ -199,6 +200,17 @@ final class RocksStore implements AutoCloseable {
         if (System.nanoTime() - measuredNanos > MEASURE_INTERVAL.toNanos()) {
             measure();
         }
+    }
+
+    /** At least the size of the encoded batch, which would otherwise be copied whenever it grows. */
+    private static int size(List<List<Edit>> batches) {
+        int bytes = ENTRY_OVERHEAD_BYTES;
+        for (List<Edit> batch : batches) {
+            for (Edit edit : batch) {
+                bytes += ENTRY_OVERHEAD_BYTES + edit.key().length + (edit.value() == null ? 0 : edit.value().length);
+            }
+        }
+        return bytes;
     }
 
     /** The write sequence number: the total number of batch entries written. */

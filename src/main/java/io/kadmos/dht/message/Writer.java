@@ -36,6 +36,7 @@ final class Writer {
 
     /** A longer buffer is dropped after its message. This is enough for all messages without values or long lists. */
     private static final int KEPT_BYTES = 8 << 10;
+    private static final int SLACK_BYTES = 1 << 10;
 
     /** A choice is written as its index here; new ones are appended. */
     static final List<NodeState> STATES = List.of(NodeState.JOINING, NodeState.ACTIVE, NodeState.DRAINING,
@@ -222,7 +223,8 @@ final class Writer {
 
     private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
-            int capacity = Math.max(2 * buffer.capacity(), buffer.position() + bytes);
+            // The slack keeps the fields after a large value from doubling the buffer.
+            int capacity = Math.max(2 * buffer.capacity(), buffer.position() + bytes + SLACK_BYTES);
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());
         }
         return buffer;

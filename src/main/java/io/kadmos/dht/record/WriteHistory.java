@@ -44,7 +44,12 @@ public record WriteHistory(long chainCount, int createdEpoch, List<AppliedOp> ne
 
     /** The entry with this operation ID. */
     public Optional<AppliedOp> find(OpId op) {
-        return newest.stream().filter(applied -> applied.op().equals(op)).findFirst();
+        for (AppliedOp applied : newest) {
+            if (applied.op().equals(op)) {
+                return Optional.of(applied);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The number of writes in the chain before an entry. */

@@ -62,8 +62,10 @@ public final class KeyPath {
     }
 
     private static void check(String key) {
-        if (key.chars().anyMatch(Character::isISOControl)) {
-            throw bad("a key must not contain control characters");
+        for (int i = 0; i < key.length(); i++) {
+            if (Character.isISOControl(key.charAt(i))) {
+                throw bad("a key must not contain control characters");
+            }
         }
         if (hasDotSegment(key)) {
             throw bad("a key must not contain a segment \".\" or \"..\"");

@@ -8,6 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.id.Key;
@@ -17,18 +18,18 @@ import io.kadmos.http.problem.Problem.Kind;
 
 /**
  * Gives writes their operation ids. Writes with the same Idempotency-Key, method and key get the same id, so that a
- * retry is applied once; every other write gets a random one. Callable from any thread.
+ * retry is applied once; every other write gets a new one. Callable from any thread.
  */
 public final class OperationIds {
 
     private static final String HEADER = "Idempotency-Key";
     private static final int MAX_LENGTH = 64;
 
-    private final RandomGenerator random;
+    private final AtomicLong next;
 
-    /** Generates IDs with a random generator, which must be thread-safe. */
+    /** Counts from a random number, which makes a collision with another gateway as unlikely as random IDs do. */
     public OperationIds(RandomGenerator random) {
-        this.random = random;
+        this.next = new AtomicLong(random.nextLong());
     }
 
     /** The operation id of a write, of which several kinds may have one Idempotency-Key. */
@@ -38,7 +39,7 @@ public final class OperationIds {
 
     /** The operation ID for an idempotency key from a batch line or a header. */
     public OpId of(Optional<String> idempotencyKey, String kind, Key key) {
-        return idempotencyKey.map(given -> hash(given, kind, key)).orElseGet(() -> OpId.once(random.nextLong()));
+        return idempotencyKey.map(given -> hash(given, kind, key)).orElseGet(() -> OpId.once(next.getAndIncrement()));
     }
 
     /** The Idempotency-Key of a request, if it has one. @throws Problem if it has several or a malformed one */
