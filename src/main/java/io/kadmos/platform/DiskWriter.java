@@ -27,7 +27,11 @@ final class DiskWriter {
     private static final int MAX_JOBS = 512;
     /** A group is closed at this size, which limits the memory of its off-heap copy. */
     private static final int MAX_GROUP_BYTES = 4 << 20;
-
+    /** After a group of this size, more batches are likely to follow soon. */
+    private static final int BUSY_JOBS = 3;
+    /** A group that keeps growing stays open for this many pauses, each at most twice as long as a commit. */
+    private static final int MAX_PAUSES = 3;
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
     /** RocksDB checks for free space every few seconds. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
@@ -37,6 +41,7 @@ final class DiskWriter {
     private final BlockingQueue<Job> queue = new LinkedBlockingQueue<>();
     private final Thread thread;
     private volatile boolean outOfSpace;
+    private long lastCommitNanos;
 
     private DiskWriter(RocksStore store, EventLoop loop, DiskListener listener) {
         this.store = store;
@@ -77,8 +82,12 @@ final class DiskWriter {
         try {
             List<Job> jobs = new ArrayList<>(MAX_JOBS);
             while (doAll(jobs)) {
+                boolean isBusy = jobs.size() >= BUSY_JOBS;
                 jobs.clear();
                 jobs.add(queue.take());
+                if (isBusy) {
+                    awaitMoreJobs();
+                }
                 queue.drainTo(jobs, MAX_JOBS - 1);
             }
         } catch (RocksDBException e) {
@@ -87,6 +96,15 @@ final class DiskWriter {
             FatalErrorHandler.check(e); // an exhausted heap says nothing about the disk
             LOG.error("unexpected exception in the disk writer thread", e);
             listener.failed(new StorageException("the disk writer thread failed: " + e));
+        }
+    }
+
+    /** An fsync costs as much CPU time as dozens of small batches, so under load a short wait raises throughput. */
+    private void awaitMoreJobs() {
+        int seen = -1;
+        for (int pauses = 0; pauses < MAX_PAUSES && queue.size() > seen && queue.size() < MAX_JOBS; pauses++) {
+            seen = queue.size();
+            LockSupport.parkNanos(Math.min(2 * lastCommitNanos, LONGEST_PAUSE_NANOS));
         }
     }
 
@@ -115,12 +133,11 @@ final class DiskWriter {
      */
     private Group commit(Group group) throws RocksDBException {
         if (!group.writes.isEmpty()) {
-            List<List<Edit>> batches = group.writes.stream().map(Job.Write::batch).filter(batch -> !batch.isEmpty())
-                    .toList();
-            if (!batches.isEmpty()) {
+            if (!group.batches.isEmpty()) {
                 long beganNanos = System.nanoTime();
-                commitWhenSpaceIsFree(batches);
-                listener.written(Duration.ofNanos(System.nanoTime() - beganNanos));
+                commitWhenSpaceIsFree(group.batches);
+                lastCommitNanos = System.nanoTime() - beganNanos;
+                listener.written(Duration.ofNanos(lastCommitNanos));
             }
             loop.execute(() -> runCallbacks(group.writes));
         }
@@ -193,10 +210,15 @@ final class DiskWriter {
     private static final class Group {
 
         private final List<Job.Write> writes = new ArrayList<>();
+        /** The batches that are not empty. */
+        private final List<List<Edit>> batches = new ArrayList<>();
         private long bytes;
 
         void add(Job.Write write) {
             writes.add(write);
+            if (!write.batch().isEmpty()) {
+                batches.add(write.batch());
+            }
             for (Edit edit : write.batch()) {
                 bytes += edit.value() == null ? 0 : edit.value().length;
             }

@@ -27,7 +27,7 @@ import io.kadmos.dht.storage.StorageException;
  * disk's fsync rate.
  *
  * <p>The approach: {@link #write} queues the batch for the single {@link DiskWriter} thread, which commits all waiting
- * batches in order with one fsync and reports them to the loop in one task. Groups grow with the load, without a timer.
+ * batches in order with one fsync and reports them to the loop in one task. Groups grow with the load.
  *
  * <p>The complication is that a read must see every earlier write, including those that are still queued. Until a batch
  * is durable, its entries are therefore also kept in an overlay that only the loop touches. A get tries the overlay,
