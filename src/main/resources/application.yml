@@ -18,7 +18,7 @@ kadmos:
     bind-host: 0.0.0.0
     advertised-host:
     seeds:
-    max-datagram-bytes: 1200
+    max-datagram-bytes: auto
     insecure: false
   replication:
     factor: 3
@@ -72,6 +72,8 @@ server:
   tomcat:
     # Maximum connections per port, not counting change streams. A small heap or open file limit allows fewer.
     max-connections: 8192
+    # Maximum number of new connections that wait in the kernel. Beyond it, a client retries only after a second.
+    accept-count: 2048
     # Maximum time to receive the request line and headers, from the first byte to the last.
     connection-timeout: 10s
     # Maximum idle time between requests. Longer than the 60 s of common load balancers, which could otherwise send a

@@ -18,6 +18,8 @@ public final class ServedConnection {
 
         void markStream(boolean isStream);
 
+        void markWaiting();
+
         void renew();
 
         void close();
@@ -38,6 +40,11 @@ public final class ServedConnection {
      */
     public static void markStream(HttpServletRequest request, boolean isStream) {
         control(request).markStream(isStream);
+    }
+
+    /** Lets another request start, because this one will be idle for a long time. Call it on the request's thread. */
+    public static void markWaiting(HttpServletRequest request) {
+        control(request).markWaiting();
     }
 
     /**

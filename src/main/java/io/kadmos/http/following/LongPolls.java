@@ -108,6 +108,7 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         changes.begin(follows, new Followed.One(timeout.key()), Following.NOW);
         changes.awaitLive(deadline);
         ReadOutcome news = look.get();
+        ServedConnection.markWaiting(timeout.request());
         while (news == null && !timeout.isOver() && !changes.hasEnded()) {
             news = changes.awaitChange(timeout.nextPollNanos()) ? look.get() : null;
         }

@@ -4,12 +4,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketEvent;
@@ -27,17 +32,27 @@ final class ClientEndpoint extends NioEndpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoint.class);
     private static final int PREFIX_BYTES = 8;
-    private static final byte[] REFUSAL = refusal();
+    private static final long GATE_CHECK_MILLIS = 10;
+    /** A scan for closed connections is repeated only after this time per connection, which limits its cost. */
+    private static final long SCAN_PAUSE_NANOS = 10_000;
     /** The idle time after which a connection can be evicted. */
     private static final long SILENCE_MILLIS = Duration.ofSeconds(1).toMillis();
     /** The pause after a failed search for an idle connection, because a search scans all connections. */
     private static final long SEARCH_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
     private final OpenConnections accepted = new OpenConnections();
+    private final RequestGate gate = new RequestGate(this::dispatch,
+            CompletableFuture.delayedExecutor(GATE_CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run),
+            System::nanoTime);
+    /** The connections whose requests wait at the gate. They are not idle. */
+    private final Set<SocketWrapperBase<?>> queued = ConcurrentHashMap.newKeySet();
+    private final Refusals refusals = new Refusals();
     private final Map<SocketWrapperBase<?>, WatchedConnection> serving = new ConcurrentHashMap<>();
     private volatile ConnectionLimits limits = ConnectionLimits.NONE;
     /** The last search that found no silent client. Of the acceptor's thread. */
     private @Nullable Search failedSearch;
+    /** When the acceptor's thread last looked for closed connections. */
+    private long scannedNanos = System.nanoTime();
 
     private record Search(ByteBuffer network, boolean reclaims, long atNanos) {}
 
@@ -63,12 +78,41 @@ final class ClientEndpoint extends NioEndpoint {
         ByteBuffer network = networkOf(socket);
         if (isFull() && !tryEvict(network)) {
             LOG.debug("connection rejected: connections={} network={}", accepted.count(), network);
-            refuse(socket);
-            destroySocket(socket); // the caller closes connections that it knows, and never knew this one
+            if (isSSLEnabled()) {
+                destroySocket(socket); // the caller closes connections that it knows, and never knew this one
+            } else {
+                refusals.reject(socket);
+            }
             return false;
         }
         accepted.add(socket, network, System.nanoTime());
         return super.setSocketOptions(socket);
+    }
+
+    /** Passes a connection on which a request has begun to arrive through the {@link RequestGate}. */
+    @Override
+    public boolean processSocket(SocketWrapperBase<NioChannel> connection, SocketEvent event, boolean dispatch) {
+        if (!dispatch || event != SocketEvent.OPEN_READ || !(connection instanceof NioSocketWrapper client)) {
+            return super.processSocket(connection, event, dispatch);
+        }
+        queued.add(client);
+        gate.execute(() -> {
+            client.updateLastRead();
+            queued.remove(client);
+            if (!super.processSocket(client, event, false)) {
+                client.close();
+            }
+        });
+        return true;
+    }
+
+    /** Without threads, as during shutdown, the caller processes the connection, which then is closed already. */
+    private void dispatch(Runnable task) {
+        try {
+            Objects.requireNonNullElse(getExecutor(), (Executor) Runnable::run).execute(task);
+        } catch (RejectedExecutionException e) {
+            task.run();
+        }
     }
 
     /** Closes connections whose TLS handshake or request headers have timed out. */
@@ -99,7 +143,11 @@ final class ClientEndpoint extends NioEndpoint {
         if (!isAtLimit()) {
             return false;
         }
-        accepted.forgetClosed();
+        long nowNanos = System.nanoTime();
+        if (nowNanos - scannedNanos >= accepted.count() * SCAN_PAUSE_NANOS) {
+            accepted.forgetClosed();
+            scannedNanos = nowNanos;
+        }
         return isAtLimit();
     }
 
@@ -126,14 +174,10 @@ final class ClientEndpoint extends NioEndpoint {
         }
         long before = reclaims ? Long.MAX_VALUE : System.currentTimeMillis() - SILENCE_MILLIS;
         Optional<? extends SocketWrapperBase<?>> silent = connections.values().stream()
-                .filter(each -> lastHeard(each) < before && isOf(giving, each) && isAwaited(each))
+                .filter(each -> lastHeard(each) < before && isAwaited(each, reclaims) && isOf(giving, each))
                 .min(Comparator.comparingLong(ClientEndpoint::lastHeard));
-        silent.ifPresent(each -> {
-            LOG.debug("idle connection evicted: address={}", each.getRemoteAddr());
-            close(each);
-        });
         failedSearch = silent.isEmpty() ? new Search(giving, reclaims, nowNanos) : null;
-        return silent.isPresent();
+        return silent.filter(each -> evict(each, reclaims)).isPresent();
     }
 
     private boolean isOf(ByteBuffer network, SocketWrapperBase<NioChannel> connection) {
@@ -141,9 +185,13 @@ final class ClientEndpoint extends NioEndpoint {
         return channel != null && accepted.isOf(network, channel);
     }
 
-    private boolean isAwaited(SocketWrapperBase<?> connection) {
+    /** A response that has just begun does not count, because its client was waiting for the node until then. */
+    private boolean isAwaited(SocketWrapperBase<?> connection, boolean reclaims) {
         WatchedConnection served = serving.get(connection);
-        return served == null || served.isWaitingForClient();
+        if (served == null) {
+            return reclaims || !queued.contains(connection);
+        }
+        return served.isWaitingForClient() && (reclaims || !served.hasJustResponded());
     }
 
     /** When the client last sent something, or took something. */
@@ -153,23 +201,37 @@ final class ClientEndpoint extends NioEndpoint {
                 : Long.MAX_VALUE;
     }
 
-    private void close(SocketWrapperBase<?> connection) {
+    /** Returns false if the connection has become active since it was chosen, and may stay. */
+    private boolean evict(SocketWrapperBase<?> connection, boolean reclaims) {
+        SocketChannel channel = channelOf(connection);
+        String address = LOG.isDebugEnabled() ? connection.getRemoteAddr() : null;
         WatchedConnection served = serving.get(connection);
-        if (served == null) {
+        if (served != null && isAwaited(connection, reclaims)) {
+            served.cut();
+        } else if (connection.getLock().tryLock()) {
+            closeIdle(connection, channel);
+        } else if (reclaims) {
             connection.close();
         } else {
-            served.cut();
+            return false;
         }
+        LOG.debug("idle connection evicted: address={}", address);
+        Optional.ofNullable(channel).ifPresent(accepted::remove);
+        return true;
     }
 
-    private void refuse(SocketChannel socket) {
-        if (isSSLEnabled()) {
-            return;
-        }
+    /**
+     * Closes a locked connection and unlocks it. The client may be sending a request at this moment, so it gets a
+     * response. Tomcat processes a connection only while it holds the lock, so that request is not being applied.
+     */
+    private void closeIdle(SocketWrapperBase<?> connection, @Nullable SocketChannel channel) {
         try {
-            socket.write(ByteBuffer.wrap(REFUSAL)); // a new socket's send buffer is empty
-        } catch (IOException e) {
-            LOG.debug("rejected connection was already closed", e);
+            if (channel != null && connection.getCurrentProcessor() == null && !isSSLEnabled()) {
+                Refusals.respond(channel);
+            }
+            connection.close();
+        } finally {
+            connection.getLock().unlock();
         }
     }
 
@@ -182,13 +244,5 @@ final class ClientEndpoint extends NioEndpoint {
         } catch (IOException e) {
             return ByteBuffer.allocate(0); // already closed
         }
-    }
-
-    private static byte[] refusal() {
-        String body = "{\"type\":\"/problems/not-applied\",\"title\":\"The request was not applied\",\"status\":503,"
-                + "\"detail\":\"this node has reached its connection limit; see server.tomcat.max-connections,"
-                + " the heap size and kadmos.http.share-per-address\",\"retryable\":true}";
-        return ("HTTP/1.1 503 \r\nRetry-After: 1\r\nConnection: close\r\nContent-Type: application/problem+json\r\n"
-                + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -26,8 +26,8 @@ public record ConnectionCustomizer(int connections, int withEventStreams, IntUna
      * heap, but counts towards a container's limit.
      */
     private static final String SEND_BUFFER_BYTES = "131072";
-    /** The request buffers of one in this many connections are cached for reuse. */
-    private static final int IDLE_PROCESSORS = 16;
+    /** The request buffers of one in this many connections are cached for reuse, up to Tomcat's 200. */
+    private static final int IDLE_PROCESSORS = 4;
     /** Tomcat's own limit would leave new connections waiting in the kernel, where they get no 503. */
     private static final int UNLIMITED = -1;
 

@@ -66,6 +66,11 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
     }
 
     @Override
+    public void markWaiting() {
+        RequestGate.stepAside();
+    }
+
+    @Override
     public void renew() {
         servingSinceNanos = System.nanoTime();
     }
@@ -141,6 +146,11 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         long start = request.getStartTimeNanos();
         return start != NEVER && nowNanos - start > nanos && nowNanos - servingSinceNanos > nanos
                 && !hasRespondedWithin(nowNanos, RESPONSE_GRACE_NANOS) && !isRequestBodyFullyRead() && !streams;
+    }
+
+    /** Whether the response began within the last second. */
+    boolean hasJustResponded() {
+        return hasRespondedWithin(System.nanoTime(), RESPONSE_GRACE_NANOS);
     }
 
     private boolean hasRespondedWithin(long nowNanos, long nanos) {

@@ -145,6 +145,16 @@ final class TomcatInternalsIT {
         awaitNoAsyncRequests();
     }
 
+    /** Without a response, the client could not know whether a request that it sends now was applied. */
+    @Test
+    void anEvictedConnectionGetsAResponse() throws IOException {
+        try (Socket oldest = send(""); Socket _ = open()) {
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> exchange(GET_AND_CLOSE).startsWith("HTTP/1.1 200"));
+            assertThat(new String(oldest.getInputStream().readAllBytes(), US_ASCII)).startsWith("HTTP/1.1 503")
+                    .contains("not-applied");
+        }
+    }
+
     /** Both connections of the first address were just active, so neither is evicted for being idle. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux routes all of 127.0.0.0/8 to loopback")
