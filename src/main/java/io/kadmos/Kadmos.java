@@ -3,11 +3,13 @@ package io.kadmos;
 import java.security.Security;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
 import io.kadmos.config.wiring.LocalCluster;
+import io.kadmos.platform.CompilerPriority;
 import io.kadmos.platform.FatalErrorHandler;
 import io.kadmos.platform.NativeHeap;
 import io.kadmos.platform.PrivateFiles;
@@ -19,6 +21,7 @@ import io.kadmos.platform.PrivateFiles;
  */
 @SpringBootApplication(scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.observability",
         "io.kadmos.console"})
+@AutoConfigurationPackage(basePackages = "io.kadmos.console") // or Jackson would search all classes for mix-ins
 public class Kadmos {
 
     /** Starts the process. Logging is not set up yet, so help and argument errors are printed directly. */
@@ -50,7 +53,10 @@ public class Kadmos {
 
     private static void prepare() {
         FatalErrorHandler.install();
+        CompilerPriority.lower();
         shortenDnsCache();
+        // Spring Boot's background thread would initialize libraries that a node does not use.
+        System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         NativeHeap.keepSmall();
         PrivateFiles.byDefault();
     }
