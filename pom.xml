@@ -47,6 +47,7 @@
         <kubernetes-client.version>27.0.0</kubernetes-client.version>
 
         <license-plugin.version>2.7.1</license-plugin.version>
+        <exec-plugin.version>3.6.4</exec-plugin.version>
         <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
         <error-prone.version>2.52.0</error-prone.version>
         <nullaway.version>0.14.3</nullaway.version>
@@ -686,10 +687,42 @@
                 </plugins>
             </build>
         </profile>
-        <!--
-          Benchmarks: ./mvnw -Pfast,benchmark test-compile exec:exec@load (whole nodes under load) or @micro
-          (components). See developing.md. Only this profile compiles them.
-        -->
+        <!-- Trains an AOT cache for the jar, and saves it next to the jar as kadmos.aot. See deploying.md. -->
+        <profile>
+            <id>aot</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <version>${exec-plugin.version}</version>
+                        <executions>
+                            <execution>
+                                <id>train</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>java</executable>
+                                    <toolchain>jdk</toolchain>
+                                    <outputFile>${project.build.directory}/training.log</outputFile>
+                                    <arguments>
+                                        <argument>@src/main/jvm.options</argument>
+                                        <argument>-Xmx512m</argument>
+                                        <argument>-XX:AOTCacheOutput=${project.build.directory}/kadmos.aot</argument>
+                                        <argument>-cp</argument>
+                                        <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                                        <argument>io.kadmos.Training</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- The benchmarks, which only this profile compiles. See developing.md. -->
         <profile>
             <id>benchmark</id>
             <dependencies>
@@ -705,10 +738,18 @@
                     <version>${hdrhistogram.version}</version>
                     <scope>test</scope>
                 </dependency>
+                <dependency>
+                    <groupId>io.etcd</groupId>
+                    <artifactId>jetcd-core</artifactId>
+                    <version>${jetcd.version}</version>
+                    <scope>test</scope>
+                </dependency>
             </dependencies>
             <properties>
                 <jmh.version>1.37</jmh.version>
                 <hdrhistogram.version>2.2.2</hdrhistogram.version>
+                <jetcd.version>0.8.7</jetcd.version>
+                <benchmark.arguments>-Dpackaged.jar=${project.build.directory}/${project.build.finalName}.jar ${native.arguments}</benchmark.arguments>
                 <load/>
                 <micro>-wi 3 -w 1 -i 5 -r 1 -f 1</micro>
             </properties>
@@ -752,7 +793,7 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>exec-maven-plugin</artifactId>
-                        <version>3.6.4</version>
+                        <version>${exec-plugin.version}</version>
                         <configuration>
                             <executable>java</executable>
                             <toolchain>jdk</toolchain>
@@ -762,19 +803,31 @@
                             <execution>
                                 <id>load</id>
                                 <configuration>
-                                    <commandlineArgs>-cp %classpath io.kadmos.benchmark.LoadBenchmark ${load}</commandlineArgs>
+                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.LoadBenchmark ${load}</commandlineArgs>
                                 </configuration>
                             </execution>
                             <execution>
                                 <id>cold</id>
                                 <configuration>
-                                    <commandlineArgs>-cp %classpath io.kadmos.benchmark.ColdBenchmark ${load}</commandlineArgs>
+                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.ColdBenchmark ${load}</commandlineArgs>
                                 </configuration>
                             </execution>
                             <execution>
                                 <id>join</id>
                                 <configuration>
-                                    <commandlineArgs>-cp %classpath io.kadmos.benchmark.JoinBenchmark ${load}</commandlineArgs>
+                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.JoinBenchmark ${load}</commandlineArgs>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>warm-up</id>
+                                <configuration>
+                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.WarmUpBenchmark ${load}</commandlineArgs>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>large</id>
+                                <configuration>
+                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.LargeValueBenchmark ${load}</commandlineArgs>
                                 </configuration>
                             </execution>
                             <execution>

@@ -1,0 +1,144 @@
+package io.kadmos;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import io.kadmos.Training.Ports;
+
+/**
+ * The requests of the training run. Their numbers are fixed, so that a slow machine produces the same profiles as a
+ * fast one.
+ */
+final class TrainingLoad {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    /** The JDK keeps five idle connections per server. */
+    private static final int CLIENTS = 15;
+    private static final int ROUNDS = 12_000;
+    private static final int KEYS = 8_000;
+    private static final int SMALL_BYTES = 100;
+    /** One in this many rounds also sends the less common requests. */
+    private static final int RARELY = 20;
+    private static final int MEDIUM_BYTES = 64 << 10;
+    private static final int LARGE_BYTES = 512 << 10;
+    private static final int CHUNKED_BYTES = 3 << 20;
+    private static final int FIRST_FAILURE = 400;
+    private static final byte[] NO_BODY = {};
+
+    private final List<Ports> cluster;
+    private final AtomicInteger rounds = new AtomicInteger();
+
+    TrainingLoad(List<Ports> cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Waits until the nodes are ready, and sends all requests. @throws IOException if one keeps failing */
+    void run() throws IOException, InterruptedException {
+        for (Ports node : cluster) {
+            send(node.management(), "GET", "/actuator/health/readiness", NO_BODY);
+        }
+        Callable<Integer> client = this::sendRounds;
+        try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
+            for (Future<Integer> each : threads.invokeAll(Stream.generate(() -> client).limit(CLIENTS).toList())) {
+                each.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        }
+        sendOnce(cluster.getFirst());
+    }
+
+    private int sendRounds() throws IOException, InterruptedException {
+        int round = rounds.getAndIncrement();
+        for (; round < ROUNDS; round = rounds.getAndIncrement()) {
+            int port = cluster.get(round % cluster.size()).client();
+            String key = "/kv/small/" + round % KEYS;
+            send(port, "PUT", key, value(SMALL_BYTES));
+            send(port, "GET", key, NO_BODY);
+            if (round % RARELY == 0) {
+                sendRareRequests(port, round / RARELY);
+            }
+        }
+        return round;
+    }
+
+    private static void sendRareRequests(int port, int number) throws IOException, InterruptedException {
+        String key = "/kv/larger/" + number % (ROUNDS / RARELY / 2);
+        send(port, "PUT", key, value(number % RARELY == 0 ? LARGE_BYTES : MEDIUM_BYTES));
+        send(port, "GET", key, NO_BODY);
+        send(port, "PUT", "/kv/brief/" + number + "?ttl=1m", value(SMALL_BYTES));
+        send(port, "DELETE", "/kv/brief/" + number, NO_BODY);
+    }
+
+    /** These requests only load their classes. */
+    private static void sendOnce(Ports node) throws IOException, InterruptedException {
+        send(node.client(), "PUT", "/kv/chunked", value(CHUNKED_BYTES));
+        send(node.client(), "POST", "/kv/counter?add=1", NO_BODY);
+        send(node.client(), "POST", "/kv/",
+                "{\"put\":\"a\",\"text\":\"b\"}\n{\"get\":\"a\"}\n".getBytes(StandardCharsets.US_ASCII));
+        for (String path : List.of("/kv/chunked", "/kv/?prefix=small/", "/cluster", "/cluster/nodes")) {
+            send(node.client(), "GET", path, NO_BODY);
+        }
+        for (String path : List.of("health", "health/liveness", "health/startup", "prometheus")) {
+            send(node.management(), "GET", "/actuator/" + path, NO_BODY);
+        }
+    }
+
+    private static byte[] value(int length) {
+        byte[] value = new byte[length];
+        new SplittableRandom().nextBytes(value);
+        return value;
+    }
+
+    /** Retries while the node is unavailable, as it is until the cluster has bootstrapped. */
+    private static void send(int port, String method, String path, byte[] body)
+            throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        int status = status(port, method, path, body);
+        while (status == HttpURLConnection.HTTP_UNAVAILABLE && System.nanoTime() < deadlineNanos) {
+            Thread.sleep(PAUSE);
+            status = status(port, method, path, body);
+        }
+        if (status >= FIRST_FAILURE) {
+            throw new IOException(method + " " + path + " failed with status " + status);
+        }
+    }
+
+    private static int status(int port, String method, String path, byte[] body) throws IOException {
+        var connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL()
+                .openConnection(Proxy.NO_PROXY);
+        connection.setRequestMethod(method);
+        connection.setRequestProperty("Accept", "*/*");
+        if (body.length > 0) {
+            connection.setRequestProperty("Content-Type",
+                    method.equals("POST") ? "application/x-ndjson" : "application/octet-stream");
+            connection.setDoOutput(true);
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(body);
+            }
+        }
+        int status = connection.getResponseCode();
+        try (InputStream in = status < FIRST_FAILURE ? connection.getInputStream() : connection.getErrorStream()) {
+            if (in != null) {
+                in.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+        return status;
+    }
+}
