@@ -17,7 +17,7 @@ import java.util.Locale;
  * nodes, and an HTTP library would use more CPU than they do. After a close, the next request reconnects. Not
  * thread-safe.
  */
-final class Client implements AutoCloseable {
+final class Client implements Connection {
 
     private static final int STATUS_AT = "HTTP/1.1 ".length();
     private static final String LENGTH = "content-length: ";
@@ -62,8 +62,8 @@ final class Client implements AutoCloseable {
         in = socket.getInputStream();
     }
 
-    /** Sends a request and reads the response. */
-    Answer ask(Store.Request request) throws IOException {
+    @Override
+    public Answer ask(Store.Request request) throws IOException {
         return ask(request.method(), request.path(), request.body());
     }
 
@@ -91,8 +91,8 @@ final class Client implements AutoCloseable {
         return reply;
     }
 
-    /** Whether the last response was a 503. */
-    boolean wasRefused() {
+    @Override
+    public boolean wasRefused() {
         return wasRefused;
     }
 

@@ -5,14 +5,17 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Measures what a user sees in a cluster that has just started: the time until it is ready, a burst of large writes,
  * the first small writes, and their CPU time right afterwards. The burst and the small writes each get a new cluster.
- * See developing.md.
+ * The stores alternate for several rounds, and the table has the medians. See developing.md.
  */
 public final class ColdBenchmark {
 
@@ -20,6 +23,9 @@ public final class ColdBenchmark {
     private static final Writes FIRST = new Writes(10_000, 100, 32);
     private static final int TRIES = 3;
     private static final int FIRST_FAILURE = 400;
+    private static final double NANOS_PER_MICRO = 1e3;
+    private static final double NANOS_PER_MILLI = 1e6;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private ColdBenchmark() {}
 
@@ -31,41 +37,75 @@ public final class ColdBenchmark {
      * @param retried the number of tries that did not succeed
      * @param failed the number of writes of which no try succeeded
      */
-    private record Result(Duration elapsed, long retried, long failed) {
+    private record Result(double seconds, long retried, long failed) {}
 
-        @Override
-        public String toString() {
-            return "%.1f s, %d / %d".formatted(elapsed.toMillis() / 1e3, retried, failed);
-        }
-    }
+    /** The measurements of one store in one round. */
+    private record Round(double readySeconds, Result burst, Result first, double microsAfterwards) {}
 
-    /** Takes the arguments {@code store}, {@code nodes}, {@code java} and {@code seconds} of {@link LoadOptions}. */
+    /**
+     * Takes the arguments {@code store}, {@code nodes}, {@code java}, {@code seconds}, {@code rounds} and
+     * {@code reference} of {@link LoadOptions}.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        List<String> rows = new ArrayList<>();
-        for (LoadOptions options : LoadOptions.parse(arguments)) {
-            rows.add("| " + options.name() + " | " + burst(options) + " | " + firstWrites(options) + " |");
+        List<LoadOptions> clusters = LoadOptions.parse(arguments);
+        LoadOptions common = clusters.getFirst();
+        Map<LoadOptions, List<Round>> rounds = new LinkedHashMap<>();
+        List<Double> references = new ArrayList<>();
+        for (int round = 0; round < common.rounds(); round++) {
+            for (LoadOptions options : clusters) {
+                Round measured = measure(options);
+                System.out.println(options.name() + ": " + measured);
+                rounds.computeIfAbsent(options, _ -> new ArrayList<>()).add(measured);
+            }
+            if (!common.reference().isEmpty()) {
+                references.add(ReferenceApplication.secondsToStart(common.reference()));
+            }
         }
-        System.out.println("| cluster | burst, failed tries / writes | ready | first writes, failed tries / writes"
-                + " | CPU µs/write afterwards |\n|---|---|---:|---|---:|");
-        rows.forEach(System.out::println);
+        System.out.println("| cluster | ready s | burst s | first writes s | CPU µs/write afterwards"
+                + " | failed tries / writes |\n|---|---:|---:|---:|---:|---:|");
+        rounds.forEach((options, all) -> System.out.println(row(options, all)));
+        if (!references.isEmpty()) {
+            System.out.printf("| reference application | %.1f |%n", median(references, Double::doubleValue));
+        }
     }
 
-    private static Result burst(LoadOptions options) throws IOException, InterruptedException {
-        try (Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java())) {
-            return write(BURST, options.store(), nodes.ports());
-        }
+    private static String row(LoadOptions options, List<Round> all) {
+        return "| %s | %.1f | %.1f | %.1f | %.0f | %d / %d |".formatted(options.name(),
+                median(all, Round::readySeconds), median(all, each -> each.burst().seconds()),
+                median(all, each -> each.first().seconds()), median(all, Round::microsAfterwards),
+                all.stream().mapToLong(each -> each.burst().retried() + each.first().retried()).sum(),
+                all.stream().mapToLong(each -> each.burst().failed() + each.first().failed()).sum());
     }
 
-    private static String firstWrites(LoadOptions options) throws IOException, InterruptedException {
+    private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
+        return all.stream().mapToDouble(figure).sorted().toArray()[all.size() / 2];
+    }
+
+    private static Round measure(LoadOptions options) throws IOException, InterruptedException {
+        Result burst = burst(options);
         long startNanos = System.nanoTime();
         try (Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java())) {
-            double readySeconds = (System.nanoTime() - startNanos) / 1e9;
+            double readySeconds = (System.nanoTime() - startNanos) / NANOS_PER_SECOND;
+            CpuTime ready = CpuTime.of(nodes.pids());
             Result first = write(FIRST, options.store(), nodes.ports());
             CpuTime before = CpuTime.of(nodes.pids());
             long writes = new Load(nodes.ports(), options).run(Work.PUT, Duration.ofSeconds(options.seconds()))
                     .latencies().getTotalCount();
-            return "%.1f s | %s | %.0f".formatted(readySeconds, first,
-                    CpuTime.of(nodes.pids()).since(before).total() / 1e3 / writes);
+            CpuTime afterwards = CpuTime.of(nodes.pids()).since(before);
+            System.out.println("CPU ms until ready: " + ready.describe(NANOS_PER_MILLI)
+                    + "\nCPU µs per first write: " + before.since(ready).describe(NANOS_PER_MICRO * FIRST.count())
+                    + "\nCPU µs per write afterwards: " + afterwards.describe(NANOS_PER_MICRO * writes));
+            return new Round(readySeconds, burst, first, afterwards.total() / NANOS_PER_MICRO / writes);
+        }
+    }
+
+    private static Result burst(LoadOptions options) throws IOException, InterruptedException {
+        try (Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java())) {
+            CpuTime ready = CpuTime.of(nodes.pids());
+            Result result = write(BURST, options.store(), nodes.ports());
+            System.out.println("CPU ms of the burst: "
+                    + CpuTime.of(nodes.pids()).since(ready).describe(NANOS_PER_MILLI));
+            return result;
         }
     }
 
@@ -75,7 +115,7 @@ public final class ColdBenchmark {
         LongAdder failed = new LongAdder();
         long startNanos = System.nanoTime();
         Load.sideBySide(writes.clients(), client -> () -> {
-            try (Client connection = new Client(ports.get(client % ports.size()))) {
+            try (Connection connection = store.connect(ports.get(client % ports.size()))) {
                 for (int key = next.getAndIncrement(); key < writes.count(); key = next.getAndIncrement()) {
                     int failures = tryToWrite(connection,
                             store.put(Session.name(key), Session.value(key, writes.valueBytes())));
@@ -85,11 +125,11 @@ public final class ColdBenchmark {
             }
             return client;
         });
-        return new Result(Duration.ofNanos(System.nanoTime() - startNanos), retried.sum(), failed.sum());
+        return new Result((System.nanoTime() - startNanos) / NANOS_PER_SECOND, retried.sum(), failed.sum());
     }
 
     /** Returns the number of tries that failed. */
-    private static int tryToWrite(Client connection, Store.Request request) throws IOException {
+    private static int tryToWrite(Connection connection, Store.Request request) throws IOException {
         for (int failures = 0; failures < TRIES; failures++) {
             try {
                 if (connection.ask(request).status() < FIRST_FAILURE) {

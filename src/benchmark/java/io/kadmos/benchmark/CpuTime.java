@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,9 +36,11 @@ record CpuTime(long total, Map<Path, Share> threads) {
         /** The write-ahead log and the storage tables. */
         DISK("disk-", "rocksdb:"),
         /** Garbage collection. */
-        COLLECTOR("GC ", "G1 "),
-        /** The JIT compilers. */
-        COMPILER("C1 ", "C2 "),
+        COLLECTOR("GC ", "G1 ", "VM Thread"),
+        /** The fast JIT compiler. */
+        C1("C1 "),
+        /** The optimizing JIT compiler. */
+        C2("C2 "),
         /** Everything else. */
         OTHER("");
 
@@ -81,6 +85,13 @@ record CpuTime(long total, Map<Path, Share> threads) {
 
     long nanos(Purpose purpose) {
         return threads.values().stream().filter(share -> share.purpose == purpose).mapToLong(Share::nanos).sum();
+    }
+
+    /** The total and its parts, in units of this many nanoseconds. */
+    String describe(double unitNanos) {
+        return "%.0f (%s)".formatted(total / unitNanos, Arrays.stream(Purpose.values())
+                .map(each -> "%s %.0f".formatted(each.name().toLowerCase(Locale.ROOT), nanos(each) / unitNanos))
+                .collect(Collectors.joining(", ")));
     }
 
     private static Optional<Share> read(Path task) {

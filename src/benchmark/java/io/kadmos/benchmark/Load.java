@@ -30,6 +30,8 @@ final class Load {
     private static final int FILLING_CLIENTS = 6;
     private static final int FILLING_ATTEMPTS = 10;
     private static final int DIGITS = 3;
+    /** Thousands of platform threads would take a third of the machine from the nodes. */
+    private static final int MOST_PLATFORM_THREADS = 100;
 
     private final List<Integer> ports;
     private final LoadOptions options;
@@ -118,7 +120,9 @@ final class Load {
     }
 
     static <T> List<T> sideBySide(int clients, IntFunction<Callable<T>> task) throws InterruptedException {
-        try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+        try (ExecutorService threads = clients > MOST_PLATFORM_THREADS
+                ? Executors.newVirtualThreadPerTaskExecutor()
+                : Executors.newFixedThreadPool(clients)) {
             List<T> results = new ArrayList<>();
             for (Future<T> client : threads.invokeAll(IntStream.range(0, clients).mapToObj(task).toList())) {
                 results.add(client.get());

@@ -32,9 +32,11 @@ public final class LoadBenchmark {
     private static final int PERCENT = 100;
     /** Workloads alternate in short turns, because the JIT recompiles for a workload that it first sees late. */
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
+    /** Enough for the client and for etcd's caches. */
+    private static final int WARM_UP_SECONDS_WITHOUT_JIT = 20;
     /** The number of connections at which a node reaches its highest throughput. */
     private static final int BUSY_CONNECTIONS = 100;
-    /** A node with a heap of 256 MiB admits about 480 connections from one address. */
+    /** A node with a heap of 256 MiB admits about 950 connections. */
     private static final int TOO_MANY_CONNECTIONS = 1_500;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -116,7 +118,10 @@ public final class LoadBenchmark {
         /** Runs without a fixed rate: at a rate that cold nodes cannot sustain, the warm-up would take much longer. */
         void warmUp() throws InterruptedException {
             Load unbounded = new Load(nodes.ports(), options.withoutRate(options.connections()));
-            for (int turn = 0; turn < options.warmUpSeconds() / WARM_UP_TURN.toSeconds(); turn++) {
+            int seconds = options.store().isKadmos()
+                    ? options.warmUpSeconds()
+                    : Math.min(options.warmUpSeconds(), WARM_UP_SECONDS_WITHOUT_JIT);
+            for (int turn = 0; turn < seconds / WARM_UP_TURN.toSeconds(); turn++) {
                 unbounded.run(options.works().get(turn % options.works().size()), WARM_UP_TURN);
             }
         }

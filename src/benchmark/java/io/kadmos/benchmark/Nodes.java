@@ -103,6 +103,7 @@ final class Nodes implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        places.clients().forEach(GrpcConnection::disconnect);
         processes.forEach(process -> process.destroyForcibly().onExit().join());
         try (Stream<Path> files = Files.walk(places.directory())) {
             files.sorted(Comparator.reverseOrder()).forEach(file -> {
@@ -116,14 +117,19 @@ final class Nodes implements AutoCloseable {
     }
 
     private void awaitReady() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (int node = 0; node < processes.size(); node++) {
-            while (!isReady(store.health(places, node))) {
-                if (!processes.get(node).isAlive() || System.nanoTime() > deadline) {
-                    throw new IOException("a node does not get ready: see " + LOGS);
-                }
-                Thread.sleep(POLL_MILLIS);
+            awaitReady(processes.get(node), store.health(places, node));
+        }
+    }
+
+    /** Polls a URL of a process until it returns 200. */
+    static void awaitReady(Process process, String health) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!isReady(health)) {
+            if (!process.isAlive() || System.nanoTime() > deadline) {
+                throw new IOException(health + " does not become ready; the logs of nodes are in " + LOGS);
             }
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
@@ -136,7 +142,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
+    static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> taken = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {

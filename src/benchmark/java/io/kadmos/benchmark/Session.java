@@ -26,8 +26,8 @@ final class Session implements AutoCloseable {
     private final Work work;
     private final LoadOptions options;
     private final Store store;
-    private final Client connection;
-    private final Client stream;
+    private final Connection connection;
+    private final Connection stream;
     private final String ownKey;
     /** The path of the key that this client created last. */
     private String created = "/kv/none";
@@ -47,11 +47,11 @@ final class Session implements AutoCloseable {
         this.work = work;
         this.options = options;
         this.store = options.store();
-        this.connection = new Client(ports.get(client % ports.size()));
+        this.connection = store.connect(ports.get(client % ports.size()));
         this.stream = work == Work.FOLLOW ? new Client(ports.get((client + 1) % ports.size())) : connection;
         this.ownKey = "/kv/own-" + client;
         if (work == Work.FOLLOW) {
-            stream.follow(ownKey);
+            ((Client) stream).follow(ownKey);
         }
     }
 
@@ -73,6 +73,11 @@ final class Session implements AutoCloseable {
         return connection.wasRefused();
     }
 
+    /** The connection, for the workloads that only Kadmos supports. */
+    private Client kadmos() {
+        return (Client) connection;
+    }
+
     private boolean isRight(SplittableRandom random) throws IOException {
         int key = random.nextInt(options.keys());
         if (work.drawsWrite(random)) {
@@ -83,7 +88,7 @@ final class Session implements AutoCloseable {
 
     /** Writes the keys, in one request if the store supports that. Returns whether all were written. */
     boolean write(int... keys) throws IOException {
-        if (store == Store.KADMOS && options.valueBytes() <= MOST_BYTES_IN_A_LINE) {
+        if (store.isKadmos() && options.valueBytes() <= MOST_BYTES_IN_A_LINE) {
             return isBatchRight(keys,
                     key -> "{\"put\":\"" + name(key) + "\",\"text\":\"" + text(value(key, options)) + "\"}\n");
         }
@@ -101,7 +106,7 @@ final class Session implements AutoCloseable {
 
     private boolean isBatchRight(int[] keys, IntFunction<String> line) throws IOException {
         String lines = Arrays.stream(keys).mapToObj(line).collect(Collectors.joining());
-        Client.Answer reply = connection.ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
+        Client.Answer reply = kadmos().ask("POST", "/kv/", lines.getBytes(StandardCharsets.US_ASCII));
         boolean isRight = count(reply, SUCCESS) == keys.length;
         if (!isRight && !hasTold) {
             hasTold = true;
@@ -112,7 +117,7 @@ final class Session implements AutoCloseable {
     }
 
     private boolean isSumRight() throws IOException {
-        Client.Answer reply = connection.ask("POST", "/kv/counter?add=1", NO_BODY);
+        Client.Answer reply = kadmos().ask("POST", "/kv/counter?add=1", NO_BODY);
         long before = sum;
         if (reply.status() < FIRST_FAILURE && reply.body().length > 0) {
             sum = Long.parseLong(text(reply.body()).strip());
@@ -125,7 +130,7 @@ final class Session implements AutoCloseable {
         Client.Answer reply;
         do {
             String condition = entityTag.isEmpty() ? "If-None-Match: *" : "If-Match: " + entityTag;
-            reply = connection.ask("PUT", "/kv/hot", condition + "\r\n", value(0, options));
+            reply = kadmos().ask("PUT", "/kv/hot", condition + "\r\n", value(0, options));
             entityTag = reply.entityTag();
         } while (reply.status() == PRECONDITION_FAILED);
         return reply.status() < FIRST_FAILURE;
@@ -143,12 +148,12 @@ final class Session implements AutoCloseable {
     }
 
     private boolean succeeds(String method, String path, byte[] body) throws IOException {
-        return connection.ask(method, path, body).status() < FIRST_FAILURE;
+        return kadmos().ask(method, path, body).status() < FIRST_FAILURE;
     }
 
     /** Lists a random page, because a repeated page would be served from caches. Only the last page may be short. */
     private boolean isPageRight(SplittableRandom random) throws IOException {
-        Client.Answer page = connection.ask("GET",
+        Client.Answer page = kadmos().ask("GET",
                 "/kv/?prefix=key-&limit=" + KEYS_OF_A_PAGE + "&after=" + name(random.nextInt(options.keys())), NO_BODY);
         return page.status() < FIRST_FAILURE
                 && (count(page, "\"key\":") == KEYS_OF_A_PAGE || count(page, "\"next\":") == 0);
@@ -164,9 +169,9 @@ final class Session implements AutoCloseable {
     }
 
     private Done follow() throws IOException {
-        Client.Answer reply = connection.ask("PUT", ownKey, value(0, options));
+        Client.Answer reply = kadmos().ask("PUT", ownKey, value(0, options));
         long answeredNanos = System.nanoTime();
-        stream.awaitEvent("event: put");
+        ((Client) stream).awaitEvent("event: put");
         return new Done(reply.status() < FIRST_FAILURE, answeredNanos);
     }
 

@@ -1,5 +1,6 @@
 package io.kadmos.benchmark;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,23 +10,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.kadmos.benchmark.Client.Answer;
 
 /** A store to benchmark: how to start its nodes, and how clients put and get a value. */
 enum Store {
 
-    /** Kadmos from this build. */
-    KADMOS {
+    /** The jar of this build, with its AOT cache. */
+    KADMOS("Kadmos") {
         @Override
         List<String> command(Places places, int node, List<String> java) {
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "@src/main/jvm.options", "-Xmx256m",
-                    "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
-                    System.getProperty("java.class.path")));
+            String cache = "-XX:AOTCache=" + Path.of(JAR).resolveSibling("kadmos.aot");
+            return KADMOS_UNCACHED.command(places, node,
+                    Stream.concat(Stream.of("-XX:AOTMode=on", cache), java.stream()).toList());
+        }
+    },
+
+    /** The jar of this build alone. */
+    KADMOS_UNCACHED("Kadmos without AOT cache") {
+        @Override
+        List<String> command(Places places, int node, List<String> java) {
+            List<String> command = new ArrayList<>(List.of(JAVA, "@src/main/jvm.options", "-Xmx256m"));
             command.addAll(java);
-            command.add("io.kadmos.Kadmos");
+            command.addAll(List.of("-jar", JAR));
             Map.of("kadmos.node.name", "node-" + node, "kadmos.node.data-dir", places.data(node), "server.port",
                     places.clients().get(node), "management.server.port", places.management().get(node),
                     "kadmos.peer.port", places.peers().get(node), "kadmos.peer.bind-host", "127.0.0.1",
@@ -35,30 +43,10 @@ enum Store {
                     .forEach((name, value) -> command.add("--" + name + "=" + value));
             return command;
         }
-
-        @Override
-        String health(Places places, int node) {
-            return "http://127.0.0.1:" + places.management().get(node) + "/actuator/health/readiness";
-        }
-
-        @Override
-        Request put(String key, byte[] value) {
-            return new Request("PUT", "/kv/" + key, value);
-        }
-
-        @Override
-        Request get(String key) {
-            return new Request("GET", "/kv/" + key, new byte[0]);
-        }
-
-        @Override
-        boolean holds(Answer reply, byte[] value) {
-            return reply.status() == OK && Arrays.equals(reply.body(), value);
-        }
     },
 
     /** The {@code etcd} executable on the PATH, accessed through its JSON gateway. */
-    ETCD {
+    ETCD("etcd") {
         @Override
         List<String> command(Places places, int node, List<String> java) {
             String client = "http://127.0.0.1:" + places.clients().get(node);
@@ -98,9 +86,36 @@ enum Store {
         private static String base64(byte[] bytes) {
             return Base64.getEncoder().encodeToString(bytes);
         }
+    },
+
+    /** The same executable, accessed through gRPC. */
+    ETCD_GRPC("etcd through gRPC") {
+        @Override
+        List<String> command(Places places, int node, List<String> java) {
+            return ETCD.command(places, node, java);
+        }
+
+        @Override
+        String health(Places places, int node) {
+            return ETCD.health(places, node);
+        }
+
+        @Override
+        Connection connect(int port) {
+            return new GrpcConnection(port);
+        }
     };
 
+    static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private static final String JAR = System.getProperty("packaged.jar");
     private static final int OK = 200;
+
+    private final String label;
+
+    Store(String label) {
+        this.label = label;
+    }
 
     /** An HTTP request. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -130,13 +145,34 @@ enum Store {
     /** The command line that starts a node. */
     abstract List<String> command(Places places, int node, List<String> java);
 
+    /** The name in a chart. */
+    String label() {
+        return label;
+    }
+
+    boolean isKadmos() {
+        return this == KADMOS || this == KADMOS_UNCACHED;
+    }
+
     /** The health endpoint, which returns 200 when the node is ready. */
-    abstract String health(Places places, int node);
+    String health(Places places, int node) {
+        return "http://127.0.0.1:" + places.management().get(node) + "/actuator/health/readiness";
+    }
 
-    abstract Request put(String key, byte[] value);
+    Connection connect(int port) throws IOException {
+        return new Client(port);
+    }
 
-    abstract Request get(String key);
+    Request put(String key, byte[] value) {
+        return new Request("PUT", "/kv/" + key, value);
+    }
+
+    Request get(String key) {
+        return new Request("GET", "/kv/" + key, new byte[0]);
+    }
 
     /** Whether a response contains the value. */
-    abstract boolean holds(Answer reply, byte[] value);
+    boolean holds(Answer reply, byte[] value) {
+        return reply.status() == OK && Arrays.equals(reply.body(), value);
+    }
 }
