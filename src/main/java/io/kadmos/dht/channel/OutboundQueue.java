@@ -1,5 +1,6 @@
 package io.kadmos.dht.channel;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -19,6 +20,11 @@ final class OutboundQueue {
      * block new ones at the peer.
      */
     static final int MAX_ACTIVE = 4;
+    /**
+     * The size of the path is checked after this long without progress. After a pause of either node, the timeout can
+     * be longer than the life of a message, and then no part would ever count as lost.
+     */
+    private static final long STALL_NANOS = Duration.ofMillis(400).toNanos();
 
     private final Outboxes outboxes;
     private final Path path;
@@ -105,11 +111,21 @@ final class OutboundQueue {
         for (OutboundMessage large : active) {
             dueNanos = Math.min(dueNanos, large.findLost(nowNanos, timeoutNanos));
         }
-        if (path.takeLoss()) {
-            probe(size.check(nowNanos, timeoutNanos));
+        long checkNanos = Math.min(timeoutNanos, STALL_NANOS);
+        if (path.takeLoss() || isStalled(nowNanos)) {
+            probe(size.check(nowNanos, checkNanos));
         }
         sendParts(nowNanos);
-        return dueNanos;
+        return active.isEmpty() || !size.isRaised() ? dueNanos : Math.min(dueNanos, nowNanos + checkNanos);
+    }
+
+    private boolean isStalled(long nowNanos) {
+        for (OutboundMessage large : active) {
+            if (large.isIdle(nowNanos, STALL_NANOS)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void probe(List<Integer> sizes) {

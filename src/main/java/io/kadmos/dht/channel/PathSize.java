@@ -47,7 +47,12 @@ final class PathSize {
 
     /** The largest size that the path is known to carry. */
     int bytes() {
-        return bytes > baseBytes && understandsProbes.getAsBoolean() ? bytes : baseBytes;
+        return isRaised() ? bytes : baseBytes;
+    }
+
+    /** Whether datagrams may be larger than the size that every path must carry. */
+    boolean isRaised() {
+        return bytes > baseBytes && understandsProbes.getAsBoolean();
     }
 
     /** The probes that look for a larger size now. The pause between two searches doubles. */
@@ -61,12 +66,12 @@ final class PathSize {
         return CANDIDATES.stream().filter(size -> size > bytes).toList();
     }
 
-    /** The probes that check the current size after parts were lost, at most once per timeout. */
-    List<Integer> check(long nowNanos, long timeoutNanos) {
-        if (bytes() == baseBytes || nowNanos < checkDueNanos) {
+    /** The probes that check the current size after a loss or a stall, at most once per interval. */
+    List<Integer> check(long nowNanos, long intervalNanos) {
+        if (!isRaised() || nowNanos < checkDueNanos) {
             return List.of();
         }
-        checkDueNanos = nowNanos + timeoutNanos;
+        checkDueNanos = nowNanos + intervalNanos;
         return List.of(bytes, CONTROL_BYTES);
     }
 

@@ -83,6 +83,20 @@ class PathDiscoveryTest {
     }
 
     @Test
+    void aNarrowedPathIsDetectedAlsoAfterAVerySlowRoundTrip() {
+        largestDatagramOfATransfer();
+        network.latency(Duration.ofSeconds(4), Duration.ZERO);
+        alice.channel().send(bob.contact(), new byte[2_000]);
+        network.run(Duration.ofSeconds(20));
+        network.latency(Duration.ofMillis(1), Duration.ZERO);
+        network.pathBytes(1_472);
+        Sending blocked = alice.channel().send(bob.contact(), new byte[100_000]);
+        network.run(Duration.ofSeconds(3));
+        assertThat(blocked.state()).isEqualTo(Sending.State.FAILED);
+        assertThat(largestDatagramOfATransfer()).isLessThanOrEqualTo(1_400);
+    }
+
+    @Test
     void aSilentPeerIsNotMistakenForANarrowPath() {
         largestDatagramOfATransfer();
         Sending delayed = alice.channel().send(bob.contact(), new byte[1 << 20]);
