@@ -30,7 +30,8 @@ final class SettingNames {
     private static final Pattern ROOTS = Pattern.compile("(kadmos|server|spring|management|logging)[._].*",
             Pattern.CASE_INSENSITIVE);
     /** Settings that Spring Boot reads but has no metadata for. */
-    private static final Set<String> UNDESCRIBED = Set.of("spring.application.json");
+    private static final Set<String> UNDESCRIBED = Set.of("spring.application.json",
+            "spring.backgroundpreinitializer.ignore");
     private static final Pattern INDEX = Pattern.compile("\\[[^\\]]*]");
     private static final Pattern VARIABLE_INDEX = Pattern.compile("_[0-9]+(?=_|$)");
 
