@@ -27,10 +27,11 @@ final class FatalErrorHandlerTest {
     private static final Pattern CATCHES_ERRORS = Pattern.compile("catch\\s*\\([^)]*\\b(Throwable|\\w*Error)\\b");
     /**
      * Files that may catch errors: the top-level handlers of threads, which all call {@link FatalErrorHandler}; callers
-     * of method handles, which declare {@code Throwable}; and the loader of a native library that may be missing.
+     * of method handles, which declare {@code Throwable}; and the loaders of native libraries that may be missing.
      */
     private static final Set<String> MAY_CATCH_ERRORS = Set.of("VertxEventLoop.java", "DiskWriter.java",
-            "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "RocksLibrary.java");
+            "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "CompilerPriority.java", "RocksLibrary.java",
+            "NativeAesGcm.java");
 
     @TempDir
     private Path directory;
