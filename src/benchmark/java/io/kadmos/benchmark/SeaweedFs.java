@@ -3,7 +3,6 @@ package io.kadmos.benchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,8 +10,6 @@ import java.util.List;
 final class SeaweedFs implements AutoCloseable {
 
     private static final int COPIES = 3;
-    /** A volume server responds before it has registered with the master, which it does every five seconds. */
-    private static final Duration REGISTRATION = Duration.ofSeconds(10);
 
     private final Path directory;
     private final List<Process> processes = new ArrayList<>();
@@ -34,7 +31,7 @@ final class SeaweedFs implements AutoCloseable {
         return started;
     }
 
-    /** The URL for an upload that is synced. */
+    /** The URL for an upload that is synced. SeaweedFS 4.18 syncs only the first of the copies. */
     String uploadUrl(String name) {
         return url(name) + "?fsync=true";
     }
@@ -50,9 +47,19 @@ final class SeaweedFs implements AutoCloseable {
         for (int i = 0; i < COPIES; i++) {
             launch("volume", "-dir", "/status", master);
         }
-        Thread.sleep(REGISTRATION);
         filerPort = launch("filer", "-defaultStoreDir", "/", master, "-localSocket=" + directory.resolve("filer.sock"))
                 .getFirst();
+        awaitUpload();
+    }
+
+    /** The servers respond before they have registered with the master, and uploads get 500 until then. */
+    private void awaitUpload() throws IOException, InterruptedException {
+        Path file = Files.write(directory.resolve("first"), new byte[1 << 20]);
+        if (new ProcessBuilder("curl", "-fs", "--noproxy", "*", "--retry", "60", "--retry-delay", "1", "-T",
+                file.toString(), uploadUrl("first")).redirectOutput(ProcessBuilder.Redirect.DISCARD).start()
+                .waitFor() != 0) {
+            throw new IOException("SeaweedFS accepts no upload");
+        }
     }
 
     /** Returns the HTTP and gRPC ports of the server once it responds. */
