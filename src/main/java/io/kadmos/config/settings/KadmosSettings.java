@@ -144,10 +144,11 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        every 3 seconds. If empty, the bind host is used or, for a wildcard, the first non-loopback address.
      * @param seeds Comma-separated host:port addresses of nodes to contact when joining. Each name is resolved to all
      *        its addresses, again whenever seeds are needed.
-     * @param maxDatagramBytes Maximum UDP payload in bytes, including encryption overhead. The value auto means 1200,
-     *        and up to 16000 for large values on paths that a probe has shown to carry more. Set a number below 1200 if
-     *        readiness reports mtu. Range: auto, or between 576 and 65507. Reason: 1200 bytes cross practically every
-     *        network path without fragmentation (RFC 9000, section 14.1).
+     * @param maxDatagramBytes Maximum UDP payload in bytes, including encryption overhead. With the default, a node
+     *        sends 1200 bytes, and probes each path to send large values in datagrams of up to 16000 bytes. A number
+     *        turns probing off. Set a number below 1200 if the readiness reason is "mtu". Range: auto, or between 576
+     *        and 65507. Reason: 1200 bytes cross practically every network path without fragmentation (RFC 9000,
+     *        section 14.1).
      * @param insecure Run without a cluster secret. Anyone who can reach the UDP port can read and write all data, so
      *        tokens and client certificates protect nothing. A configured secret or keyring takes precedence.
      */
