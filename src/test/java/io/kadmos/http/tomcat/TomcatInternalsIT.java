@@ -145,13 +145,27 @@ final class TomcatInternalsIT {
         awaitNoAsyncRequests();
     }
 
-    /** Without a response, the client could not know whether a request that it sends now was applied. */
+    /**
+     * Without a response, the client could not know whether a request that it sends now was applied. The other
+     * connection waits for the server, because two idle connections that opened in the same millisecond have no order.
+     */
     @Test
     void anEvictedConnectionGetsAResponse() throws IOException {
-        try (Socket oldest = send(""); Socket _ = open()) {
+        CompletableFuture<Boolean> isBusy = new CompletableFuture<>();
+        handler = (_, _) -> {
+            if (isBusy.complete(true)) {
+                ended.join();
+            }
+        };
+        try (Socket busy = send(GET_AND_CLOSE); Socket idle = send("")) {
+            assertThat(isBusy).succeedsWithin(TIMEOUT);
             await().atMost(TIMEOUT).ignoreExceptions().until(() -> exchange(GET_AND_CLOSE).startsWith("HTTP/1.1 200"));
-            assertThat(new String(oldest.getInputStream().readAllBytes(), US_ASCII)).startsWith("HTTP/1.1 503")
+            assertThat(new String(idle.getInputStream().readAllBytes(), US_ASCII)).startsWith("HTTP/1.1 503")
                     .contains("not-applied");
+            ended.complete(true);
+            assertThat(new String(busy.getInputStream().readAllBytes(), US_ASCII)).startsWith("HTTP/1.1 200");
+        } finally {
+            ended.complete(true);
         }
     }
 
