@@ -39,6 +39,8 @@ final class ClientEndpoint extends NioEndpoint {
     private static final long SILENCE_MILLIS = Duration.ofSeconds(1).toMillis();
     /** The pause after a failed search for an idle connection, because a search scans all connections. */
     private static final long SEARCH_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+    /** How long a rejected client may keep sending its request before the connection is closed. */
+    private static final Duration LINGER = Duration.ofSeconds(2);
 
     private final OpenConnections accepted = new OpenConnections();
     private final RequestGate gate = new RequestGate(this::dispatch,
@@ -46,7 +48,7 @@ final class ClientEndpoint extends NioEndpoint {
             System::nanoTime);
     /** The connections whose requests wait at the gate. They are not idle. */
     private final Set<SocketWrapperBase<?>> queued = ConcurrentHashMap.newKeySet();
-    private final Refusals refusals = new Refusals();
+    private final Refusals refusals = new Refusals(LINGER);
     private final Map<SocketWrapperBase<?>, WatchedConnection> serving = new ConcurrentHashMap<>();
     private volatile ConnectionLimits limits = ConnectionLimits.NONE;
     /** The last search that found no silent client. Of the acceptor's thread. */

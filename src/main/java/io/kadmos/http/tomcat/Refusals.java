@@ -17,13 +17,18 @@ final class Refusals {
     private static final byte[] RESPONSE = response();
     /** Few enough for the file descriptors that are not given to connections. */
     private static final int MAX_LINGERING = 32;
-    private static final Duration LINGER = Duration.ofSeconds(2);
     private static final int BUFFER_BYTES = 8 << 10;
     /** Less than one TCP segment, which the start of a large body would fill. */
     private static final int SHORT_REQUEST_BYTES = 1 << 10;
     private static final String HEAD_END = "\r\n\r\n";
 
     private final Semaphore lingering = new Semaphore(MAX_LINGERING);
+    private final Duration linger;
+
+    /** Creates an instance that reads a rejected request for at most the given time. */
+    Refusals(Duration linger) {
+        this.linger = linger;
+    }
 
     /** Writes the response, as far as the socket's send buffer has room. */
     static void respond(SocketChannel socket) {
@@ -75,12 +80,12 @@ final class Refusals {
         }
     }
 
-    private static void discardInput(SocketChannel socket) throws IOException {
-        long deadlineNanos = System.nanoTime() + LINGER.toNanos();
+    private void discardInput(SocketChannel socket) throws IOException {
+        long deadlineNanos = System.nanoTime() + linger.toNanos();
         socket.shutdownOutput();
         InputStream in = socket.socket().getInputStream();
         byte[] ignored = new byte[BUFFER_BYTES];
-        long leftMillis = LINGER.toMillis();
+        long leftMillis = linger.toMillis();
         while (leftMillis > 0) {
             socket.socket().setSoTimeout((int) leftMillis);
             leftMillis = in.read(ignored) < 0 ? 0 : Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,7 +22,7 @@ class RefusalsTest {
                 Socket client = new Socket(loopback, port.socket().getLocalPort())) {
             client.getOutputStream()
                     .write(("PUT /kv/a HTTP/1.1\r\nContent-Length: " + bodyBytes + "\r\n\r\n").getBytes(US_ASCII));
-            new Refusals().reject(port.accept());
+            new Refusals(Duration.ofMinutes(1)).reject(port.accept());
             for (int sent = 0; sent < bodyBytes; sent += 10_000) {
                 client.getOutputStream().write(new byte[Math.min(10_000, bodyBytes - sent)]);
             }
