@@ -21,6 +21,7 @@ final class ClientOptions {
 
     private static final String DEFAULT_URL = "http://localhost:8080";
     private static final int MAX_TOKEN_FILE_BYTES = 8192;
+    private static final int DEFAULT_RETRY_SECONDS = 30;
 
     @Option(names = "--url", paramLabel = "URLS", description = "Nodes to try in order, separated by commas. Default:"
             + " KADMOS_URL, or " + DEFAULT_URL + ".")
@@ -43,8 +44,9 @@ final class ClientOptions {
     @Nullable Path keyFile;
 
     @Option(names = "--retry-for", paramLabel = "SECONDS",
-            description = "How long to retry after a temporary failure, at most 600. Default: 30.")
-    int retrySeconds = 30;
+            description = "How long to retry after a temporary failure, at most 600. Default: 30, but not at all if"
+                    + " every node refuses the first connection.")
+    @Nullable Integer retryFor;
 
     @Option(names = "--json", description = "Print the result as JSON, one object per line.")
     boolean isJson;
@@ -54,6 +56,7 @@ final class ClientOptions {
 
     /** The client for these options. @throws Failure if an option is invalid */
     Nodes connect(Terminal terminal) {
+        int retrySeconds = retryFor == null ? DEFAULT_RETRY_SECONDS : retryFor;
         // Nodes recognize the retry of a write for ten minutes.
         if (retrySeconds < 0 || Duration.ofSeconds(retrySeconds).compareTo(Duration.ofMinutes(10)) > 0) {
             throw Failure.usage("--retry-for must be between 0 and 600 seconds, not " + retrySeconds);
@@ -69,7 +72,8 @@ final class ClientOptions {
         boolean needsTls = addresses.stream().anyMatch(url -> url.toLowerCase(Locale.ROOT).startsWith("https:"));
         Exchanges exchanges = new Exchanges(needsTls ? tls.context() : Tls.unused(), token(terminal));
         terminal.atEnd(exchanges::close);
-        return new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal);
+        Nodes nodes = new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal);
+        return retryFor == null ? nodes : nodes.retryingRefusals();
     }
 
     private static @Nullable Path file(@Nullable Path option, String variable, Terminal terminal) {

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLHandshakeException;
 /**
  * Sends requests to the cluster. After a temporary failure, it repeats the request on the next node, until the retry
  * time has passed and every node has been tried. If every connection has been refused, one attempt per node
- * suffices, since the URL is most likely wrong. A timeout is no such evidence, because the first TLS handshake of a
- * JVM can be slow. Every request that is sent through this class must be safe to repeat.
+ * suffices by default, since the URL is most likely wrong. A timeout is no such evidence, because the first TLS
+ * handshake of a JVM can be slow. Every request that is sent through this class must be safe to repeat.
  */
 final class Nodes {
 
@@ -32,6 +32,7 @@ final class Nodes {
     private long firstFailureNanos;
     private int current;
     private boolean mayBeReachable;
+    private boolean retriesRefusals;
 
     /** Consumes a response. An {@link IOException} causes a retry, and a {@link Failure} ends the command. */
     @FunctionalInterface
@@ -47,9 +48,17 @@ final class Nodes {
         this.terminal = terminal;
     }
 
-    /** One client per node, each without failover. */
+    /** Also retries if no node has accepted a connection yet. A new pod may have no network for several seconds. */
+    Nodes retryingRefusals() {
+        retriesRefusals = true;
+        return this;
+    }
+
+    /** One client per node, each without failover. Among several, a node that is down does not delay the others. */
     List<Nodes> each() {
-        return urls.stream().map(url -> new Nodes(List.of(url), exchanges, retryFor, terminal)).toList();
+        return urls.size() == 1
+                ? List.of(this)
+                : urls.stream().map(url -> new Nodes(List.of(url), exchanges, retryFor, terminal)).toList();
     }
 
     /** Reads a JSON object. */
@@ -94,7 +103,7 @@ final class Nodes {
         if (failures.isEmpty()) {
             firstFailureNanos = System.nanoTime();
         }
-        mayBeReachable |= !(failure instanceof ConnectException || failure instanceof SSLException);
+        mayBeReachable |= failure instanceof ConnectException ? retriesRefusals : !(failure instanceof SSLException);
         String reason = describe(failure);
         String previous = failures.put(urls.get(current), reason);
         boolean mayRetry = failures.size() < urls.stream().distinct().count()

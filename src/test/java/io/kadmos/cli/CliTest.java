@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,17 @@ final class CliTest {
                 "--retry-for=0");
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("may or may not have been applied");
+    }
+
+    /** The socket reserves a port without listening on it. */
+    @Test
+    void aRefusedFirstConnectionIsRetriedOnlyOnRequest() throws IOException {
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            Map<String, String> node = Map.of("KADMOS_URL", "http://127.0.0.1:" + reserved.getLocalPort());
+            assertThat(Invocation.of(node, "status").err()).doesNotContain("retrying");
+            assertThat(Invocation.of(node, "status", "--retry-for=2").err()).contains("cannot connect", "retrying");
+        }
     }
 
     /** The socket accepts connections and never responds to the TLS handshake. */
