@@ -4,13 +4,16 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
@@ -106,8 +109,16 @@ final class PlacementInvariants {
                 .allMatch(profile -> profile.announces(Feature.BALANCED_PLACEMENT, FeatureSet.NONE));
     }
 
+    /** Machines without a zone are left out while they hold no slot and three zones can hold all copies. */
     private Shares shares() {
-        return new Shares(zones(), options.copies(), options.slots());
+        Map<Member, String> all = zones();
+        Map<Member, String> labelled = new HashMap<>(all);
+        labelled.values().removeIf(String::isEmpty);
+        boolean areLeftOut = labelled.size() < all.size() && labelled.size() >= options.copies()
+                && Set.copyOf(labelled.values()).size() >= 3
+                && slots().flatMap(slot -> cluster.configurations(slot).stream().limit(1))
+                        .flatMap(latest -> latest.members().stream()).noneMatch(member -> "".equals(all.get(member)));
+        return new Shares(areLeftOut ? labelled : all, options.copies(), options.slots());
     }
 
     private Map<Member, String> zones() {

@@ -38,6 +38,41 @@ final class PlacementStories {
         });
     }
 
+    /** One machine of each zone drains at the same time. No epoch on the way has two copies in one zone. */
+    static Ending shrinksInThreeZones(long seed) {
+        return ScriptedScenario.run(balanced(seed, 6).withSlotBits(7), story -> {
+            settleWithoutCrowding(story);
+            List.of(3, 4, 5).forEach(story::drain);
+            keepZonesApart(story, Duration.ofSeconds(30));
+            story.expect(Facts.hasLeft(3).and(Facts.hasLeft(4)).and(Facts.hasLeft(5)));
+        });
+    }
+
+    /** A machine without a zone joins three zones. Nothing moves until it restarts with its zone. */
+    static Ending joinsWithoutZone(long seed) {
+        return ScriptedScenario.run(balanced(seed, 6).withSpares(1, COPIES).withSlotBits(6), story -> {
+            settleWithoutCrowding(story);
+            List<Integer> before = epochs(story);
+            story.cluster().nodes().useTopology(story.machine(6), new Topology(Topology.Rule.BALANCED, 0));
+            story.boot(6);
+            story.pass(Duration.ofSeconds(20));
+            mustHaveEpochs(story, before, "a node without a zone");
+            story.cluster().nodes().useTopology(story.machine(6), Topology.THREE_ZONES);
+            story.restart(6);
+            settleWithoutCrowding(story);
+        });
+    }
+
+    private static void keepZonesApart(ScriptedScenario story, Duration duration) {
+        Duration step = Duration.ofMillis(100);
+        for (long left = duration.dividedBy(step); left > 0; left--) {
+            story.pass(step);
+            configurations(story).stream().map(List::getFirst)
+                    .filter(latest -> story.cluster().placement().mostInOneZone(latest.members()) > 1).findFirst()
+                    .ifPresent(latest -> story.contradict("a slot has two copies in one zone: " + latest));
+        }
+    }
+
     private static void settleWithoutCrowding(ScriptedScenario story) {
         PlacementInvariants placement = story.cluster().placement();
         for (long left = TO_SETTLE.dividedBy(STEP); left > 0 && !story.cluster().isSettled(); left--) {

@@ -28,6 +28,28 @@ class PlacementTest {
         assertThat(Shape.FULL_DISK_JOINS.ending(1)).isEqualTo(Ending.HELD);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void simultaneousDrainsKeepTheZonesApart(long seed) {
+        assertThat(PlacementStories.shrinksInThreeZones(seed)).isEqualTo(Ending.HELD);
+    }
+
+    @Test
+    void aNewNodeWithoutAZoneMovesNothing() {
+        assertThat(PlacementStories.joinsWithoutZone(1)).isEqualTo(Ending.HELD);
+    }
+
+    @Test
+    void theStatusNamesANodeThatReceivesNoSlotsForLackOfAZone() {
+        Scenario nodes = settled(6, Topology.THREE_ZONES);
+        nodes.cluster().nodes().useTopology(nodes.machine(5), new Topology(Topology.Rule.BALANCED, 0));
+        nodes.machine(5).loseDisk(nodes.cluster().newDisk());
+        nodes.cluster().boot(nodes.machine(5));
+        nodes.pass(Duration.ofSeconds(30));
+        assertThat(status(nodes, 1).survivesZoneLoss()).isTrue();
+        assertThat(status(nodes, 1).warning()).get().asString().contains("receive no slots", "node-5");
+    }
+
     @Test
     void aLostMemberIsReplacedByANodeWithSpaceIfTheTargetIsFull() {
         Scenario nodes = settled(6, Topology.THREE_ZONES);

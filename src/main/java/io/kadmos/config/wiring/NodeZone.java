@@ -15,9 +15,9 @@ import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.kubernetes.ZoneLookup;
 
 /**
- * Determines this node's zone at startup: from the setting, or else from Kubernetes. A node without a zone turns zones
- * off for the whole cluster, which moves data. The result of a lookup is therefore kept in the data directory, for a
- * later start during which the API server is unavailable.
+ * Determines this node's zone at startup: from the setting, or else from Kubernetes. A node that holds slots and has no
+ * zone turns zones off for the whole cluster, which moves data. The result of a lookup is therefore kept in the data
+ * directory, for a later start during which the API server is unavailable.
  */
 final class NodeZone {
 
@@ -56,7 +56,7 @@ final class NodeZone {
                 Optional<String> stored = file.flatMap(NodeZone::read);
                 LOG.warn("cannot look up the zone: {}; {}", reason,
                         stored.map(zone -> "using the zone of the previous start, " + zone)
-                                .orElse("starting without a zone, so no slot is protected from the loss of a zone"));
+                                .orElse("starting without a zone; restart this pod to repeat the lookup"));
                 yield stored;
             }
         };

@@ -61,7 +61,8 @@ final class PlacementReport {
             Optional<String> cause = status.warning().map(_ -> status.cause());
             if (cause.equals(found) && !cause.equals(logged)) {
                 logged = cause;
-                status.warning().ifPresentOrElse(warning -> LOG.warn("zones unprotected: {}", warning),
+                status.warning().ifPresentOrElse(warning -> LOG.warn("{}: {}",
+                        status.survivesZoneLoss() ? "zone missing" : "zones unprotected", warning),
                         () -> LOG.info("no slot is at risk from the loss of a zone any more"));
             }
             found = cause;
@@ -81,6 +82,7 @@ final class PlacementReport {
             slots.putIfAbsent(member.node(), 0);
             fairSlots.put(member.node(), fair.fair(member));
         }
+        own.ready().forEach(member -> slots.putIfAbsent(member.node(), 0));
         List<PlacementStatus.Share> shares = slots.entrySet().stream()
                 .map(node -> new PlacementStatus.Share(node.getKey(), name(node.getKey()), zone(node.getKey()),
                         node.getValue(), fairSlots.getOrDefault(node.getKey(), 0.0),

@@ -10,7 +10,7 @@ import io.kadmos.dht.id.Id;
  * How the slots are spread over nodes and zones, as one node sees it. Immutable and thread-safe.
  *
  * @param isBalanced whether balanced placement applies; otherwise slots go to the nearest nodes
- * @param shares one entry for each node that holds slots or can receive them, ordered by name
+ * @param shares one entry for each node that holds slots or is ready, ordered by name
  * @param zones the zones of those nodes, ordered by name
  * @param misplaced the number of slots that do not have their balanced target yet; 0 unless placement is balanced
  * @param brokenLinks the pairs of live nodes that cannot reach each other
@@ -32,7 +32,7 @@ public record PlacementStatus(boolean isBalanced, List<Share> shares, List<Zone>
      * The load of one node.
      *
      * @param zone empty if the node has none, or has not responded since this node started
-     * @param fairSlots the node's fair share; 0 for a node that is draining or lost
+     * @param fairSlots the node's fair share; 0 for a node that is draining, lost or left out for lack of a zone
      */
     public record Share(Id id, String name, Optional<String> zone, int slots, double fairSlots,
             boolean isSelf) {}
@@ -68,15 +68,25 @@ public record PlacementStatus(boolean isBalanced, List<Share> shares, List<Zone>
         return shares.stream().filter(share -> !zones.isEmpty() && share.zone().isEmpty()).map(Share::name).toList();
     }
 
-    /** What the loss of a zone would stop, and why; empty if nothing is at risk or no node has a zone. */
+    /** What the loss of a zone would stop and why, or else which nodes stay empty for lack of a zone. */
     public Optional<String> warning() {
         return zones.stream().filter(zone -> zone.slotsAtRisk() > 0).max(Comparator.comparingInt(Zone::slotsAtRisk))
                 .map(worst -> "the loss of zone " + worst.name() + " could leave " + worst.slotsAtRisk()
-                        + " slots without a majority: " + cause());
+                        + " slots without a majority: " + cause())
+                .or(() -> lacksZonesOnlyOnEmptyNodes() ? Optional.of(cause()) : Optional.empty());
+    }
+
+    private boolean lacksZonesOnlyOnEmptyNodes() {
+        return !unlabelled().isEmpty() && shares.stream().filter(share -> share.zone().isEmpty())
+                .allMatch(share -> share.slots() == 0 && share.fairSlots() == 0);
     }
 
     /** Why slots are at risk, and what to do about it. */
     String cause() {
+        if (lacksZonesOnlyOnEmptyNodes()) {
+            return "these nodes receive no slots, because they have no zone: " + String.join(", ", unlabelled())
+                    + "; set kadmos.node.zone there, or restart the pod if its zone lookup has failed";
+        }
         if (!unlabelled().isEmpty()) {
             return "zones count only if every node has one, and none is known for " + String.join(", ", unlabelled())
                     + "; set kadmos.node.zone there, or start the node if it is down";

@@ -15,11 +15,13 @@ import io.kadmos.dht.slot.placement.Shares;
  *
  * @param conditions the condition of every known node and of every member of a slot
  * @param shares the input of balanced placement: the ready nodes, and the suspect ones that hold slots
+ * @param zones the zone of every node that has introduced itself, also outside the input; empty text for none
  * @param isBalanced whether balanced placement applies
  * @param isSteady whether no member of a slot is suspect. The input may be incomplete otherwise, because a node that
  *     restarts does not know the zone of a member that is down
  */
-record ClusterView(Map<Member, Condition> conditions, Shares shares, boolean isBalanced, boolean isSteady) {
+record ClusterView(Map<Member, Condition> conditions, Shares shares, Map<Member, String> zones, boolean isBalanced,
+        boolean isSteady) {
 
     private static final long NEAREST = 0;
     private static final long UNSTEADY = 1;

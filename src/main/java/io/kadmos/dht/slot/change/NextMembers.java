@@ -75,8 +75,10 @@ final class NextMembers {
         List<Member> leaving = current.members().stream().filter(member -> condition(member) != Condition.READY
                 && (isLeft || condition(member) != Condition.SUSPECT)).toList();
         List<Member> staying = current.members().stream().filter(member -> !leaving.contains(member)).toList();
+        List<Member> remaining = new ArrayList<>(current.members());
+        leaving.stream().min(byUrgency(moves.nearestFirst())).ifPresent(remaining::remove);
         Optional<Member> joining = staying.size() < replicationFactor
-                ? moves.replacement(staying, ready.stream().filter(node -> mayJoin(node, current)).toList())
+                ? moves.replacement(staying, remaining, ready.stream().filter(node -> mayJoin(node, current)).toList())
                 : Optional.empty();
         return safeStep(current, joining.stream().toList(), leaving, moves.nearestFirst());
     }
@@ -92,10 +94,13 @@ final class NextMembers {
     private Optional<List<Member>> safeStep(Configuration current, List<Member> joining, List<Member> leaving,
             Comparator<Member> order) {
         boolean isLeft = isLeft(current);
-        List<Member> mostUrgentFirst = leaving.stream()
-                .sorted(Comparator.comparing(this::condition).reversed().thenComparing(order.reversed())).toList();
+        List<Member> mostUrgentFirst = leaving.stream().sorted(byUrgency(order)).toList();
         return step(current, joining, mostUrgentFirst, isLeft).map(next -> next.stream().sorted(order).toList())
                 .filter(next -> isSafe(current, next, isLeft));
+    }
+
+    private Comparator<Member> byUrgency(Comparator<Member> nearestFirst) {
+        return Comparator.comparing(this::condition).reversed().thenComparing(nearestFirst.reversed());
     }
 
     /** Whether a member wants to leave the slot. */

@@ -2,12 +2,14 @@ package io.kadmos.dht.slot.change;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.membership.Membership;
@@ -33,6 +35,8 @@ public final class OwnView {
     static final int MAX_NODES = 512;
     /** For requests between two ticks, the view is refreshed at most this many times per tick. */
     private static final int REFRESHES = 5;
+    /** Fewer zones cannot protect a majority. */
+    private static final int MIN_ZONES = 3;
 
     private final SlotContext context;
     private final Membership membership;
@@ -70,9 +74,16 @@ public final class OwnView {
         return recent().map(ClusterView::shares);
     }
 
+    /** The nodes that are ready, in no particular order. Those outside the fair shares lack a zone. */
+    public List<Member> ready() {
+        return recent().stream().flatMap(known -> known.conditions().keySet().stream()
+                .filter(member -> known.condition(member) == Condition.READY)).toList();
+    }
+
     /** Whether a node may receive slots. */
     public boolean isReady(Member node) {
-        return recent().filter(known -> known.condition(node) == Condition.READY).isPresent();
+        return recent().filter(known -> known.condition(node) == Condition.READY && known.shares().contains(node))
+                .isPresent();
     }
 
     /** The targets of all slots; empty unless balanced placement applies. */
@@ -94,12 +105,26 @@ public final class OwnView {
         Map<Member, Condition> nodes = conditions.look();
         Set<Member> suspects = suspectHolders(nodes);
         Map<Member, String> zones = new HashMap<>();
-        nodes.forEach((member, condition) -> introduction(member)
-                .filter(_ -> condition == Condition.READY || suspects.contains(member))
-                .map(introduction -> Objects.requireNonNullElse(introduction.announcement().profile().zone(), ""))
-                .ifPresent(zone -> zones.put(member, zone)));
-        return new ClusterView(nodes, new Shares(zones, formation.replicationFactor(), formation.slots()),
-                isBalanced() && zones.size() < MAX_NODES, suspects.isEmpty());
+        nodes.keySet().forEach(member -> introduction(member).ifPresent(introduction -> zones.put(member,
+                Objects.requireNonNullElse(introduction.announcement().profile().zone(), ""))));
+        Map<Member, String> input = new HashMap<>(zones);
+        input.keySet().removeIf(member -> nodes.get(member) != Condition.READY && !suspects.contains(member));
+        boolean isBalanced = isBalanced() && input.size() < MAX_NODES;
+        if (isBalanced && isSpreadOverZones(input, formation.replicationFactor())) {
+            input.values().removeIf(String::isEmpty);
+        }
+        return new ClusterView(nodes, new Shares(input, formation.replicationFactor(), formation.slots()), zones,
+                isBalanced, suspects.isEmpty());
+    }
+
+    /**
+     * Whether only nodes with a zone hold slots, and suffice to survive the loss of a zone. A node without a zone then
+     * stays out of the input, where it would turn zones off for all slots.
+     */
+    private boolean isSpreadOverZones(Map<Member, String> input, int replicationFactor) {
+        List<String> labels = input.values().stream().filter(zone -> !zone.isEmpty()).toList();
+        return labels.size() >= replicationFactor && Set.copyOf(labels).size() >= MIN_ZONES
+                && context.table().roster().duties().stream().noneMatch(duty -> "".equals(input.get(duty.member())));
     }
 
     /** These members remain in the input, so that a restart changes no target. */

@@ -202,7 +202,7 @@ public final class Rebalancing {
         }
         Comparator<Id> nearestFirst = context.table().space().point(slot).nearestFirst();
         Optional<List<Member>> next = own.targets(view)
-                .map(all -> new TargetMoves(all.shares(), all.of(slot),
+                .map(all -> new TargetMoves(all.shares(), view.zones(), all.of(slot),
                         Comparator.comparing(Member::node, nearestFirst)))
                 .map(moves -> rule.required(current, moves)
                         .or(() -> rule.optional(current, moves).filter(_ -> view.isSteady())))
