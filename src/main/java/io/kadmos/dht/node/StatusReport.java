@@ -93,7 +93,8 @@ final class StatusReport {
     Measurements measurements(long reclaimableBytes) {
         Map<NodeState, Integer> nodes = new EnumMap<>(NodeState.class);
         nodes.merge(state(), 1, Integer::sum);
-        membership.peers().forEach(peer -> nodes.merge(peer.state(), 1, Integer::sum));
+        membership.peers().forEach(peer -> nodes.merge(
+                peer.isSuspect() && parts.isGivenUp(peer.asMember()) ? NodeState.GONE : peer.state(), 1, Integer::sum));
         Reach reach = reach();
         int held = table.count(known -> known.contains(self.asMember()));
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),
