@@ -29,7 +29,8 @@ record ClusterState(Json cluster, List<Json> nodes) {
         long changedAtNanos = System.nanoTime();
         ClusterState state = read(client);
         while (!isDone.test(state)) {
-            String progress = state.cluster.object("slots") + " " + state.cluster.object("transfers");
+            String progress = state.cluster.object("slots") + " " + state.cluster.object("transfers") + " "
+                    + state.cluster.object("placement");
             if (!progress.equals(previous)) {
                 previous = progress;
                 changedAtNanos = System.nanoTime();
@@ -60,6 +61,14 @@ record ClusterState(Json cluster, List<Json> nodes) {
 
     long activeNodes() {
         return nodes.stream().filter(node -> node.text("state").equals("active")).count();
+    }
+
+    /** Whether enough nodes run for all copies, including every node that holds slots. */
+    boolean areAllRunning() {
+        List<String> running = nodes.stream().filter(node -> !List.of("suspect", "gone").contains(node.text("state")))
+                .map(node -> node.text("id")).toList();
+        return running.size() >= replicationFactor() && cluster.has("placement") && cluster.object("placement")
+                .list("nodes", Json.class).stream().allMatch(node -> running.contains(node.text("id")));
     }
 
     long replicationFactor() {

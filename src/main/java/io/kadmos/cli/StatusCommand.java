@@ -43,7 +43,7 @@ final class StatusCommand implements Action {
         }
     }
 
-    private static List<String> problems(ClusterState state) {
+    static List<String> problems(ClusterState state) {
         List<String> problems = new ArrayList<>();
         for (Json node : state.nodes()) {
             String name = node.text("name");
@@ -57,9 +57,12 @@ final class StatusCommand implements Action {
         }
         long underReplicated = state.cluster().object("slots").number("underReplicated");
         if (underReplicated > 0 && !isSmallButComplete(state)) {
-            problems.add(underReplicated + " of " + state.slots() + " slots have too few copies. Start the nodes that"
-                    + " are down, or add a node. A key stays available while most of its copies are. Only if keys"
-                    + " return 503 and their nodes are lost permanently, run: kadmos recover");
+            String advice = state.areAllRunning()
+                    ? "All nodes are running, so wait until the copies are rebuilt."
+                    : "Start the nodes that are down, or add a node.";
+            problems.add(underReplicated + " of " + state.slots() + " slots have too few copies. " + advice
+                    + " A key stays available while most of its copies are. Only if keys return 503 and their disks"
+                    + " are lost permanently, run: kadmos recover");
         }
         for (List<?> link : state.cluster().list("brokenLinks", List.class)) {
             problems.add(link.getFirst() + " and " + link.getLast() + " cannot reach each other. Allow UDP between"

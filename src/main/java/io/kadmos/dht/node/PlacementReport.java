@@ -90,6 +90,7 @@ final class PlacementReport {
                 .sorted(Comparator.comparing(PlacementStatus.Share::name)).toList();
         Optional<Targets> targets = own.targets();
         return new PlacementStatus(targets.isPresent(), shares, zones(shares), targets.map(this::misplaced).orElse(0),
+                peers.brokenLinks().isEmpty() && own.hasMovesAhead(peers.full()),
                 peers.brokenLinks().stream()
                         .map(link -> new PlacementStatus.Link(name(link.one()), name(link.other()))).toList());
     }

@@ -13,13 +13,15 @@ import io.kadmos.dht.id.Id;
  * @param shares one entry for each node that holds slots or is ready, ordered by name
  * @param zones the zones of those nodes, ordered by name
  * @param misplaced the number of slots that do not have their balanced target yet; 0 unless placement is balanced
+ * @param hasMovesAhead whether some slot is about to move, under either rule. False while a link is broken, because the
+ *     members may then refuse a move indefinitely (protocol.md C13)
  * @param brokenLinks the pairs of live nodes that cannot reach each other
  */
 public record PlacementStatus(boolean isBalanced, List<Share> shares, List<Zone> zones, int misplaced,
-        List<Link> brokenLinks) {
+        boolean hasMovesAhead, List<Link> brokenLinks) {
 
     /** The status of a node that has not joined a cluster. */
-    public static final PlacementStatus NONE = new PlacementStatus(false, List.of(), List.of(), 0, List.of());
+    public static final PlacementStatus NONE = new PlacementStatus(false, List.of(), List.of(), 0, false, List.of());
 
     /** Copies the lists. */
     public PlacementStatus {

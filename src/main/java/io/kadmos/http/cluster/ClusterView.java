@@ -13,7 +13,7 @@ import io.kadmos.dht.record.TransferStatus;
  * The JSON of {@code GET /cluster}.
  *
  * @param nodes the number of nodes, excluding those that have left and unreachable ones without slots
- * @param settled whether this node knows of no reconfiguration or state transfer in progress
+ * @param settled whether this node knows of no reconfiguration or state transfer that is in progress or due
  * @param brokenLinks the names of each pair of live nodes that cannot reach each other
  */
 public record ClusterView(Cluster cluster, Self self, int nodes, int replicationFactor, boolean settled, Slots slots,
@@ -41,7 +41,7 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
                 new Transfers(status.transfers().incoming(), status.transfers().outgoing()),
                 status.features().stream()
                         .map(each -> new Feature(each.feature().code(), each.isOn(), each.waitingFor())).toList(),
-                BalanceView.of(status.placement(), status.nodes()),
+                BalanceView.of(status),
                 status.placement().brokenLinks().stream().map(link -> List.of(link.one(), link.other())).toList());
     }
 
@@ -55,7 +55,7 @@ public record ClusterView(Cluster cluster, Self self, int nodes, int replication
 
     /** Rows still move after the members of their slot are decided, and no slot is active before there is a cluster. */
     private static boolean isSettled(NodeStatus status) {
-        return status.slots().active() == status.slots().total()
+        return status.slots().active() == status.slots().total() && !status.placement().hasMovesAhead()
                 && status.transfers().incoming().slotsToGo() == 0 && status.transfers().outgoing().slotsToGo() == 0;
     }
 

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,12 +41,25 @@ final class ClusterViewTest {
         assertThat(view(List.of(), moving, active, incoming, outgoing).settled()).isEqualTo(settled);
     }
 
+    @Test
+    void aLayoutWithMissingCopiesDoesNotSurviveAZone() {
+        PlacementStatus spread = new PlacementStatus(true, Stream.of("a", "b", "c")
+                .map(name -> new PlacementStatus.Share(Id.ofNode("kadmos", name), name, Optional.of(name), 1, 1, false))
+                .toList(), List.of(new PlacementStatus.Zone("a", 1, 0)), 0, false, List.of());
+        assertThat(view(List.of(), 0, 4096, 0, 0, spread).placement().survivesZoneLoss()).isFalse();
+    }
+
     private static ClusterView view(List<NodeStatus.Peer> nodes, int moving, int active, int incoming, int outgoing) {
+        return view(nodes, moving, active, incoming, outgoing, PlacementStatus.NONE);
+    }
+
+    private static ClusterView view(List<NodeStatus.Peer> nodes, int moving, int active, int incoming, int outgoing,
+            PlacementStatus placement) {
         return ClusterView.of(new NodeStatus("kadmos", Optional.empty(),
                 new NodeStatus.Self("self", Id.ofNode("kadmos", "self"), ENDPOINT, NodeState.ACTIVE), nodes, 3,
                 new NodeStatus.Slots(4096, active, moving, 17), new NodeStatus.Transfers(
                         new TransferStatus(incoming, 5, 6, 7), new TransferStatus(outgoing, 5, 6, 7)),
-                List.of(), PlacementStatus.NONE));
+                List.of(), placement));
     }
 
     private static NodeStatus.Peer peer(String name, NodeState state, int slots) {

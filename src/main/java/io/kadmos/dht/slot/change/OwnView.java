@@ -9,16 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Introduction;
+import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.slot.Roster;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.change.NextMembers.Condition;
@@ -45,6 +48,7 @@ public final class OwnView {
     private @Nullable ClusterView view;
     private Duration refreshed = Duration.ZERO;
     private @Nullable Targets targets;
+    private @Nullable NextSteps steps;
 
     /** {@code isGivenUp} reports whether an operator has force-removed a member's disk. */
     public OwnView(SlotContext context, Membership membership, Features features, Predicate<Member> isGivenUp) {
@@ -99,6 +103,24 @@ public final class OwnView {
             targets = new Targets(of.shares());
         }
         return Optional.of(targets);
+    }
+
+    /**
+     * Whether some slot of any node has a move ahead that can start now.
+     *
+     * @param full the nodes above their disk watermark
+     */
+    public boolean hasMovesAhead(Set<Member> full) {
+        List<Configuration> configurations = context.table().configurations();
+        return recent().map(known -> steps(known, full)).filter(next -> IntStream.range(0, configurations.size())
+                .anyMatch(index -> next.of(new Slot(index), configurations.get(index)).isPresent())).isPresent();
+    }
+
+    NextSteps steps(ClusterView of, Set<Member> full) {
+        if (steps == null || !steps.isFor(of, full)) {
+            steps = new NextSteps(this, of, full, membership.formation().orElseThrow());
+        }
+        return steps;
     }
 
     private ClusterView look(Formation formation) {

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.ChangeReason;
-import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.record.Configuration;
@@ -73,10 +73,7 @@ public final class Rebalancing {
     private final Set<Slot> busy = new HashSet<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private final List<SlotChange> running = new ArrayList<>();
-    /** The slots that needed no change in the view of the last check, with their configurations. */
-    private final Map<Slot, Configuration> satisfied = new HashMap<>();
     private @Nullable ClusterView seen;
-    private Set<Member> full = Set.of();
     private @Nullable Timer nextLook;
     private boolean isSoon;
     private int activating;
@@ -165,21 +162,17 @@ public final class Rebalancing {
     }
 
     private void propose(ClusterView view) {
-        if (!view.equals(seen) || !peers.full().equals(full)) {
-            seen = view;
-            full = peers.full();
-            satisfied.clear();
-        }
+        seen = view;
         Map<Member, Condition> conditions = view.conditions();
-        NextMembers rule = new NextMembers(membership.formation().orElseThrow().replicationFactor(), conditions, full);
+        NextSteps steps = own.steps(view, peers.full());
         List<Slot> served = context.table().served();
         pendingReconfigurations.keySet()
                 .removeIf(slot -> context.table().state(slot).filter(SlotState::isActive).isEmpty());
         Map<SlotChange, List<Slot>> due = new LinkedHashMap<>();
         for (Slot slot : served) {
             Configuration current = context.table().configuration(slot).orElseThrow();
-            Optional<List<Member>> next = step(rule, view, slot, current)
-                    .or(() -> rule.again(current).filter(_ -> wantsNewEpoch.test(slot)));
+            Optional<List<Member>> next = steps.of(slot, current)
+                    .or(() -> steps.again(current).filter(_ -> wantsNewEpoch.test(slot)));
             if (next.isEmpty()) {
                 pendingReconfigurations.remove(slot);
             } else if (isDue(slot, current, next.get(), conditions)) {
@@ -193,24 +186,6 @@ public final class Rebalancing {
                         .add(new Batch.Due(entry.getKey().of(batch), reason(entry.getKey(), conditions)))));
         peers.consult(due.keySet(), view, this::next);
         next();
-    }
-
-    /** The rule is deterministic, so its result is reused for the same configuration in the same view. */
-    private Optional<List<Member>> step(NextMembers rule, ClusterView view, Slot slot, Configuration current) {
-        if (current.equals(satisfied.get(slot))) {
-            return Optional.empty();
-        }
-        Comparator<Id> nearestFirst = context.table().space().point(slot).nearestFirst();
-        Optional<List<Member>> next = own.targets(view)
-                .map(all -> new TargetMoves(all.shares(), view.zones(), all.of(slot),
-                        Comparator.comparing(Member::node, nearestFirst)))
-                .map(moves -> rule.required(current, moves)
-                        .or(() -> rule.optional(current, moves).filter(_ -> view.isSteady())))
-                .orElseGet(() -> rule.after(current, nearestFirst));
-        if (next.isEmpty()) {
-            satisfied.put(slot, current);
-        }
-        return next;
     }
 
     /**
