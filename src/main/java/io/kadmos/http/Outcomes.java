@@ -55,7 +55,8 @@ public final class Outcomes {
 
     /** A retry is safe only with the same operation id, which a client determines by an Idempotency-Key. */
     public static Problem unknown(OpId op, boolean retryable) {
-        return new Problem(Kind.OUTCOME_UNKNOWN, "the write was sent, but not confirmed by a majority in time")
+        return new Problem(Kind.OUTCOME_UNKNOWN, "the write was sent, but no majority confirmed it before the key's"
+                + " slot was reconfigured, other writes overtook it, or the time ran out")
                 .with("retryable", retryable).with("opId", op.hex());
     }
 
