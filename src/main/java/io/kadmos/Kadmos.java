@@ -27,11 +27,8 @@ public class Kadmos {
     /** Starts the process. Logging is not set up yet, so help and argument errors are printed directly. */
     @SuppressWarnings("checkstyle:ConsoleOutput")
     public static void main(String[] arguments) {
-        if (arguments.length > 0 && Cli.commands().contains(arguments[0])) {
-            Cli.main(arguments);
-            return;
-        }
         switch (CommandLine.read(List.of(arguments), Cli.commands())) {
+            case CommandLine.Client() -> Cli.main(arguments);
             case CommandLine.OneNode() -> {
                 prepare();
                 SpringApplication.run(Kadmos.class, arguments);

@@ -66,6 +66,7 @@ public final class Cli {
         CommandLine parser = parser(arguments.isEmpty() ? "" : arguments.getFirst());
         parser.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         try {
+            Arguments.requireCommand(arguments, commands());
             requireDecoded(arguments);
             ParseResult parsed = parser.parseArgs(arguments.toArray(String[]::new));
             if (!CommandLine.printHelpIfRequested(parsed)) {

@@ -56,7 +56,7 @@ final class CodeNames {
         Stream.of(KeyChange.Kind.values()).forEach(kind -> names.add("key-event " + lowerCase(kind)));
         CommandLine.FLAGS.stream().filter(flag -> switch (CommandLine.read(List.of(flag))) {
             case CommandLine.Print _, CommandLine.Local _ -> true;
-            case CommandLine.OneNode _, CommandLine.Refuse _ -> false;
+            case CommandLine.OneNode _, CommandLine.Refuse _, CommandLine.Client _ -> false;
         }).forEach(flag -> names.add("flag " + flag));
         CommandLine.SWITCHES.forEach(flag -> names.add("flag " + flag));
     }

@@ -19,6 +19,9 @@ public sealed interface CommandLine {
     /** Start several nodes in this process, for trials. The other arguments, whose number is given, are ignored. */
     record Local(int ignoredArguments) implements CommandLine {}
 
+    /** Run the command line client, which also reports an unknown or misplaced command. */
+    record Client() implements CommandLine {}
+
     /** Print text and exit with code 0. */
     record Print(String text) implements CommandLine {}
 
@@ -33,20 +36,34 @@ public sealed interface CommandLine {
     Pattern PROTECTION = Pattern.compile("--(kadmos\\.http\\.auth|(management\\.)?server\\.ssl)\\..*");
 
     /** Matches an option that only the commands of the client have. */
-    Pattern OF_CLIENT = Pattern.compile("--(url|token-file|ca-file|json)(=.*)?");
+    Pattern OF_CLIENT = Pattern.compile("-y|--(url|(token|ca|cert|key)-file|retry-for|json|yes)(=.*)?");
+    /** Matches what can only be meant as a command, unlike a file name or a setting. */
+    Pattern WORD = Pattern.compile("(?s)\\p{L}[\\p{L}\\d_-]*(\\s.*)?");
+    /** The commands that start a node. */
+    Set<String> STARTS = Set.of("serve", "server", "start", "run");
 
-    /**
-     * Like {@link #read(List)}, but does not start a node in place of a misspelled or misplaced command of the client.
-     */
+    /** Like {@link #read(List)}, but never starts a node in place of a known or unknown command of the client. */
     static CommandLine read(List<String> arguments, Set<String> commands) {
-        String first = arguments.isEmpty() ? "" : arguments.getFirst();
-        if (OF_CLIENT.matcher(first).matches() && arguments.stream().anyMatch(commands::contains)) {
-            return new Refuse("the command must be the first argument, before " + first.split("=", 2)[0]);
+        if (!arguments.isEmpty() && commands.contains(arguments.getFirst())) {
+            return new Client();
         }
-        return commands.stream().filter(command -> Similarity.isOneSlip(command, first)).findFirst()
-                .<CommandLine>map(command -> new Refuse(
-                        "unknown command \"" + printable(first) + "\"; did you mean " + command + "?"))
-                .orElseGet(() -> read(arguments));
+        CommandLine action = read(arguments);
+        return action instanceof OneNode && hasCommand(arguments, commands) ? new Client() : action;
+    }
+
+    private static boolean hasCommand(List<String> arguments, Set<String> commands) {
+        boolean hasClientOption = false;
+        for (int i = 0; i < arguments.size(); i++) {
+            String each = arguments.get(i);
+            boolean isWord = WORD.matcher(each).matches() && !STARTS.contains(each);
+            boolean mayBeValue = i > 0 && arguments.get(i - 1).matches("-[^=]+")
+                    && !SWITCHES.contains(arguments.get(i - 1));
+            if (isWord && (i == 0 || hasClientOption || (commands.contains(each) && !mayBeValue))) {
+                return true;
+            }
+            hasClientOption |= OF_CLIENT.matcher(each).matches();
+        }
+        return false;
     }
 
     /** Parses the arguments. May block to read help text from the class path. */

@@ -62,7 +62,7 @@ final class SettingsCheck implements ApplicationContextInitializer<ConfigurableA
                 .filter(CommandLinePropertySource.class::isInstance).findFirst()
                 .map(each -> (String) each.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME))
                 .orElse("");
-        if (!arguments.isBlank()) {
+        if (!arguments.isBlank() && !CommandLine.STARTS.contains(arguments)) {
             SettingWarnings.warn("ignoring the arguments " + arguments
                     + ": a setting must be written as --name=value, and JVM options must come before -jar");
         }

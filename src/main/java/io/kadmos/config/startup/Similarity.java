@@ -1,7 +1,5 @@
 package io.kadmos.config.startup;
 
-import java.util.Arrays;
-
 /** Compares names by edit distance. */
 final class Similarity {
 
@@ -23,15 +21,6 @@ final class Similarity {
     /** Whether two names differ so little that one must be a typing mistake for the other. */
     static boolean isTypo(String one, String other) {
         return Math.abs(one.length() - other.length()) <= MISTAKES && edits(one, other) <= MISTAKES;
-    }
-
-    /** Whether a text is a word with one wrong, missing or extra letter, or with two letters swapped. */
-    static boolean isOneSlip(String word, String text) {
-        if (!isTypo(word, text)) {
-            return false;
-        }
-        return edits(word, text) <= 1
-                || Arrays.equals(word.chars().sorted().toArray(), text.chars().sorted().toArray());
     }
 
     /** The Levenshtein distance between two names. */

@@ -3,6 +3,7 @@ package io.kadmos.config.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,22 @@ final class CommandLineTest {
             "--spring.profiles.active=a --spring.profiles.active=b"})
     void startsDespiteArgumentsThatLoseNoSetting(String arguments) {
         assertThat(CommandLine.read(List.of(arguments.split(" ", -1)))).isEqualTo(new CommandLine.OneNode());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ls", "GET k", "stop", "--url http://a ls", "--retry-for 5 get k", "--server.port=1 status",
+            "--debug status", "server status", "get --help"})
+    void startsNoNodeInPlaceOfACommand(String arguments) {
+        assertThat(CommandLine.read(List.of(arguments.split(" ")), Set.of("get", "status")))
+                .isEqualTo(new CommandLine.Client());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serve", "server", "start", "run --server.port=1", "", "kadmos-0.3.0.jar", "mine=1",
+            "--mine status"})
+    void startsANodeIfNoArgumentIsACommandOfTheClient(String arguments) {
+        assertThat(CommandLine.read(List.of(arguments.split(" ")), Set.of("get", "status")))
+                .isEqualTo(new CommandLine.OneNode());
     }
 
     @Test

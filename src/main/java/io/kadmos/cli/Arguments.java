@@ -1,0 +1,48 @@
+package io.kadmos.cli;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks the arguments before they are parsed. */
+final class Arguments {
+
+    /** The names that other tools use for the commands. */
+    private static final Map<String, String> SYNONYMS = Map.of("ls", "list", "keys", "list", "rm", "delete", "del",
+            "delete", "set", "put", "cat", "get", "export", "backup", "import", "restore", "health", "status", "help",
+            "--help");
+
+    private Arguments() {}
+
+    /** Rejects a first argument that is neither a command nor a request for help. */
+    static void requireCommand(List<String> arguments, Set<String> commands) {
+        String first = arguments.isEmpty() ? "--help" : arguments.getFirst();
+        if (commands.contains(first) || first.equals("--help") || first.equals("-h")) {
+            return;
+        }
+        if (first.startsWith("-")) {
+            throw Failure.usage("the command must be the first argument, before " + first.split("=", 2)[0]);
+        }
+        String word = first.toLowerCase(Locale.ROOT);
+        Optional<String> meant = Optional.ofNullable(SYNONYMS.get(word)).or(() -> commands.stream()
+                .filter(each -> difference(each, word) <= 2 || arguments.contains(each))
+                .min(Comparator.comparingInt(each -> difference(each, word))));
+        throw Failure.usage("unknown command \"" + first + "\". " + meant.map(each -> "Did you mean " + each + "?")
+                .orElse("The command must be one of: " + String.join(", ", commands)));
+    }
+
+    /** The number of letters that only one of two words has, so that swapped letters do not count. */
+    private static int difference(String one, String other) {
+        StringBuilder unmatched = new StringBuilder(one);
+        for (int i = 0; i < other.length(); i++) {
+            int at = unmatched.indexOf(other.substring(i, i + 1));
+            if (at >= 0) {
+                unmatched.deleteCharAt(at);
+            }
+        }
+        return other.length() - one.length() + 2 * unmatched.length();
+    }
+}
