@@ -1,5 +1,9 @@
 package io.kadmos.cli;
 
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +20,26 @@ final class Arguments {
             "--help");
 
     private Arguments() {}
+
+    /**
+     * Java replaces bytes that it cannot decode before the program sees them, which would store another key or value.
+     *
+     * @param original the file in which Linux keeps the bytes of the arguments
+     */
+    static void requireDecoded(List<String> arguments, Path original) {
+        if (arguments.stream().noneMatch(each -> each.indexOf('\uFFFD') >= 0)) {
+            return;
+        }
+        try {
+            var _ = Files.readString(original);
+        } catch (CharacterCodingException _) {
+            throw Failure.usage("arguments must be valid UTF-8; pass a binary value on standard input");
+        } catch (IOException _) { // another system, where only the locale can be checked
+        }
+        if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
+            throw Failure.usage("an argument has characters that the locale cannot represent; set LC_ALL=C.UTF-8");
+        }
+    }
 
     /** Rejects a first argument that is neither a command nor a request for help. */
     static void requireCommand(List<String> arguments, Set<String> commands) {

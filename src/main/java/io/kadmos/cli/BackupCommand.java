@@ -1,11 +1,13 @@
 package io.kadmos.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -31,7 +33,7 @@ final class BackupCommand implements Action {
 
     @Parameters(paramLabel = "FILE", description = "The file to write, compressed if its name ends with .gz. In a"
             + " directory, the file is named kadmos-TIME.ndjson.gz.")
-    Path target = Path.of("");
+    String name = "";
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Export only the keys with this prefix.")
     String prefix = "";
@@ -48,6 +50,7 @@ final class BackupCommand implements Action {
 
     @Override
     public void run(Terminal terminal) {
+        Path target = target();
         boolean isDirectory = Files.isDirectory(target);
         if (keep != null && keep < 1) {
             throw Failure.usage("--keep must be at least 1");
@@ -75,6 +78,19 @@ final class BackupCommand implements Action {
         } else {
             terminal.print("Wrote " + backup.keys() + " keys to " + file);
             deleted.forEach(old -> terminal.print("Deleted " + old));
+        }
+    }
+
+    /** A path drops a final slash, which would turn a missing directory into the name of the file. */
+    private Path target() {
+        try {
+            Path target = Path.of(name);
+            if ((name.endsWith("/") || name.endsWith(File.separator)) && !Files.isDirectory(target)) {
+                throw Failure.usage(name + " must be an existing directory");
+            }
+            return target;
+        } catch (InvalidPathException e) {
+            throw Failure.usage("FILE must be a valid path: " + e.getMessage());
         }
     }
 
@@ -115,7 +131,7 @@ final class BackupCommand implements Action {
                 try {
                     out.write(bytes, offset, length);
                 } catch (IOException e) {
-                    throw Failure.cannot("write " + target, e);
+                    throw Failure.cannot("write " + name, e);
                 }
             });
             BackupScan backup = new BackupScan(stored);

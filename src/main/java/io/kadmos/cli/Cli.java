@@ -2,6 +2,7 @@ package io.kadmos.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class Cli {
 
     private static final String COMPLETION = "completion";
     private static final int HELP_WIDTH = 100;
+    private static final String DASH_HINT = "A key or value that starts with a dash must follow the argument --";
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
     boolean wantsHelp;
@@ -67,9 +69,11 @@ public final class Cli {
         parser.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         try {
             Arguments.requireCommand(arguments, commands());
-            requireDecoded(arguments);
+            Arguments.requireDecoded(arguments, Path.of("/proc/self/cmdline"));
             ParseResult parsed = parser.parseArgs(arguments.toArray(String[]::new));
-            if (!CommandLine.printHelpIfRequested(parsed)) {
+            if (CommandLine.printHelpIfRequested(parsed)) {
+                requireNoLostWrite(parsed.asCommandLineList().getLast());
+            } else {
                 execute(parsed.asCommandLineList().getLast(), terminal);
             }
             terminal.flush();
@@ -78,6 +82,9 @@ public final class Cli {
             terminal.report("Error: " + e.getMessage());
             if (e instanceof UnmatchedArgumentException unmatched && !unmatched.getSuggestions().isEmpty()) {
                 terminal.report("Did you mean " + String.join(" or ", unmatched.getSuggestions()) + "?");
+            }
+            if (e instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+                terminal.report(DASH_HINT);
             }
             terminal.report("For usage, run: " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
             return Failure.USAGE;
@@ -99,8 +106,8 @@ public final class Cli {
                 parser.addSubcommand(name, factory.get());
             }
         });
-        // A key or value may start with @.
-        return parser.setExpandAtFiles(false).setUsageHelpWidth(HELP_WIDTH)
+        // A key or value may start with @, and -hello is not -h.
+        return parser.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false).setUsageHelpWidth(HELP_WIDTH)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
     }
 
@@ -113,11 +120,10 @@ public final class Cli {
         }
     }
 
-    /** Under an ASCII locale, Java replaces other characters before the program sees them. */
-    private static void requireDecoded(List<String> arguments) {
-        boolean isUtf8 = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
-        if (!isUtf8 && arguments.stream().anyMatch(each -> each.indexOf('\uFFFD') >= 0)) {
-            throw Failure.usage("an argument has characters that the locale cannot represent; set LC_ALL=C.UTF-8");
+    /** A script whose value happens to be {@code -h} must not take the help for a write. */
+    private static void requireNoLostWrite(CommandLine selected) {
+        if (selected.getCommand() instanceof PutCommand && selected.getParseResult().hasMatchedPositional(0)) {
+            throw Failure.usage("nothing was stored. " + DASH_HINT);
         }
     }
 

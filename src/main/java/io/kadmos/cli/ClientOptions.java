@@ -76,6 +76,14 @@ final class ClientOptions {
         return retryFor == null ? nodes : nodes.retryingRefusals();
     }
 
+    /** Whether a credential is read from standard input, which leaves nothing for another reader. */
+    boolean consumesInput(Terminal terminal) {
+        return Stream.of(tokenFile, file(caFile, "KADMOS_CA_FILE", terminal),
+                file(certFile, "KADMOS_CERT_FILE", terminal), file(keyFile, "KADMOS_KEY_FILE", terminal))
+                .anyMatch(file -> file != null && terminal.isInput(file)
+                        && (file.startsWith("/dev/stdin") || !Files.isRegularFile(file)));
+    }
+
     private static @Nullable Path file(@Nullable Path option, String variable, Terminal terminal) {
         return option != null ? option : terminal.variable(variable).map(Path::of).orElse(null);
     }

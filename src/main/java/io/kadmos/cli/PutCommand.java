@@ -1,34 +1,30 @@
 package io.kadmos.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code kadmos put}. */
 @Command(description = "Set the value of a key. Retries are safe: the write is applied once.", footer = {
-        "%nInput above 1 MiB is kept in a temporary file, so that it can be sent again.", "%nExamples:",
+        "%nPiped input above 1 MiB is kept in a temporary file, so that it can be sent again.", "%nExamples:",
         "  kadmos put color blue --ttl 30s", "  kadmos put photos/cat.jpg --content-type image/jpeg < cat.jpg"})
 final class PutCommand implements Action {
-
-    private static final int IN_MEMORY_BYTES = 1 << 20;
-    private static final long MAX_VALUE_BYTES = 1 << 30;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     String key = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE",
-            description = "The value. Default: all bytes of standard input.")
+            description = "The value. If it is missing or -, all bytes of standard input.")
     @Nullable String value;
 
     @Option(names = "--ttl", paramLabel = "DURATION", description = "Expire the value after a time such as 30s or 2h.")
@@ -47,49 +43,42 @@ final class PutCommand implements Action {
     @Mixin
     ClientOptions options = new ClientOptions();
 
+    @Spec
+    CommandSpec command = CommandSpec.create();
+
     @Override
     public void run(Terminal terminal) {
-        String usualType = value == null ? "application/octet-stream" : "text/plain; charset=utf-8";
+        String literal = namesInput() ? null : value;
+        if (literal == null && options.consumesInput(terminal)) {
+            throw Failure.usage("standard input cannot hold both a credential and the value; pass the value as an"
+                    + " argument, or the token in KADMOS_TOKEN");
+        }
+        String usualType = literal == null ? "application/octet-stream" : "text/plain; charset=utf-8";
         Request request = Request.ofKey("PUT", key).idempotent().parameter("ttl", timeToLive)
                 .header("If-Match", ifMatch).header("If-None-Match", ifAbsent ? "*" : null)
                 .header("Content-Type", Objects.requireNonNullElse(contentType, usualType));
         Nodes nodes = options.connect(terminal);
-        try {
-            byte[] start = value == null
-                    ? terminal.in().readNBytes(IN_MEMORY_BYTES)
-                    : value.getBytes(StandardCharsets.UTF_8);
-            if (value != null || start.length < IN_MEMORY_BYTES) {
-                send(nodes, request.body(Request.Body.of(start)), terminal);
-            } else {
-                sendFromFile(nodes, request, start, terminal);
+        if (literal != null) {
+            send(nodes, request.body(Request.Body.of(literal.getBytes(StandardCharsets.UTF_8))), terminal);
+            return;
+        }
+        try (StandardInput input = new StandardInput(terminal)) {
+            Request.Body body = input.read();
+            if (value != null && body.length() == 0) {
+                throw Failure.usage("VALUE is -, but standard input is empty; to store a dash, put -- before it, and"
+                        + " to store empty input, omit it");
             }
+            request.body(body);
+            send(nodes, body.length() < StandardInput.IN_MEMORY_BYTES ? request : request.slow(), terminal);
         } catch (IOException e) {
-            throw Failure.cannot("buffer standard input", e);
+            throw Failure.cannot("read standard input", e);
         }
     }
 
-    private void sendFromFile(Nodes nodes, Request request, byte[] start, Terminal terminal) throws IOException {
-        try (TemporaryFile file = new TemporaryFile(Files.createTempFile("kadmos-", ".value"))) {
-            long[] length = {start.length};
-            try (OutputStream out = Files.newOutputStream(file.path())) {
-                out.write(start);
-                new ObservedStream(terminal.in(), (_, _, count) -> {
-                    length[0] += count;
-                    if (length[0] > MAX_VALUE_BYTES) {
-                        throw new Failure("a value must be at most 1 GiB");
-                    }
-                }).transferTo(out);
-            }
-            send(nodes, request.slow().body(new Request.Body(() -> open(file.path()), length[0])), terminal);
-        }
-    }
-
-    private static InputStream open(Path file) {
-        try {
-            return Files.newInputStream(file);
-        } catch (IOException e) {
-            throw Failure.cannot("read " + file, e);
-        }
+    /** After {@code --}, a dash is a value like any other. */
+    private boolean namesInput() {
+        List<String> arguments = command.commandLine().getParseResult().originalArgs();
+        return "-".equals(value) && !arguments.subList(0, arguments.lastIndexOf("-")).contains("--");
     }
 
     private void send(Nodes nodes, Request request, Terminal terminal) {

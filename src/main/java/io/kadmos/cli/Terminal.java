@@ -4,6 +4,7 @@ import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ final class Terminal {
 
     /** Unlike {@code System.out}, these streams report a full disk or a closed pipe. */
     static Terminal ofProcess() {
-        return new Terminal(System.in, new FileOutputStream(FileDescriptor.out),
+        return new Terminal(new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err), System.getenv(), isErrorATerminal());
     }
 
@@ -82,6 +83,15 @@ final class Terminal {
 
     InputStream in() {
         return in;
+    }
+
+    /** Whether standard input is this file. */
+    boolean isInput(Path file) {
+        try {
+            return Files.isSameFile(Path.of("/dev/stdin"), file);
+        } catch (IOException _) { // one of them does not exist
+            return false;
+        }
     }
 
     OutputStream out() {

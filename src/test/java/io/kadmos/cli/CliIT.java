@@ -219,6 +219,16 @@ final class CliIT {
         }
     }
 
+    @Test
+    void aDashMeansStandardInputUnlessItFollowsTwoDashes() {
+        Invocation.of(admin(), new byte[]{'x'}, false, "put", "dash", "-").succeeded();
+        assertThat(run("get", "dash").succeeded()).isEqualTo("x");
+        for (String value : List.of("-", "-hello", "-h", "--")) {
+            Invocation.of(admin(), new byte[]{'x'}, false, "put", "--", "dash", value).succeeded();
+            assertThat(run("get", "dash").succeeded()).isEqualTo(value);
+        }
+    }
+
     private static byte[] random(int length) {
         byte[] bytes = new byte[length];
         new SplittableRandom(length).nextBytes(bytes);

@@ -1,7 +1,14 @@
 package io.kadmos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.OutputStream;
+import java.io.InputStream;
+import java.io.FileInputStream;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -130,6 +137,43 @@ final class CliTest {
         assertThat(Invocation.of(node, "list", "--json").json().text("key")).isEqualTo("a\u001b[2J\u009b\u202eb");
         String url = serve(exchange -> respond(exchange, 400, 0, "{\"detail\":\"\\u001b[2J\"}"));
         assertThat(Invocation.of(Map.of("KADMOS_URL", url), "list").err()).isEqualTo("Error: \\u001b[2J\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"put k -hello | must follow the argument --", "delete -hello | KEY",
+            "put k -h | nothing was stored", "put k - | standard input is empty",
+            "put k --token-file /dev/stdin | both a credential and the value",
+            "backup missing/ | must be an existing directory"})
+    void anAmbiguousArgumentSendsNothing(String arguments, String cause) throws IOException {
+        Invocation result = Invocation.of(Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 201, 0, ""))),
+                arguments.split(" "));
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains(cause);
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void anArgumentThatIsNotUtf8IsRefused(@TempDir Path directory) throws IOException {
+        Path original = Files.write(directory.resolve("cmdline"), new byte[]{'k', 0, (byte) 0xe9, 0});
+        assertThatThrownBy(() -> Arguments.requireDecoded(List.of("k", "\uFFFD"), original))
+                .hasMessageContaining("valid UTF-8");
+    }
+
+    @Test
+    void aRedirectedFileIsReadInPlaceFromItsPosition(@TempDir Path directory) throws IOException {
+        String value = "0123456789".repeat(200_000);
+        Path file = Files.writeString(directory.resolve("value"), "header" + value);
+        OutputStream none = OutputStream.nullOutputStream();
+        try (InputStream in = new FileInputStream(file.toFile());
+                StandardInput input = new StandardInput(new Terminal(in, none, none, Map.of(), false))) {
+            in.skipNBytes("header".length());
+            Request.Body body = input.read();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(body.open().get()).hasBinaryContent(value.getBytes(StandardCharsets.UTF_8));
+            }
+            Files.writeString(file, "shorter");
+            assertThatThrownBy(() -> body.open().get().readAllBytes()).hasMessageContaining("became shorter");
+        }
     }
 
     private String serve(HttpHandler handler) throws IOException {
