@@ -59,7 +59,7 @@ final class CanStopCommand implements Action {
     private static Json check(Nodes nodes, @Nullable String node) {
         return nodes.send(new Request("GET", "/cluster/stop-check").parameter("node", node), response -> {
             try {
-                return response.json();
+                return response.jsonWith("safe");
             } catch (Failure failure) {
                 throw response.status() == 404 && !String.valueOf(failure.getMessage()).contains("/cluster/nodes")
                         ? new Failure(response.url() + " has no stop check; --url must lead to a node of version 0.3.0"

@@ -25,7 +25,8 @@ final class DeleteCommand implements Action {
     public void run(Terminal terminal) {
         Request request = Request.ofKey("DELETE", key).idempotent().header("If-Match", ifMatch);
         Json result = options.connect(terminal).send(request,
-                response -> new Json().put("key", key).put("fence", response.successful().header("Kadmos-Fence")));
+                response -> new Json().put("key", key)
+                        .put("fence", response.confirmedBy("Kadmos-Replicas").header("Kadmos-Fence")));
         if (options.isJson) {
             terminal.print(result.toString());
         }

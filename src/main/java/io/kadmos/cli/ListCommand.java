@@ -31,9 +31,13 @@ final class ListCommand implements Action {
     }
 
     private boolean print(Response response, Nodes nodes, Terminal terminal) throws IOException {
-        BufferedReader lines = response.lines();
+        BufferedReader lines = response.lines("application/x-ndjson");
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            last = response.parse(line).text("key");
+            Json entry = response.parse(line);
+            if (!entry.has("key")) {
+                throw new IOException("the listing failed: " + line);
+            }
+            last = entry.text("key");
             terminal.print(options.isJson ? line : last);
             nodes.progressed();
         }

@@ -1,5 +1,8 @@
 package io.kadmos.cli;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.net.URI;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
@@ -29,6 +32,7 @@ final class Nodes {
     private final Terminal terminal;
     /** The latest failure of each node since the latest progress. */
     private final Map<String, String> failures = new LinkedHashMap<>();
+    private final Set<String> roots = new HashSet<>();
     private long firstFailureNanos;
     private int current;
     private boolean mayBeReachable;
@@ -61,9 +65,9 @@ final class Nodes {
                 : urls.stream().map(url -> new Nodes(List.of(url), exchanges, retryFor, terminal)).toList();
     }
 
-    /** Reads a JSON object. */
+    /** Reads a description of the cluster or its nodes. */
     Json get(String path) {
-        return send(new Request("GET", path), Response::json);
+        return send(new Request("GET", path), response -> response.jsonWith("slots", "nodes"));
     }
 
     <T> T send(Request request, Handler<T> handler) {
@@ -76,11 +80,13 @@ final class Nodes {
         boolean mayBeApplied = false;
         for (int attempt = 1;; attempt++) {
             Request request = requests.get();
-            try (Response response = exchanges.send(urls.get(current), request)) {
-                mayBeReachable = true;
-                return handler.handle(response);
+            boolean isSent = false;
+            try {
+                requireRoot(urls.get(current));
+                isSent = true;
+                return exchange(request, handler);
             } catch (IOException e) {
-                mayBeApplied |= !request.method().equals("GET") && !isNotApplied(e);
+                mayBeApplied |= isSent && !request.method().equals("GET") && !isNotApplied(e);
                 if (!mayRetryAfter(e)) {
                     throw new Failure((mayBeApplied ? "the request may or may not have been applied: " : "")
                             + failures.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
@@ -90,6 +96,31 @@ final class Nodes {
                 if (attempt % urls.size() == 0) {
                     pause(PAUSE);
                 }
+            }
+        }
+    }
+
+    private <T> T exchange(Request request, Handler<T> handler) throws IOException {
+        try (Response response = exchanges.send(urls.get(current), request)) {
+            mayBeReachable = true;
+            return handler.handle(response);
+        }
+    }
+
+    /**
+     * Rejects a URL that leads into {@code /kv}, where every path is a key. The URL alone does not show this, because a
+     * proxy may serve the API under any path. A node marks every response under {@code /kv}, even without a token.
+     */
+    private void requireRoot(String url) throws IOException {
+        if (URI.create(url).getRawPath().isEmpty() || roots.contains(url)) {
+            return;
+        }
+        try (Response response = exchanges.send(url, new Request("HEAD", "/openapi.json"))) {
+            if (String.valueOf(response.header("Content-Security-Policy")).startsWith("sandbox; default-src 'none'")) {
+                throw Failure.usage(url + " leads into /kv, but a URL must end before /kv; a prefix is part of KEY");
+            }
+            if (response.status() < 500 && response.status() != 429) {
+                roots.add(url);
             }
         }
     }

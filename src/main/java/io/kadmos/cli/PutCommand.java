@@ -83,7 +83,8 @@ final class PutCommand implements Action {
 
     private void send(Nodes nodes, Request request, Terminal terminal) {
         Json result = nodes.send(request, response -> new Json().put("key", key)
-                .put("etag", response.successful().header("Kadmos-Version")).put("created", response.status() == 201)
+                .put("etag", response.confirmedBy("Kadmos-Version").header("Kadmos-Version"))
+                .put("created", response.status() == 201)
                 .put("fence", response.header("Kadmos-Fence"))
                 .put("expiresAt", response.header("Kadmos-Expires-At")));
         if (options.isJson) {

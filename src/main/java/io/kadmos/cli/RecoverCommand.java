@@ -51,7 +51,7 @@ final class RecoverCommand implements Action {
     /** A preview is refused for about ten seconds after a node has died, so that refusal is retried. */
     static Json preview(Response response) throws IOException {
         try {
-            return response.json();
+            return response.jsonWith("clusterId");
         } catch (Failure refusal) {
             if (response.status() == 409) {
                 throw new Response.Unavailable(String.valueOf(refusal.getMessage()), true);

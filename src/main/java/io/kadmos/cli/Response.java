@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,7 @@ record Response(String url, int status, HttpHeaders headers, InputStream body) i
         }
         Json problem = Json.parse(new String(body.readNBytes(MAX_PROBLEM_BYTES), StandardCharsets.UTF_8))
                 .orElseGet(Json::new);
-        String detail = problem.has("detail")
-                ? problem.text("detail")
-                : "the response has status " + status + "; " + url + " must be the client port of a Kadmos node";
+        String detail = problem.has("detail") ? problem.text("detail") : describeStatus();
         if (TEMPORARY.contains(status)) {
             throw new Unavailable(problem.has("detail") ? detail : "status " + status,
                     problem.text("outcome").equals("not-applied") || status == 429);
@@ -45,20 +44,54 @@ record Response(String url, int status, HttpHeaders headers, InputStream body) i
         };
     }
 
+    /** Explains an error that does not come from a node. */
+    private String describeStatus() {
+        return "the response has status " + status + "; " + switch (status) {
+            case 413 -> "a proxy at " + url + " must allow larger request bodies (client_max_body_size in nginx)";
+            case 301, 302, 303, 307, 308 -> url + " redirects to " + header("Location")
+                    + ", but --url must be the final address";
+            case 403, 408, 500, 507 -> "it comes from a proxy or another server at " + url + ", so see its log";
+            default -> url + " must be the client port of a Kadmos node";
+        };
+    }
+
+    /** Like {@link #successful}, but requires a header of a node, because any web server can respond with 200. */
+    Response confirmedBy(String header) throws IOException {
+        if (successful().header(header) == null) {
+            throw foreign("has no header " + header);
+        }
+        return this;
+    }
+
     /** The JSON object of a successful response. */
     Json json() throws IOException {
         return parse(new String(successful().body.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8));
     }
 
-    /** Parses a line of the body. */
-    Json parse(String text) {
-        return Json.parse(text).orElseThrow(
-                () -> new Failure("the response is not JSON; " + url + " must be the client port of a Kadmos node"));
+    /** Like {@link #json}, but requires one of these members, because a missing member reads as "nothing wrong". */
+    Json jsonWith(String... members) throws IOException {
+        Json json = json();
+        if (Stream.of(members).noneMatch(json::has)) {
+            throw foreign("has no member " + String.join(" or ", members));
+        }
+        return json;
     }
 
-    /** The lines of a successful response. */
-    BufferedReader lines() throws IOException {
-        return new BufferedReader(new InputStreamReader(successful().body, StandardCharsets.UTF_8));
+    private Failure foreign(String evidence) {
+        return new Failure("the response " + evidence + "; " + url + " must be the client port of a Kadmos node");
+    }
+
+    /** Parses a line of the body. */
+    Json parse(String text) {
+        return Json.parse(text).orElseThrow(() -> foreign("is not JSON"));
+    }
+
+    /** The lines of a successful response of this media type. */
+    BufferedReader lines(String type) throws IOException {
+        if (!String.valueOf(successful().header("Content-Type")).startsWith(type)) {
+            throw foreign("is not " + type);
+        }
+        return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
     }
 
     @Override

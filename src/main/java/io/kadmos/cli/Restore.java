@@ -40,7 +40,7 @@ final class Restore implements AutoCloseable {
     Json run(Nodes nodes, Terminal terminal) {
         try {
             while (true) {
-                Json result = nodes.resume(this::request, Response::json);
+                Json result = nodes.resume(this::request, response -> response.jsonWith("imported"));
                 imported += result.number("imported");
                 skipped += result.number("skipped");
                 if (scan == null || scan.hasEnded()) {

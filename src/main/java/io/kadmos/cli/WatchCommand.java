@@ -46,7 +46,7 @@ final class WatchCommand implements Action {
     }
 
     private void follow(Response response, Nodes nodes, Terminal terminal) throws IOException {
-        BufferedReader lines = response.lines();
+        BufferedReader lines = response.lines("text/event-stream");
         nodes.progressed();
         terminal.report("Watching through " + response.url());
         Map<String, String> fields = new HashMap<>();

@@ -229,6 +229,14 @@ final class CliIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/kv", "/kv/", "/kv/kv/app"})
+    void aUrlThatLeadsIntoTheKeysIsRefused(String path) {
+        assertThat(run("put", "k", "v", "--url", url + path).err()).contains("must end before /kv");
+        assertThat(run("delete", "k", "--url", url + path).exitCode()).isEqualTo(2);
+        assertThat(run("list", "kv/").succeeded()).isEmpty();
+    }
+
     private static byte[] random(int length) {
         byte[] bytes = new byte[length];
         new SplittableRandom(length).nextBytes(bytes);

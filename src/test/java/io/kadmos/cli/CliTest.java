@@ -3,6 +3,7 @@ package io.kadmos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.nio.file.Files;
@@ -31,6 +32,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Help, usage errors, and retries against a server that fails in a chosen way. */
 final class CliTest {
+
+    static final String HEADER = """
+            {"kadmos":1,"cluster":"c","clusterId":"","startedAt":"2026-01-01T00:00:00Z"}
+            """;
 
     private final List<HttpExchange> requests = new CopyOnWriteArrayList<>();
     private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
@@ -176,6 +181,37 @@ final class CliTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"put k v", "delete k", "get k", "list", "watch", "status", "can-stop", "recover --yes",
+            "drain --yes", "remove-node a --yes", "restore"})
+    void anotherWebServerIsNoSuccess(String command, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), HEADER + "{\"keys\":0}\n");
+        String url = serve(exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(new byte[]{'{', '}'});
+            }
+        });
+        Invocation result = Invocation.of(Map.of("KADMOS_URL", url),
+                command.equals("restore") ? new String[]{command, file.toString()} : command.split(" "));
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("a Kadmos node");
+    }
+
+    @Test
+    void aProxyMayServeTheApiUnderKvButNeverSeesADotSegment() throws IOException {
+        Map<String, String> proxy = Map.of("KADMOS_URL", serve(exchange -> respond(exchange, 201, -1, "")) + "/kv");
+        assertThat(Invocation.of(proxy, "put", "a/../b", "v").exitCode()).isEqualTo(1);
+        Invocation.of(proxy, "put", "k", "v").succeeded();
+        assertThat(requests.getLast().getRequestURI()).hasPath("/kv/kv/k");
+    }
+
+    @Test
+    void theSizeLimitOfAProxyIsNamed() throws IOException {
+        String url = serve(exchange -> respond(exchange, 413, 0, "<html>"));
+        assertThat(Invocation.of(Map.of("KADMOS_URL", url), "put", "k", "v").err()).contains("client_max_body_size");
+    }
+
     private String serve(HttpHandler handler) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
                 exchange -> {
@@ -191,6 +227,7 @@ final class CliTest {
     private static void respond(HttpExchange exchange, int status, int length, String body) throws IOException {
         try (exchange) {
             exchange.getResponseHeaders().add("Kadmos-Version", "1");
+            exchange.getResponseHeaders().add("Content-Type", "application/x-ndjson");
             exchange.sendResponseHeaders(status, length);
             exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
             exchange.getResponseBody().flush();
