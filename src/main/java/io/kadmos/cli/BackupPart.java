@@ -8,12 +8,15 @@ import java.util.stream.Collectors;
 
 /**
  * The next lines of a backup as a complete backup in plain text, reduced to the keys with a prefix. The part ends
- * after {@link #LINES} lines, or after the large value that those lines end in. Closing it leaves the scan open.
+ * after {@link #LINES} lines or {@link #BYTES} bytes, or after the large value that those end in. Closing it
+ * leaves the scan open.
  */
 final class BackupPart extends InputStream {
 
     /** A slow cluster imports this many keys well within the time limits of the client and of proxies. */
     static final int LINES = 2_000;
+    /** Limits what a proxy must buffer, and what a retry repeats. */
+    static final int BYTES = 32 << 20;
 
     private final BackupScan backup;
     private final String prefix;
@@ -22,6 +25,7 @@ final class BackupPart extends InputStream {
     /** Whether the latest key has the prefix, so that its chunks are included. */
     private boolean isIncluded;
     private long keys;
+    private long bytes;
     private boolean hasEnded;
 
     BackupPart(BackupScan backup, String prefix) {
@@ -52,12 +56,13 @@ final class BackupPart extends InputStream {
             int part = Math.min(length - count, text.remaining());
             text.get(into, offset + count, part);
             count += part;
+            bytes += part;
         }
         return count;
     }
 
     private Json nextIncluded() throws IOException {
-        while (backup.lines() < lastLine || backup.isInLargeValue()) {
+        while ((backup.lines() < lastLine && bytes < BYTES) || backup.isInLargeValue()) {
             Json next = backup.next();
             if (next == null || next.has("kadmos")) {
                 return next == null ? end(new Json()) : next;

@@ -30,6 +30,10 @@ final class Exchanges {
     /** Above this size, the node may reject a body before it is sent. */
     private static final int SMALL_BODY_BYTES = 1 << 20;
     private static final long CHECK_MILLIS = 500;
+    /** The slowest rate at which a cluster is expected to store a body that a proxy has buffered. */
+    private static final long STORED_BYTES_PER_SECOND = 1 << 20;
+    /** Keeps a retry within the ten minutes in which nodes recognize it. */
+    private static final long MAX_STORING_SECONDS = 480;
 
     private final HttpClient client;
     private final @Nullable String token;
@@ -65,8 +69,7 @@ final class Exchanges {
         if (body == null || body.length() == 0) {
             return BodyPublishers.noBody();
         }
-        BodyPublisher stream = BodyPublishers
-                .ofInputStream(() -> new ObservedStream(body.open().get(), (_, _, _) -> clock.restart()));
+        BodyPublisher stream = BodyPublishers.ofInputStream(() -> new SentBody(body, clock));
         return body.length() < 0 ? stream : BodyPublishers.fromPublisher(stream, body.length());
     }
 
@@ -95,21 +98,50 @@ final class Exchanges {
 
         private final Duration limit;
         private volatile long sinceNanos = System.nanoTime();
+        private volatile long extraSeconds;
 
         IdleClock(Duration limit) {
             this.limit = limit;
         }
 
         void restart() {
+            restart(0);
+        }
+
+        void restart(long secondsBeyondLimit) {
             sinceNanos = System.nanoTime();
+            extraSeconds = secondsBeyondLimit;
         }
 
         boolean hasExpired() {
-            return System.nanoTime() - sinceNanos > limit.toNanos();
+            return System.nanoTime() - sinceNanos > limit.plusSeconds(extraSeconds).toNanos();
         }
 
         IOException timeout() {
-            return new HttpTimeoutException("no response for " + limit.toSeconds() + " seconds");
+            return new HttpTimeoutException("no response for " + (limit.toSeconds() + extraSeconds) + " seconds");
+        }
+    }
+
+    /** A request body that reports its progress. Behind a buffering proxy, the node's work only begins at its end. */
+    private static final class SentBody extends FilterInputStream {
+
+        private final IdleClock clock;
+        private final long total;
+        private long sent;
+
+        SentBody(Request.Body body, IdleClock clock) {
+            super(body.open().get());
+            this.total = body.length();
+            this.clock = clock;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            int count = in.read(into, offset, length);
+            sent += Math.max(0, count);
+            boolean hasEnded = count < 0 || sent == total;
+            clock.restart(hasEnded ? Math.min(sent / STORED_BYTES_PER_SECOND, MAX_STORING_SECONDS) : 0);
+            return count;
         }
     }
 

@@ -31,7 +31,8 @@ final class GetCommand implements Action {
 
     @Override
     public void run(Terminal terminal) {
-        options.connect(terminal).resume(this::request, response -> copy(response, terminal));
+        Nodes nodes = options.connect(terminal);
+        nodes.resume(this::request, response -> copy(response, nodes, terminal));
         if (options.isJson) {
             terminal.print("\"}");
         }
@@ -42,11 +43,12 @@ final class GetCommand implements Action {
                 .header("Range", written == 0 ? null : "bytes=" + written + "-");
     }
 
-    private long copy(Response response, Terminal terminal) throws IOException {
-        if (version != null && (response.status() == 404 || response.status() == 412)) {
+    private long copy(Response response, Nodes nodes, Terminal terminal) throws IOException {
+        if (version != null && (response.status() == 404 || response.status() == 412
+                || !version.equals(response.successful().header("Kadmos-Version")))) {
             throw new Failure("the download broke, and the value has changed since; the output is incomplete");
         }
-        response.successful();
+        response.confirmedBy("Kadmos-Version");
         if (version == null) {
             version = response.header("Kadmos-Version");
             start(response, terminal);
@@ -60,14 +62,12 @@ final class GetCommand implements Action {
             byte[] output = options.isJson ? Base64.getEncoder().encode(Arrays.copyOf(block, length)) : block;
             terminal.write(output, options.isJson ? output.length : length);
             written += length;
+            nodes.progressed();
         } while (length == block.length);
         return written;
     }
 
     private void start(Response response, Terminal terminal) {
-        if (version == null) {
-            throw new Failure("the response has no version; " + response.url() + " must be a Kadmos node");
-        }
         if (options.isJson) {
             String members = Terminal.escape(new Json().put("key", key).put("etag", version)
                     .put("contentType", response.header("Content-Type"))

@@ -3,6 +3,9 @@ package io.kadmos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.io.ByteArrayInputStream;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
@@ -210,6 +213,58 @@ final class CliTest {
     void theSizeLimitOfAProxyIsNamed() throws IOException {
         String url = serve(exchange -> respond(exchange, 413, 0, "<html>"));
         assertThat(Invocation.of(Map.of("KADMOS_URL", url), "put", "k", "v").err()).contains("client_max_body_size");
+    }
+
+    /** A node closes the connection of a slow reader again and again. The pauses alone exceed the retry time. */
+    @Test
+    @Tag("long")
+    void aDownloadContinuesAsLongAsItMakesProgress() throws IOException {
+        int length = 5_000_000;
+        String url = serve(exchange -> {
+            String range = exchange.getRequestHeaders().getFirst("Range");
+            int rest = length - (range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", "")));
+            respond(exchange, range == null ? 200 : 206, rest, "x".repeat(Math.min(rest, 1_000_000)));
+        });
+        assertThat(Invocation.of(Map.of("KADMOS_URL", url), "get", "k", "--retry-for=2").succeeded().length())
+                .isEqualTo(length);
+    }
+
+    @Test
+    void aDownloadNeverJoinsTwoVersions() throws IOException {
+        String urls = serve(exchange -> respond(exchange, 200, 1_000_000, "a".repeat(900_000))) + ","
+                + serve(exchange -> {
+                    exchange.getResponseHeaders().add("Kadmos-Version", "2");
+                    respond(exchange, 200, 1_000_000, "b".repeat(1_000_000));
+                });
+        assertThat(Invocation.of(Map.of("KADMOS_URL", urls), "get", "k").err()).contains("the value has changed");
+    }
+
+    @Test
+    @Tag("long")
+    void aBodyThatAProxyHasBufferedGetsTimeToBeStored() throws IOException {
+        Request request = new Request("POST", "/")
+                .body(new Request.Body(() -> new ByteArrayInputStream(new byte[20 << 20]), -1));
+        String url = serve(exchange -> {
+            Nodes.pause(request.idleLimit().plusSeconds(2));
+            respond(exchange, 200, 0, "");
+        });
+        Exchanges exchanges = new Exchanges(Tls.unused(), null);
+        try (Response response = exchanges.send(url, request)) {
+            assertThat(response.status()).isEqualTo(200);
+        } finally {
+            exchanges.close();
+        }
+    }
+
+    @Test
+    void aPartOfABackupIsLimitedInBytes(@TempDir Path directory) throws IOException {
+        String line = "{\"key\":\"k\",\"contentType\":\"a/b\",\"value\":\"" + "A".repeat(1 << 20) + "\"}";
+        Path file = Files.writeString(directory.resolve("backup"), HEADER);
+        Files.write(file, Collections.nCopies(40, line), StandardOpenOption.APPEND);
+        try (InputStream in = Files.newInputStream(file)) {
+            assertThat(new BackupPart(new BackupScan(in), "").transferTo(OutputStream.nullOutputStream()))
+                    .isLessThan(BackupPart.BYTES + (long) line.length());
+        }
     }
 
     private String serve(HttpHandler handler) throws IOException {
