@@ -117,7 +117,8 @@ final class BackupScan {
         }
     }
 
-    private void require(boolean holds, String requirement) throws IOException {
+    /** Rejects the current line unless a requirement holds. */
+    void require(boolean holds, String requirement) throws IOException {
         if (!holds) {
             throw new IOException("line " + parser.currentLocation().getLineNr() + ": " + requirement);
         }

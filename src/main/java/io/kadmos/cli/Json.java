@@ -80,6 +80,19 @@ final class Json {
         return members.get(name) != null;
     }
 
+    /** Unlike {@link #has}, also true for a member that is null. */
+    boolean names(String name) {
+        return members.containsKey(name);
+    }
+
+    boolean isText(String name) {
+        return members.get(name) instanceof String;
+    }
+
+    boolean isInteger(String name) {
+        return members.get(name) instanceof Number number && number.toString().equals("" + number.longValue());
+    }
+
     String text(String name) {
         return members.get(name) instanceof String text ? text : "";
     }

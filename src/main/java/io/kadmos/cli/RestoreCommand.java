@@ -38,7 +38,7 @@ final class RestoreCommand implements Action {
             throw new Failure(file + " must be an existing regular file, because it is read twice");
         }
         try (InputStream in = open("verifying", terminal)) {
-            verify(new BackupScan(in), terminal);
+            verify(new BackupScan(in), nodes, terminal);
         } catch (IOException e) {
             throw Failure.cannot("restore " + file + ", and nothing was written", e);
         }
@@ -54,11 +54,9 @@ final class RestoreCommand implements Action {
                         + (keepsExisting ? " existing or expired keys" : " expired keys"));
     }
 
-    private void verify(BackupScan backup, Terminal terminal) throws IOException {
-        Json line;
-        do {
-            line = backup.next();
-        } while (line != null);
+    private void verify(BackupScan backup, Nodes nodes, Terminal terminal) throws IOException {
+        ImportCheck check = new ImportCheck(backup);
+        check.read(prefix);
         String omissions = backup.omissions();
         if (omissions != null && !allowsPartial) {
             throw new IOException("the backup is incomplete: it lacks " + omissions + "; add --allow-partial");
@@ -66,6 +64,7 @@ final class RestoreCommand implements Action {
         if (omissions != null) {
             terminal.report("Warning: the backup lacks " + omissions);
         }
+        check.tryLimits(nodes);
     }
 
     private InputStream open(String activity, Terminal terminal) throws IOException {

@@ -3,6 +3,8 @@ package io.kadmos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.Collectors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -235,6 +237,62 @@ final class CliIT {
         assertThat(run("put", "k", "v", "--url", url + path).err()).contains("must end before /kv");
         assertThat(run("delete", "k", "--url", url + path).exitCode()).isEqualTo(2);
         assertThat(run("list", "kv/").succeeded()).isEmpty();
+    }
+
+    static Stream<String> rejectedMembers() {
+        return Stream.of("'expiresAt':'soon'", "'expiresAt':null", "'expiresAt':'9999-01-01T00:00:00Z'", "'key':''",
+                "'key':5", "'key':'a/../b'", "'key':'a\\u0001'", "'key':'\\ud800'", "'key':'" + "k".repeat(513) + "'",
+                "'contentType':'text'", "'contentType':'a/" + "b".repeat(126) + "'", "'contentEncoding':'a b'",
+                "'value':5");
+    }
+
+    @ParameterizedTest
+    @MethodSource("rejectedMembers")
+    void aLineThatANodeRejectsIsFoundBeforeAnyWrite(String member) throws IOException {
+        String line = entry("rejected/b", member);
+        Path file = Files.writeString(directory.resolve("bad"),
+                CliTest.HEADER + entry("rejected/a", "'etag':''") + line + "{\"keys\":2}\n");
+        assertThat(run("restore", file.toString()).err()).contains("nothing was written");
+        assertThat(run("list", "rejected/").succeeded()).isEmpty();
+        Exchanges direct = new Exchanges(Tls.unused(), "the-token-of-admin");
+        byte[] alone = (CliTest.HEADER + line + "{\"keys\":1}\n").getBytes(StandardCharsets.UTF_8);
+        try (Response response = direct.send(url,
+                new Request("POST", "/cluster/import").body(Request.Body.of(alone)))) {
+            assertThat(response.status()).isEqualTo(400);
+        } finally {
+            direct.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'contentType':'a/b\\u001fgzip'", "'contentType':'a/b; c=\\'[d] e\\';'",
+            "'contentEncoding':''", "'contentEncoding':'gzip, br'", "'key':'accepted/.../😀'", "'value':'YQ'"})
+    void anUnusualLineThatANodeAcceptsIsRestored(String member) throws IOException {
+        Path file = Files.writeString(directory.resolve("good"), CliTest.HEADER + entry("accepted/a", member)
+                + entry("excluded", "'expiresAt':'soon'") + "{\"keys\":2}\n");
+        assertThat(run("restore", file.toString(), "--prefix", "accepted/").succeeded()).startsWith("Restored 1 keys");
+    }
+
+    @Test
+    void aValueAboveTheLimitOfTheClusterIsFoundBeforeAnyWrite() throws IOException {
+        String start = CliTest.HEADER + entry("the-longest-key", "'etag':''");
+        String large = "{\"kadmos\":2}\n{\"key\":\"big\",\"contentType\":\"a/b\",\"length\":1200000}\n"
+                + ("{\"chunk\":\"" + "AAAA".repeat(200_000) + "\"}\n").repeat(2);
+        try (RunningGateway small = RunningGateway.start("--kadmos.limits.max-value-bytes=1KB")) {
+            Map<String, String> node = Map.of("KADMOS_URL", "http://127.0.0.1:" + small.port("local.server.port"));
+            for (String lines : List.of(large, entry("big", "'value':'" + "AAAA".repeat(342) + "'"))) {
+                Path file = Files.writeString(directory.resolve("big"), start + lines + "{\"keys\":2}\n");
+                assertThat(Invocation.of(node, "restore", file.toString()).err()).contains("key big", "1024 bytes");
+                assertThat(Invocation.of(node, "list").succeeded()).isEmpty();
+            }
+        }
+    }
+
+    /** A line of a backup in which one member, written with single quotes, is added or replaced. */
+    private static String entry(String key, String member) {
+        return Stream.of("'key':'" + key + "'", "'contentType':'a/b'", "'value':''")
+                .filter(usual -> !member.startsWith(usual.substring(0, usual.indexOf(':'))))
+                .collect(Collectors.joining(",", "{", "," + member + "}\n")).replace('\'', '"');
     }
 
     private static byte[] random(int length) {
