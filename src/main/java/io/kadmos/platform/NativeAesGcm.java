@@ -2,7 +2,9 @@ package io.kadmos.platform;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.Provider;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -31,12 +33,21 @@ public final class NativeAesGcm implements AesGcm {
         this.cipher = cipher;
     }
 
-    /** Loads the native library. Returns empty if there is none for this platform, or if it cannot be unpacked. */
+    /**
+     * Loads the native library. Returns empty if there is none for this platform, if it cannot be unpacked, or if the
+     * JDK accepts only signed providers, as Oracle's does.
+     */
     public static Optional<AesGcm> load() {
-        try {
+        return load(() -> {
             Conscrypt.checkAvailability();
-            return Optional.of(new NativeAesGcm(Cipher.getInstance("AES/GCM/NoPadding", Conscrypt.newProvider())));
-        } catch (GeneralSecurityException | LinkageError e) {
+            return Conscrypt.newProvider();
+        });
+    }
+
+    static Optional<AesGcm> load(Supplier<Provider> provider) {
+        try {
+            return Optional.of(new NativeAesGcm(Cipher.getInstance("AES/GCM/NoPadding", provider.get())));
+        } catch (GeneralSecurityException | RuntimeException | LinkageError e) {
             LOG.info("using the JDK's cipher, which is slow for the first minute under load, because the native"
                     + " library cannot be loaded: {}", e.toString());
             return Optional.empty();

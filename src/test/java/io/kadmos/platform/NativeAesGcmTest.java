@@ -10,6 +10,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,8 @@ import io.kadmos.dht.channel.JdkAesGcm;
 import io.kadmos.dht.runtime.AesGcm;
 
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@DisabledIfSystemProperty(named = "java.runtime.name", matches = "Java\\(TM\\).*",
+        disabledReason = "Oracle's JDK accepts only signed cipher providers")
 class NativeAesGcmTest {
 
     private static final int OFFSET = 20;
@@ -57,6 +60,13 @@ class NativeAesGcmTest {
             altered[altered.length / 2] ^= 1;
             assertThat(cipher.decrypt(key, nonce, associated, datagram, OFFSET, opened)).isEqualTo(64);
         }
+    }
+
+    @Test
+    void isUnavailableIfTheJdkRejectsTheProvider() {
+        assertThat(NativeAesGcm.load(() -> {
+            throw new SecurityException("JCE cannot authenticate the provider Conscrypt");
+        })).isEmpty();
     }
 
     private byte[] bytes(int length) {
