@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -59,6 +60,11 @@ public final class PrivateFiles {
     static void makeDirectory(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
+        }
+        for (Path each = directory.toAbsolutePath(); each != null; each = each.getParent()) {
+            if (Files.exists(each, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(each)) {
+                throw new NotDirectoryException(each.toString());
+            }
         }
         Path parent = directory.toAbsolutePath().getParent();
         if (parent != null) {

@@ -6,7 +6,11 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -61,7 +65,7 @@ public final class StorageDirectory implements AutoCloseable {
             return new StorageDirectory(path, lockFile, read(path).orElse(null));
         } catch (IOException e) {
             closeQuietly(lockFile);
-            throw refusal(path, "cannot be used: " + describe(e));
+            throw refusal(path, "cannot be used: " + describe(e) + " (kadmos.node.data-dir)");
         } catch (StorageException e) {
             closeQuietly(lockFile);
             throw e;
@@ -218,7 +222,13 @@ public final class StorageDirectory implements AutoCloseable {
     }
 
     private static String describe(IOException e) {
-        return e.getClass().getSimpleName() + ": " + e.getMessage();
+        return switch (e) {
+            case NotDirectoryException file -> file.getFile() + " is not a directory";
+            case AccessDeniedException file -> file.getFile() + ": permission denied";
+            case NoSuchFileException file -> file.getFile() + ": no such file or directory";
+            case FileSystemException file when file.getReason() != null -> file.getFile() + ": " + file.getReason();
+            default -> e.getClass().getSimpleName() + ": " + e.getMessage();
+        };
     }
 
     private static void closeQuietly(@Nullable FileChannel file) {

@@ -149,6 +149,10 @@ final class StorageDirectoryTest {
         Path file = Files.createFile(path.resolve("file"));
         assertThatThrownBy(() -> StorageDirectory.open(file)).isInstanceOf(StorageException.class)
                 .hasMessageContaining("cannot be used");
+        for (String below : new String[]{"", "data", "deeper/data"}) {
+            assertThatThrownBy(() -> StorageDirectory.open(file.resolve(below)))
+                    .hasMessageEndingWith(file + " is not a directory (kadmos.node.data-dir)");
+        }
     }
 
     private DiskId claimed(String cluster, String node) {
