@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
@@ -90,11 +91,20 @@ public final class UdpTransport implements Transport, AutoCloseable {
             socket.setOption(StandardSocketOptions.SO_RCVBUF, QUEUE_BYTES)
                     .setOption(StandardSocketOptions.SO_SNDBUF, QUEUE_BYTES)
                     .bind(new InetSocketAddress(host, port)).configureBlocking(false);
+            describeShortQueue(socket.getOption(StandardSocketOptions.SO_RCVBUF)).ifPresent(LOG::info);
             return socket;
         } catch (IOException e) {
             socket.close();
             throw e;
         }
+    }
+
+    /** The backlog makes up for a short send queue, but a full receive queue drops datagrams. */
+    static Optional<String> describeShortQueue(int grantedBytes) {
+        return grantedBytes >= QUEUE_BYTES
+                ? Optional.empty()
+                : Optional.of("the UDP receive buffer is limited to " + grantedBytes + " bytes, which can slow down"
+                        + " large values; on Linux, set the host's net.core.rmem_max to " + QUEUE_BYTES);
     }
 
     @Override

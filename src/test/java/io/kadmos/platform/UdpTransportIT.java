@@ -43,6 +43,12 @@ final class UdpTransportIT {
         }
     }
 
+    @Test
+    void namesTheSettingThatLimitsItsReceiveQueue() {
+        assertThat(UdpTransport.describeShortQueue(212_992).orElseThrow()).contains("212992", "rmem_max to 4194304");
+        assertThat(UdpTransport.describeShortQueue(4_194_304)).isEmpty();
+    }
+
     /** Peers may be configured to send larger datagrams than this node does. */
     @Test
     void receivesTheLargestDatagramThatAnyPeerCanSend() throws Exception {
