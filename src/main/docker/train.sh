@@ -39,11 +39,11 @@ until (is_ready) 2> /dev/null; do
     sleep 0.2
 done
 
-# The client needs few libraries.
+# The client needs few libraries. Like that of the node, its cache must hold no code for this CPU.
 echo "-cp $(printf '%s\n' "$PWD"/kadmos.jar "$PWD"/lib/{picocli,jackson-core,spring-boot,spring-core}-[0-9]*.jar \
     | paste -sd :)" > cli.options
-java -Xmx64m -XX:+UseSerialGC -XX:AOTCacheOutput=cli.aot -Xlog:disable @cli.options io.kadmos.cli.Cli \
-    put training/cli value --json > /dev/null
+java -Xmx64m -XX:+UseSerialGC -XX:AOTCacheOutput=cli.aot -Xlog:disable @cli.options \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching io.kadmos.cli.Cli put training/cli value --json > /dev/null
 
 kill -KILL "$node"
 # The node creates private files, but the image runs as another user.

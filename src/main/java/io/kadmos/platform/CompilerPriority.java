@@ -14,6 +14,7 @@ import java.util.Optional;
  * Lets requests come before the JVM's optimizing compiler when both need the same core. That compiler needs about 20 s
  * of CPU time for a node, and at its usual priority it takes half of a small machine from the first requests. It still
  * uses every idle moment. The JVM's own option would also slow down the first-tier compiler, which is needed at once.
+ * Without {@code jvm.options}, the JVM adds threads later on four or more cores, which this class does not reach.
  */
 public final class CompilerPriority {
 
