@@ -559,7 +559,7 @@
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                                     <resource>META-INF/spring-configuration-metadata.json</resource>
                                 </transformer>
-                                <!-- Keeps every license and notice. -->
+                                <!-- Keeps the libraries' notices. THIRD-PARTY-NOTICES.txt has those they lack. -->
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                                     <resource>META-INF/LICENSE</resource>
                                 </transformer>

@@ -52,6 +52,15 @@ final class JarIT {
         }
     }
 
+    @Test
+    void hasTheNoticesOfEmbeddedCode() throws Exception {
+        try (JarFile jar = new JarFile(JAR.toFile());
+                InputStream in = jar.getInputStream(jar.getEntry("META-INF/THIRD-PARTY-NOTICES.txt"))) {
+            assertThat(in).asString(StandardCharsets.UTF_8).contains("RocksDB", "Zstandard", "LZ4", "Snappy", "bzip2",
+                    "BoringSSL", "Protocol Buffers");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
             "-kadmos.node.data-dir=x | invalid argument \"-kadmos.node.data-dir=x\": it must be written as --kadmos.",
