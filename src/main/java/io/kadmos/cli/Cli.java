@@ -77,6 +77,9 @@ public final class Cli {
                 execute(parsed.asCommandLineList().getLast(), terminal);
             }
             terminal.flush();
+            if (parser.getOut().checkError()) {
+                throw new Failure("cannot write to standard output");
+            }
             return 0;
         } catch (ParameterException e) {
             terminal.report("Error: " + e.getMessage());

@@ -267,6 +267,14 @@ final class CliTest {
         }
     }
 
+    @Test
+    void aCompletionScriptThatCannotBeWrittenIsAFailure() throws IOException {
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+        assertThat(Cli.run(List.of("completion"), new Terminal(InputStream.nullInputStream(), closed,
+                OutputStream.nullOutputStream(), Map.of(), false))).isEqualTo(1);
+    }
+
     private String serve(HttpHandler handler) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
                 exchange -> {
