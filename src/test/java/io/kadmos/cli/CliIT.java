@@ -3,6 +3,11 @@ package io.kadmos.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.FutureTask;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.params.provider.MethodSource;
 import java.util.stream.Collectors;
 import java.io.IOException;
@@ -293,6 +298,27 @@ final class CliIT {
         return Stream.of("'key':'" + key + "'", "'contentType':'a/b'", "'value':''")
                 .filter(usual -> !member.startsWith(usual.substring(0, usual.indexOf(':'))))
                 .collect(Collectors.joining(",", "{", "," + member + "}\n")).replace('\'', '"');
+    }
+
+    /** The socket reserves a port without listening on it. */
+    @Test
+    void anApiServerThatRefusesTheConnectionIsRetried() throws Exception {
+        Files.writeString(directory.resolve("ca.crt"), TestAuthority.create(directory).pem());
+        Files.writeString(directory.resolve("token"), "token");
+        Files.writeString(directory.resolve("namespace"), "default");
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            Map<String, String> pod = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT",
+                    Integer.toString(reserved.getLocalPort()));
+            SecretStore store = new SecretStore(directory,
+                    new Terminal(InputStream.nullInputStream(), err, err, pod, false));
+            FutureTask<?> lookup = new FutureTask<>(() -> store.find("keyring"));
+            Thread.startVirtualThread(lookup);
+            await().atMost(Duration.ofSeconds(60)).until(() -> err.size() > 0 || lookup.isDone());
+            lookup.cancel(true);
+            assertThat(err.toString(StandardCharsets.UTF_8)).contains("cannot connect", "retrying");
+        }
     }
 
     private static byte[] random(int length) {
