@@ -319,6 +319,21 @@ final class Cluster {
                 && shared.stream().noneMatch(each -> mayBeConfirmed(machine, snapshot.getAsLong(), each));
     }
 
+    /**
+     * The members that can detect a rollback of a machine to its snapshot: they know of a later write, and share a slot
+     * with the machine in the snapshot, so that the machine asks them. If none shares a slot, all that know count.
+     */
+    List<Member> verifiersOfRollback(Machine machine) {
+        long snapshot = machine.disk().snapshotChanges().orElseThrow();
+        List<Member> knowing = present().stream().filter(other -> seenChanges(other, machine) > snapshot)
+                .map(Machine::member).toList();
+        List<Member> asked = IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
+                .map(slot -> snapshotConfiguration(machine, slot).findAny().orElse(formation.configuration(slot)))
+                .filter(configuration -> configuration.contains(machine.member()))
+                .flatMap(configuration -> configuration.members().stream()).filter(knowing::contains).toList();
+        return asked.isEmpty() ? knowing : asked;
+    }
+
     private Stream<Configuration> snapshotConfiguration(Machine machine, Slot slot) {
         return Stream.ofNullable(machine.disk().snapshotRows().get(new RowName(DurableRows.nameOf(slot))))
                 .map(DurableRows::readState).map(SlotState::current);

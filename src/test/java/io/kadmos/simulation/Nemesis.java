@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 import io.kadmos.dht.channel.Link;
 import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.DiskId;
+import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
 
@@ -19,9 +21,9 @@ final class Nemesis {
 
     /** Each change of the weather widens or narrows all paths, also during transfers. */
     private static final List<Integer> PATH_BYTES = List.of(65_507, SimulatedNetwork.MAX_DATAGRAM_BYTES, 8_972, 1_472);
-    /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
     private static final Set<Fault> REMOVING_A_DISK = Set.of(Fault.DRAINS, Fault.DISK_LOSSES, Fault.ROLLBACKS,
-            Fault.GIVE_UPS);
+            Fault.GIVE_UPS, Fault.SPOILED_STARTS);
+    /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
     private static final long SHORTEST_ABSENCE_NANOS = 4_000_000L;
     /** About ten years. */
     private static final double MOST_HOURS = 100_000;
@@ -44,9 +46,13 @@ final class Nemesis {
     private final RandomGenerator random;
     private final Map<Fault, Integer> injected = new TreeMap<>();
     private final DiskCopies copies;
+    private final List<Rollback> rollbacks = new ArrayList<>();
     private boolean active;
     private long longPartitionEndsNanos;
     private int weatherChanges;
+
+    /** A disk that was rolled back, and the disks that can detect it. */
+    private record Rollback(Machine machine, DiskId disk, List<Member> verifiers) {}
 
     Nemesis(World world, Cluster cluster, SimulationOptions options) {
         this.world = world;
@@ -110,7 +116,7 @@ final class Nemesis {
         }
         Fault fault = faults.get(random.nextInt(faults.size()));
         Machine victim = cluster.present().get(random.nextInt(cluster.present().size()));
-        if (REMOVING_A_DISK.contains(fault) && cluster.present().stream().anyMatch(Machine::isRolledBack)) {
+        if (REMOVING_A_DISK.contains(fault) && isLastVerifier(victim)) {
             return; // a rollback is detected only while disks with its watermarks remain (protocol.md B1)
         }
         switch (fault) {
@@ -138,6 +144,15 @@ final class Nemesis {
             case SPOILED_STARTS -> spoil(victim);
             case TWO_VERSIONS, NARROW_LINKS -> throw new IllegalStateException("nothing that strikes");
         }
+    }
+
+    /** Whether a rollback is undetected, and no other machine that will stay can detect it. */
+    private boolean isLastVerifier(Machine victim) {
+        rollbacks.removeIf(rollback -> !rollback.machine().label().equals(rollback.disk()));
+        List<Member> staying = cluster.present().stream().filter(other -> other != victim && !other.isDraining())
+                .map(Machine::member).toList();
+        return rollbacks.stream().map(Rollback::verifiers).anyMatch(
+                verifiers -> verifiers.contains(victim.member()) && staying.stream().noneMatch(verifiers::contains));
     }
 
     private void inject(Fault fault, String what) {
@@ -323,6 +338,7 @@ final class Nemesis {
             victim.disk().takeSnapshot();
         } else if (cluster.mayRollBack(victim)) {
             inject(Fault.ROLLBACKS, "node-" + victim.index() + "'s disk is put back to its snapshot");
+            rollbacks.add(new Rollback(victim, victim.label(), cluster.verifiersOfRollback(victim)));
             victim.rollBack(cluster.newDisk());
             bootLater(victim);
         }
