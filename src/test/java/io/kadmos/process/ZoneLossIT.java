@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Kills one of three zones while clients read and write. No acknowledged write may be lost, the history must
- * be linearizable, and every slot must be served without the zone. The printed line has the longest
- * operation with its retries, which is the time until every key was served again.
+ * Kills and restarts one of three zones at a time while clients read and write. No acknowledged write may be lost, the
+ * history must be linearizable, every slot must be served without the zone, and the placement must end as it began. The
+ * printed line has the longest operation with its retries, which is the time until every key was served again.
  */
 @Order(1)
 @Tag("long")
@@ -27,8 +27,8 @@ final class ZoneLossIT {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(ints = {6, 9})
-    void aZoneMayFail(int size) throws Exception {
+    @CsvSource({"6, 3", "9, 1"})
+    void aZoneMayFailAndReturn(int size, int zonesInTurn) throws Exception {
         List<String> names = IntStream.range(0, size).mapToObj(i -> "kadmos-" + i).toList();
         try (ProcessCluster cluster = new ProcessCluster(directory, names)) {
             for (int i = 0; i < size; i++) {
@@ -42,7 +42,10 @@ final class ZoneLossIT {
             assertThat(placement.get("survivesZoneLoss").asBoolean()).as("%s", placement).isTrue();
             assertThat(placement.get("nodes")).hasSize(size).allSatisfy(node -> assertThat(
                     node.get("slots").asDouble()).isLessThanOrEqualTo(1.10 * (node.get("fairSlots").asInt() + 1)));
-            lose(cluster, 0);
+            for (int zone = 0; zone < zonesInTurn; zone++) {
+                lose(cluster, zone);
+            }
+            assertThat(cluster.nodes().getFirst().cluster("").get("placement")).isEqualTo(placement);
         }
     }
 
@@ -61,5 +64,12 @@ final class ZoneLossIT {
             phase.end();
             System.out.println(phase);
         }
+        for (ProcessNode victim : victims) {
+            victim.start();
+        }
+        for (ProcessNode victim : victims) {
+            victim.awaitReady();
+        }
+        cluster.awaitWhole();
     }
 }
