@@ -2,6 +2,7 @@ package io.kadmos.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,14 +15,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -142,6 +147,42 @@ final class ConnectionIT {
         } finally {
             for (Socket each : taken) {
                 each.close();
+            }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux routes all of 127.0.0.0/8 to loopback")
+    void anotherAddressGetsItsShareWhileAllConnectionsWaitForReads() throws Exception {
+        CountDownLatch reading = new CountDownLatch(CONNECTIONS);
+        Semaphore finish = new Semaphore(0);
+        RequestTracing slowReads = (method, parent) -> {
+            if (method.equals("HEAD")) {
+                reading.countDown();
+                finish.acquireUninterruptibly();
+            }
+            return RequestTracing.PASSING.begin(method, parent);
+        };
+        List<Socket> sockets = new ArrayList<>();
+        InetAddress node = InetAddress.getLoopbackAddress();
+        try (RunningGateway busy = RunningGateway.startWith(RequestTracing.class, slowReads,
+                "--server.tomcat.max-connections=" + CONNECTIONS)) {
+            try {
+                for (int i = 0; i < CONNECTIONS; i++) {
+                    sockets.add(new Socket(node, busy.port(CLIENTS)));
+                    sockets.getLast().getOutputStream()
+                            .write("HEAD /kv/a HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
+                    int expected = CONNECTIONS - sockets.size();
+                    await().atMost(SLACK.multipliedBy(4)).until(() -> reading.getCount() == expected);
+                }
+                sockets.add(new Socket(node, busy.port(CLIENTS), InetAddress.ofLiteral("127.0.0.2"), 0));
+                sockets.getLast().getOutputStream().write("OPTIONS /kv/a HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+                assertThat(listen(sockets.getLast(), SLACK).text()).startsWith("HTTP/1.1 200");
+            } finally {
+                finish.release(CONNECTIONS);
+                for (Socket each : sockets) {
+                    each.close();
+                }
             }
         }
     }

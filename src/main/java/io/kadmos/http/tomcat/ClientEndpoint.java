@@ -164,7 +164,8 @@ final class ClientEndpoint extends NioEndpoint {
     /**
      * Closes a connection on which the node is waiting for the client: one of the same network if that network has its
      * share, otherwise one of the network that has the most. The connection must have been idle for a second, unless
-     * its network exceeds its share and the new client's network does not.
+     * its network exceeds its share and the new client's network does not. In that case a read that is waiting for the
+     * node is the last resort, because its client can safely repeat it.
      */
     private boolean tryEvict(ByteBuffer network) {
         ByteBuffer giving = isShareTaken(network) ? network : accepted.largest().orElse(network);
@@ -177,9 +178,17 @@ final class ClientEndpoint extends NioEndpoint {
         long before = reclaims ? Long.MAX_VALUE : System.currentTimeMillis() - SILENCE_MILLIS;
         Optional<? extends SocketWrapperBase<?>> silent = connections.values().stream()
                 .filter(each -> lastHeard(each) < before && isAwaited(each, reclaims) && isOf(giving, each))
-                .min(Comparator.comparingLong(ClientEndpoint::lastHeard));
+                .min(Comparator.comparingLong(ClientEndpoint::lastHeard))
+                .or(() -> reclaims ? newestRead(giving) : Optional.empty());
         failedSearch = silent.isEmpty() ? new Search(giving, reclaims, nowNanos) : null;
         return silent.filter(each -> evict(each, reclaims)).isPresent();
+    }
+
+    private Optional<SocketWrapperBase<NioChannel>> newestRead(ByteBuffer network) {
+        return connections.values().stream().filter(each -> {
+            WatchedConnection served = serving.get(each);
+            return served != null && served.isRepeatable() && isOf(network, each);
+        }).max(Comparator.comparingLong(ClientEndpoint::lastHeard));
     }
 
     private boolean isOf(ByteBuffer network, SocketWrapperBase<NioChannel> connection) {

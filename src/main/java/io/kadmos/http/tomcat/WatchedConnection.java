@@ -169,6 +169,12 @@ class WatchedConnection extends Http11Processor implements ServedConnection.Cont
         return !streams && (response.isCommitted() || !isRequestBodyFullyRead());
     }
 
+    /** Whether the current request only reads, and is not a stream. */
+    boolean isRepeatable() {
+        String method = request.getMethod();
+        return !streams && ("GET".equals(method) || "HEAD".equals(method));
+    }
+
     /** Closes the connection, discards unsent bytes, and interrupts the thread that is blocked on it. */
     void cut() {
         SocketWrapperBase<?> connection = socketWrapper;
