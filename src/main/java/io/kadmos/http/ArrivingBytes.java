@@ -5,8 +5,9 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * A growing buffer for a request body. It reserves memory before allocating it, in proportion to the bytes received, so
- * a large Content-Length alone reserves only {@value #FIRST_BYTES} bytes. Not thread-safe.
+ * A buffer for a request body that grows in proportion to the bytes received, so a large Content-Length alone takes
+ * only {@value #FIRST_BYTES} bytes. A small buffer is part of its connection's memory until the body is complete. A
+ * larger buffer is reserved before it is allocated. Not thread-safe.
  */
 public final class ArrivingBytes {
 
@@ -19,6 +20,7 @@ public final class ArrivingBytes {
     private final Admission budget;
     private byte[] bytes = {};
     private int length;
+    private int reserved;
 
     /** An empty buffer with a maximum size. */
     public ArrivingBytes(int most, Admission budget) {
@@ -39,7 +41,10 @@ public final class ArrivingBytes {
     public boolean ensureCapacity() {
         if (length == bytes.length && length < most) {
             int wanted = Math.min(most, Math.max(FIRST_BYTES, GROWTH * length));
-            bytes = Arrays.copyOf(bytes, budget.grow(length, wanted, most));
+            if (wanted > Admission.SMALL_BYTES) {
+                reserved = budget.grow(reserved, wanted, most);
+            }
+            bytes = Arrays.copyOf(bytes, Math.max(wanted, reserved));
         }
         return length < bytes.length;
     }
@@ -53,17 +58,22 @@ public final class ArrivingBytes {
 
     /** The bytes received. The caller must release their reservation. */
     public byte[] complete() {
-        int unused = bytes.length - length;
-        if (unused > 0) {
+        if (length < bytes.length) {
             bytes = Arrays.copyOf(bytes, length);
-            budget.release(unused);
         }
+        if (reserved == 0) {
+            budget.single().reserve(length);
+        } else if (reserved > length) {
+            budget.release(reserved - length);
+        }
+        reserved = length;
         return bytes;
     }
 
     /** Discards the bytes and releases their reservation. */
     public void discard() {
-        budget.release(bytes.length);
+        budget.release(reserved);
+        reserved = 0;
         bytes = new byte[0];
         length = 0;
     }

@@ -106,7 +106,8 @@ public final class Operations implements AutoCloseable {
      */
     public ReadOutcome get(Key key, Consistency consistency, Admission admission) {
         Attempts attempts = new Attempts(admission);
-        return underway(attempts, attempts.begin(NOW, () -> read(key, consistency, admission)), admission).await();
+        MemoryBudget budget = admission.single();
+        return underway(attempts, attempts.begin(NOW, () -> read(key, consistency, budget)), budget).await();
     }
 
     /**
@@ -119,7 +120,7 @@ public final class Operations implements AutoCloseable {
         CompletableFuture<ReadOutcome> result = attempts
                 .begin(turn, () -> read(key, Consistency.LINEARIZABLE, admission.spare()))
                 .thenCompose(outcome -> outcome.equals(NO_MEMORY)
-                        ? attempts.begin(next, () -> read(key, Consistency.LINEARIZABLE, admission))
+                        ? attempts.begin(next, () -> read(key, Consistency.LINEARIZABLE, admission.single()))
                         : CompletableFuture.completedFuture(outcome));
         return underway(attempts, result, admission);
     }
@@ -258,7 +259,7 @@ public final class Operations implements AutoCloseable {
     public RangeOutcome list(KeyRanges ranges, int limit, Admission admission) {
         Attempts attempts = new Attempts(admission);
         return new Underway<>(attempts.begin(NOW, () -> node.list(ranges, limit, call)
-                .thenApply(outcome -> admission.tryReserve(pageBytes(outcome)) ? outcome : NO_MEMORY)),
+                .thenApply(outcome -> admission.single().tryReserve(pageBytes(outcome)) ? outcome : NO_MEMORY)),
                 outcome -> ended("list", outcome instanceof RangePage ? "listed" : "not-applied",
                         attempts.elapsedNanos),
                 outcome -> admission.release(pageBytes(outcome)), Operations::overloaded).await();

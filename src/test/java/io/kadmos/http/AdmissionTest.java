@@ -30,7 +30,21 @@ final class AdmissionTest {
         Admission admission = new Admission(2, 1 << 20, Duration.ofMillis(10));
         admission.reserve(7 << 17);
         assertThatThrownBy(() -> admission.grow(16_384, 20_000, 20_000)).hasMessageContaining("memory");
-        assertThat(admission.grow(4_096, 16_384, 16_384)).isEqualTo(16_384);
+        assertThat(admission.tryReserve(16_384)).isTrue();
+    }
+
+    @Test
+    void onlySmallRequestsMayExceedTheBudget() {
+        Admission admission = new Admission(2, 0);
+        assertThat(admission.tryReserve(1)).isFalse();
+        assertThat(admission.single().tryReserve(16_385)).isFalse();
+        assertThat(admission.single().tryReserve(16_384)).isTrue();
+        MemoryBudget account = admission.newAccount();
+        account.reserve(16_000);
+        assertThat(account.tryReserve(1_000)).isFalse();
+        account.release(16_000);
+        account.reserve(16_384);
+        assertThat(admission.bytes()).isEqualTo(2 * 16_384);
     }
 
     @Test

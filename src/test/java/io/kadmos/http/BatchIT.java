@@ -154,10 +154,12 @@ final class BatchIT {
             taken += 512;
         }
         try {
-            List<JsonNode> answers = batch("{\"get\":\"a\"}\n".repeat(3));
-            assertThat(answers).hasSize(1);
-            assertThat(answers.getFirst().get("status").asInt()).isEqualTo(503);
-            assertThat(answers.getFirst().get("detail").asString()).contains("all later lines");
+            assertThat(batch("{\"get\":\"never-written\"}\n".repeat(3))).as("a small batch is served").hasSize(3)
+                    .allMatch(answer -> answer.get("status").asInt() == 404);
+            List<JsonNode> answers = batch("{\"get\":\"a\"}\n".repeat(200));
+            assertThat(answers).hasSizeLessThan(200);
+            assertThat(answers.getLast().get("status").asInt()).isEqualTo(503);
+            assertThat(answers.getLast().get("detail").asString()).contains("all later lines");
         } finally {
             gateway.admission().release(taken);
         }

@@ -13,15 +13,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests a node with the minimum heap: clients that exceed its capacity get 503, and other clients are still served. */
+/** Tests a node with a small heap: clients that exceed its capacity get 503, and other clients are still served. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux routes all of 127.0.0.0/8 to loopback")
 @Tag("long")
 final class SmallHeapIT {
@@ -31,6 +33,7 @@ final class SmallHeapIT {
     private static final int ANNOUNCEMENTS = 400;
     private static final int READERS = 320;
     private static final int UPLOADS = 30;
+    private static final int STALLED = 300;
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final int RETRY_AFTER_MILLIS = 1_000;
     /** Fewer than the number of seconds after which an incomplete body times out anyway. */
@@ -44,11 +47,11 @@ final class SmallHeapIT {
     private ProcessNode node;
     private final List<Socket> open = new ArrayList<>();
 
-    @BeforeEach
-    void start() throws Exception {
+    /** With the long deadline, a 503 means that the node rejected a request, and not that the machine is slow. */
+    private void start(String heap) throws Exception {
         node = new ProcessNode(directory.resolve("small"), FreePorts.draw(), List.of(
-                "--kadmos.peer.bind-host=127.0.0.1"));
-        node.start(List.of("-Xmx64m"));
+                "--kadmos.peer.bind-host=127.0.0.1", "--kadmos.http.request-deadline=10s"));
+        node.start(List.of("-Xmx" + heap));
         node.awaitReady();
     }
 
@@ -62,6 +65,7 @@ final class SmallHeapIT {
 
     @Test
     void survivesAnnouncementsUploadsAndSlowReaders() throws Exception {
+        start("64m");
         for (int i = 0; i < ANNOUNCEMENTS; i++) {
             send(ATTACKER, "PUT /kv/announced-" + i + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + VALUE_BYTES
                     + "\r\n\r\nx");
@@ -84,23 +88,59 @@ final class SmallHeapIT {
         assertThat(node.isRunning()).as(node.tail()).isTrue();
     }
 
-    /** Small requests are served, and the management port responds. */
-    private void assertThatOthersGoOn() throws Exception {
-        for (int i = 0; i < 10; i++) {
-            String status = putSmallValue();
-            for (int retry = 0; retry < RETRIES && status.equals("503"); retry++) {
-                Thread.sleep(RETRY_AFTER_MILLIS);
-                status = putSmallValue();
+    static Stream<String> largeRequests() {
+        return Stream.of("PUT /kv/stalled HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
+                "PUT /kv/stalled HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n100000\r\n",
+                "POST /kv/ HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-ndjson\r\nContent-Length: 1048576\r\n\r\n"
+                        + "{}\n".repeat(200) + "{\"put\":\"stalled\",\"text\":\"");
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("largeRequests")
+    void stalledUploadsDoNotBlockOtherRequests(String beginning) throws Exception {
+        start("256m");
+        assertThat(exchange("PUT /kv/medium", "m".repeat(200_000))).startsWith("HTTP/1.1 201");
+        byte[] part = "x".repeat(400_000).getBytes(StandardCharsets.US_ASCII);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                for (int i = 0; i < STALLED; i++) {
+                    Socket socket = send(CLIENT, beginning);
+                    var _ = threads.submit(() -> {
+                        socket.getOutputStream().write(part);
+                        return socket;
+                    });
+                }
+                for (int i = 0; i < 20; i++) {
+                    Thread.sleep(200); // spreads the requests over the time in which the uploads wait for memory
+                    assertThat(exchange("PUT /kv/small", "s".repeat(10_000))).startsWith("HTTP/1.1 20");
+                    assertThat(exchange("GET /kv/small", "")).startsWith("HTTP/1.1 200");
+                    assertThat(exchange("GET /kv/", "")).startsWith("HTTP/1.1 200");
+                    assertThat(exchange("POST /kv/", "{\"get\":\"small\"}\n")).contains("\"status\":200");
+                    if (beginning.startsWith("PUT")) {
+                        assertThat(exchange("GET /kv/medium", "")).startsWith("HTTP/1.1 200");
+                    }
+                }
+            } finally {
+                closeAll();
             }
-            assertThat(status).as(node.tail()).isIn("201", "204");
-            assertThat(node.readiness()).contains("\"reason\":\"ready\"");
         }
     }
 
-    /** May get 503 for a moment: a connection cannot be evicted while its request waits for the node. */
-    private String putSmallValue() throws IOException {
-        return status(send(CLIENT, "PUT /kv/small HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
-                + "Content-Length: 2\r\n\r\nhi"));
+    private String exchange(String methodAndPath, String body) throws IOException {
+        try (Socket socket = send(CLIENT, methodAndPath + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+                + "Content-Type: application/x-ndjson\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)) {
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    /** Small requests are served, and the management port responds. */
+    private void assertThatOthersGoOn() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            Socket socket = send(CLIENT, "PUT /kv/small HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+                    + "Content-Length: 2\r\n\r\nhi");
+            assertThat(status(socket)).as(node.tail()).isIn("201", "204");
+            assertThat(node.readiness()).contains("\"reason\":\"ready\"");
+        }
     }
 
     /** New connections evict connections from the same address that have been idle for a second. */

@@ -39,7 +39,10 @@ record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWay, int 
     private static final Logger LOG = LoggerFactory.getLogger(HeapShares.class);
     /** Classes, beans, connection buffers and per-request allocations other than values: measured, rounded up. */
     private static final long PROGRAM_BYTES = 32L << 20;
-    /** A connection with an active request uses 48 KiB, or up to 127 KiB with the maximum number of headers. */
+    /**
+     * A connection with an active request uses 48 KiB, or up to 127 KiB with the maximum number of headers. A small
+     * body or value adds up to 16 KiB.
+     */
     private static final long CONNECTION_BYTES = 80 << 10;
     /** An idle stream takes 88 KiB, or 164 KiB with TLS: measured, rounded up. */
     private static final long STREAM_BYTES = 96 << 10;

@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import io.kadmos.http.MemoryBudget;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class BatchOperationReader {
     private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
     private final LineReader lines;
+    private final MemoryBudget budget;
     private final BatchLimits limits;
     private final Parts parts;
     private final Operations operations;
@@ -50,9 +52,10 @@ final class BatchOperationReader {
     @Component
     record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission) {}
 
-    BatchOperationReader(LineReader lines, BatchLimits limits, Parts parts, Operations operations,
+    BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Operations operations,
             KeyAccess.Client client) {
         this.lines = lines;
+        this.budget = budget;
         this.limits = limits;
         this.parts = parts;
         this.operations = operations;
@@ -83,7 +86,7 @@ final class BatchOperationReader {
             if (order == null) {
                 return null;
             }
-            parts.admission().reserve(order.valueBytes());
+            budget.reserve(order.valueBytes());
         } catch (Problem problem) {
             return hold(0, () -> counted(() -> refusal("PUT", problem))); // the line may have been a write
         }
@@ -95,8 +98,7 @@ final class BatchOperationReader {
      * finished and its result is sent. If the budget is exhausted, the batch ends here.
      */
     private Reply hold(int lineBytes, Supplier<Reply> begun) {
-        Admission admission = parts.admission();
-        int overhead = admission.tryReserve(LINE_OVERHEAD_BYTES) ? LINE_OVERHEAD_BYTES : 0;
+        int overhead = budget.tryReserve(LINE_OVERHEAD_BYTES) ? LINE_OVERHEAD_BYTES : 0;
         CompletableFuture<?> over = NOW;
         try {
             if (overhead == 0) {
@@ -108,7 +110,7 @@ final class BatchOperationReader {
             over = reply.over();
             return reply;
         } finally {
-            var _ = over.thenRun(() -> admission.release(overhead + lineBytes));
+            var _ = over.thenRun(() -> budget.release(overhead + lineBytes));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kadmos.http.batch;
 
+import io.kadmos.http.MemoryBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -52,10 +53,11 @@ final class Batches implements KeyHandlers.Handler {
     public void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
             throws IOException {
         check(request);
-        LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), parts.admission(),
+        MemoryBudget budget = parts.admission().newAccount();
+        LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), budget,
                 System::nanoTime);
         CountDownLatch bodyRead = new CountDownLatch(request.getContentLengthLong() > 0 ? 1 : 0);
-        Batch batch = new Batch(new BatchOperationReader(lines, limits, parts, traced, access.of(request)),
+        Batch batch = new Batch(new BatchOperationReader(lines, budget, limits, parts, traced, access.of(request)),
                 client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");

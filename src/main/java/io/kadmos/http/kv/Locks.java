@@ -94,7 +94,7 @@ final class Locks {
             admission.release(holder.length());
         }
         if (outcome instanceof Refused(Held(var other))) {
-            admission.reserve(other.value().length());
+            admission.single().reserve(other.value().length());
             try {
                 respondLocked(other, request, response, traced);
             } finally {

@@ -43,12 +43,13 @@ final class BodyReaderTest {
 
                     @Override
                     public int read(byte[] into, int from, int length) throws java.io.IOException {
+                        assertThat(into).hasSize(1024);
                         return read();
                     }
 
                     @Override
                     public int read() throws java.io.IOException {
-                        assertThat(admission.bytes()).isEqualTo(1024);
+                        assertThat(admission.bytes()).isZero();
                         throw new java.io.IOException("gone");
                     }
                 });
