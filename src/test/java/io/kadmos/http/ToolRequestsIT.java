@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
@@ -133,6 +134,75 @@ final class ToolRequestsIT {
         assertThat(status("UNLOCK", key, "x", TEAM)).isEqualTo(403);
         assertThat(status("UNLOCK", key, "y", ADMIN)).isEqualTo(423);
         assertThat(status("UNLOCK", key, "x", ADMIN)).isEqualTo(200);
+    }
+
+    /** The smallest state, one that OpenTofu has encrypted, and one that is stored in chunks. */
+    static Stream<String> states() {
+        return Stream.of("{\"version\":4,\"serial\":1}", "{\"serial\":1,\"lineage\":\"x\",\"encrypted_data\":\"\"}",
+                "{\"version\":4,\"serial\":1,\"outputs\":\"" + "x".repeat(2 << 20) + "\"}");
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("states")
+    void noLockRequestDestroysAState(String state) {
+        String key = "/kv/" + UUID.randomUUID();
+        String lock = "{\"ID\":\"a\",\"Operation\":\"OperationTypeApply\"}";
+        assertThat(status("PUT", key, state, ADMIN)).isEqualTo(201);
+        assertThat(gateway.send("UNLOCK", key, "", ADMIN).body()).contains("409", "lock_address");
+        for (String method : List.of("LOCK", "UNLOCK")) {
+            assertThat(gateway.send(method, key, lock, ADMIN).body()).contains("423")
+                    .containsPattern("\"ID\":\"[^\"]*lock_address");
+        }
+        assertThat(status("PUT", key, lock, ADMIN, JSON)).isEqualTo(409);
+        assertThat(status("POST", key, lock, ADMIN, JSON)).isEqualTo(409);
+        assertThat(status("DELETE", key, "", ADMIN, JSON, "Content-MD5: 1B2M2Y8AsgTpgAmY7PhCfg==")).isEqualTo(409);
+        assertThat(gateway.get(key, ADMIN).body()).isEqualTo(state);
+        assertThat(status("DELETE", key, "", ADMIN, JSON)).isEqualTo(204);
+        assertThat(status("PUT", key, lock, ADMIN, JSON)).isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "alice", ALICE, "{\"version\":4}", "{\"ID\":1,\"version\":4,\"serial\":1}",
+            "{\"version\":4,\"serial\":1,\"owner\":\"alice\"}"})
+    void aForcedUnlockReleasesALockThatPutCreatedOnce(String holder) {
+        String key = "/kv/" + UUID.randomUUID();
+        String condition = "If-Match: " + header(gateway.put(key, holder, ADMIN), "ETag");
+        assertThat(status("UNLOCK", key, "", ADMIN, "If-None-Match: *")).isEqualTo(412);
+        assertThat(status("UNLOCK", key, "", ADMIN, condition, "Idempotency-Key: once")).isEqualTo(200);
+        assertThat(status("UNLOCK", key, "", ADMIN)).isEqualTo(200);
+        assertThat(status("LOCK", key, BOB, ADMIN)).isEqualTo(200);
+        assertThat(status("UNLOCK", key, "", ADMIN, condition, "Idempotency-Key: once")).isEqualTo(200);
+        assertThat(status("UNLOCK", key, "", ADMIN, "Idempotency-Key: once")).isEqualTo(200);
+        assertThat(gateway.get(key, ADMIN).body()).isEqualTo(BOB);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<?xml version=\"1.0\"?>\n<lockinfo xmlns='DAV:'/>", "<D:lockinfo xmlns:D=\"DAV:\"/>"})
+    void webDavLockingChangesNothing(String body) {
+        String key = "/kv/" + UUID.randomUUID();
+        assertThat(gateway.send("LOCK", key, body, ADMIN).body()).contains("400", "WebDAV");
+        assertThat(status("PUT", key, "content", ADMIN)).isEqualTo(201);
+        assertThat(gateway.send("UNLOCK", key, "", ADMIN, "Lock-Token: <x>").body()).contains("400", "WebDAV");
+        assertThat(gateway.get(key, ADMIN).body()).isEqualTo("content");
+        assertThat(status("LOCK", key + "/lock", "<lockinfo>alice</lockinfo>", ADMIN)).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POST", "PUT"})
+    void aRunThatLostItsLockCannotWriteTheState(String method) {
+        String lock = "t/team/" + UUID.randomUUID();
+        String state = "/kv/" + lock + "-state?lockKey=" + lock;
+        assertThat(status("LOCK", "/kv/" + lock, ALICE, TEAM)).isEqualTo(200);
+        assertThat(status(method, state + "&ID=a", "first", TEAM)).isEqualTo(201);
+        assertThat(status("UNLOCK", "/kv/" + lock, "", ADMIN)).isEqualTo(200);
+        assertThat(status(method, state + "&ID=a", "late", TEAM)).isEqualTo(412);
+        assertThat(status("LOCK", "/kv/" + lock, BOB, TEAM)).isEqualTo(200);
+        assertThat(status(method, state + "&ID=b", "second", TEAM)).isEqualTo(204);
+        assertThat(status(method, state + "&ID=a", "late", TEAM)).isEqualTo(412);
+        assertThat(status(method, state + "&ID=b", "conditional", TEAM, "If-None-Match: *")).isEqualTo(412);
+        assertThat(status(method, state + "&ID=b", "cannot read the lock", WRITER)).isEqualTo(403);
+        assertThat(gateway.get(state, TEAM).body()).isEqualTo("second");
+        assertThat(status(method, state, "with -lock=false", TEAM)).isEqualTo(204);
     }
 
     @Test

@@ -45,8 +45,8 @@ public final class KeyValueServlet extends HttpServlet {
     public KeyValueServlet(GatewaySettings settings, Operations operations, RequestTracing tracing, Admission admission,
             KeyHandlers handlers, ProblemWriter problems) {
         this.keys = new KeyPath(settings.maxKeyBytes());
-        this.writes = new KeyWrites(settings, admission, handlers.largeValues(), handlers.writeWindow());
         this.locks = new Locks(settings, admission, handlers.permissions(), handlers.largeValues());
+        this.writes = new KeyWrites(settings, admission, handlers.largeValues(), handlers.writeWindow(), locks);
         this.operations = operations;
         this.tracing = tracing;
         this.admission = admission;

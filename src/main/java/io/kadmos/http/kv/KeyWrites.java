@@ -41,7 +41,7 @@ final class KeyWrites {
     private static final Set<String> PARAMETERS_OF_VALUES = Set.of("ttl");
     private static final Set<String> PARAMETERS_OF_UPDATES = Set.of("add", "append", "touch", "ttl", "initialTtl");
     /** Terraform sends the ID of its lock with the state. */
-    private static final Set<String> PARAMETERS_OF_PLAIN_POSTS = Set.of("ttl", "ID");
+    private static final Set<String> PARAMETERS_OF_PLAIN_POSTS = Set.of("ttl", "ID", "lockKey");
     private static final List<String> METHOD_OVERRIDES = List.of("X-HTTP-Method-Override", "X-HTTP-Method",
             "X-Method-Override");
 
@@ -53,8 +53,12 @@ final class KeyWrites {
     private final Admission admission;
     private final LargeValues large;
     private final WriteWindow window;
+    private final Locks locks;
+    private final TerraformStates states;
 
-    KeyWrites(GatewaySettings settings, Admission admission, LargeValues large, WriteWindow window) {
+    KeyWrites(GatewaySettings settings, Admission admission, LargeValues large, WriteWindow window, Locks locks) {
+        this.locks = locks;
+        this.states = new TerraformStates(admission, large);
         this.window = window;
         this.large = large;
         this.keys = new KeyPath(settings.maxKeyBytes());
@@ -68,7 +72,7 @@ final class KeyWrites {
         Key key = keys.parse(request.getRequestURI());
         Query query = Query.checked(request, PARAMETERS_OF_VALUES);
         Duration timeToLive = query.once("ttl").map(TimeToLive::parse).orElse(null);
-        Conditions conditions = conditionsOfMutation(request);
+        Conditions conditions = locks.fenced(key, conditionsOfMutation(request), request, traced);
         OpId op = operationIds.of(request, "PUT", key);
         Commit commit = new Commit(op, conditions, ContentTypes.of(request), ContentEncodings.of(request), timeToLive);
         BodyRules.requireLength(request);
@@ -84,12 +88,16 @@ final class KeyWrites {
         describe(written.applied(), response);
     }
 
-    private WriteOutcome store(Key key, Bytes value, Commit commit, HttpServletRequest request, Operations traced) {
+    private WriteOutcome store(Key key, Bytes value, Commit commit, HttpServletRequest request, Operations traced)
+            throws IOException {
         if (value.length() == 0 && request.getMethod().equals("POST")) {
             throw new Problem(Kind.BAD_REQUEST, "POST on a key must have a body to store, or one of ?add=5, ?append"
                     + " and ?touch&ttl=30s; use PUT to store an empty value");
         }
         try {
+            if (TerraformStates.isLock(value)) {
+                var _ = states.requireNoState(key, traced);
+            }
             Effect put = new Effect.Put(new Body(commit.contentType(), commit.contentEncoding(), value),
                     commit.timeToLive());
             Mutation mutation = new Mutation(commit.op(), commit.conditions(), put);
@@ -119,8 +127,8 @@ final class KeyWrites {
         var _ = keys.parse(request.getRequestURI());
         for (String name : Query.checked(request, PARAMETERS_OF_UPDATES).names()) {
             if (!PARAMETERS_OF_PLAIN_POSTS.contains(name)) {
-                throw Problem.invalid(Kind.BAD_REQUEST, "a query parameter", name, "ttl or ID in a POST that stores a"
-                        + " value; to update a value, use ?add=5, ?append or ?touch&ttl=30s");
+                throw Problem.invalid(Kind.BAD_REQUEST, "a query parameter", name, "ttl, ID or lockKey in a POST that"
+                        + " stores a value; to update a value, use ?add=5, ?append or ?touch&ttl=30s");
             }
         }
         for (String name : METHOD_OVERRIDES) {
@@ -216,11 +224,14 @@ final class KeyWrites {
                 .ifPresent(time -> response.setHeader("Kadmos-Expires-At", time));
     }
 
-    void delete(HttpServletRequest request, HttpServletResponse response, Operations traced) {
+    void delete(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
         Key key = keys.parse(request.getRequestURI());
         var _ = Query.checked(request, Set.of());
         Conditions conditions = conditionsOfMutation(request);
         OpId op = operationIds.of(request, "DELETE", key);
+        if (TerraformStates.isUnlock(request)) {
+            var _ = states.requireNoState(key, traced);
+        }
         setWriteHeaders(write(request, traced, key, new Mutation(op, conditions, new Effect.Delete())), response);
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);
     }

@@ -117,7 +117,8 @@ public final class Problem extends RuntimeException {
         /** {@code /problems/unsuitable-value}. */
         UNSUITABLE_VALUE(409, "unsuitable-value", "The update cannot be applied to this value", """
                 `?add` found a value that is not a 64-bit integer or would overflow it, `?append` found a
-                different `Content-Encoding`, or PATCH found a value that is not JSON.""", """
+                different `Content-Encoding`, PATCH found a value that is not JSON, or a lock request found a
+                Terraform state.""", """
                 Read the value, then correct the request or replace the value with PUT."""),
         /** {@code /problems/too-old}. */
         TOO_OLD(410, "too-old", "The change stream cannot be resumed", """
@@ -132,7 +133,7 @@ public final class Problem extends RuntimeException {
         PRECONDITION_FAILED(412, "precondition-failed", "Precondition failed", """
                 The current version does not satisfy `If-Match`, `If-None-Match` or, on a read,
                 `If-Unmodified-Since`. If the key exists, the `ETag` response header has its current version.
-                A weak ETag never satisfies `If-Match`.""", """
+                A weak ETag never satisfies `If-Match`. A write with `lockKey` must hold its lock.""", """
                 Read the key again, and repeat the request with the new ETag if you still want the change."""),
         /** {@code /problems/value-too-large}. */
         VALUE_TOO_LARGE(413, "value-too-large", "Value too large", """
