@@ -1,8 +1,15 @@
 package io.kadmos.console;
 
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.ModelAndView;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import org.springframework.web.servlet.view.RedirectView;
 
 /** Maps the paths of the console's pages. A request for the root is redirected to the console. */
 @Component
@@ -13,5 +20,20 @@ final class ConsolePages implements WebMvcConfigurer {
         registry.addRedirectViewController("/", "/console/");
         registry.addRedirectViewController("/console", "/console/");
         registry.addViewController("/console/").setViewName("forward:/console/index.html");
+    }
+
+    /** Below a proxy's prefix the redirect is relative, which is right whether or not the proxy rewrites redirects. */
+    @Override
+    public void addInterceptors(InterceptorRegistry registry) {
+        registry.addInterceptor(new HandlerInterceptor() {
+
+            @Override
+            public void postHandle(HttpServletRequest request, HttpServletResponse response, Object handler,
+                    @Nullable ModelAndView redirect) {
+                if (redirect != null && request.getHeader("X-Forwarded-Prefix") != null) {
+                    redirect.setView(new RedirectView("console/"));
+                }
+            }
+        }).addPathPatterns("/", "/console");
     }
 }

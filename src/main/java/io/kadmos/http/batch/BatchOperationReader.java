@@ -1,6 +1,5 @@
 package io.kadmos.http.batch;
 
-import io.kadmos.http.MemoryBudget;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,6 +13,7 @@ import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.http.Admission;
 import io.kadmos.http.LineReader;
+import io.kadmos.http.MemoryBudget;
 import io.kadmos.http.Operations;
 import io.kadmos.http.Operations.Underway;
 import io.kadmos.http.access.KeyAccess;
@@ -50,7 +50,12 @@ final class BatchOperationReader {
 
     /** What all batches of a node share. */
     @Component
-    record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission) {}
+    record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission) {
+
+        Parts below(String proxyPrefix) {
+            return new Parts(parser, new BatchResultFormat(format, proxyPrefix), admission);
+        }
+    }
 
     BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Operations operations,
             KeyAccess.Client client) {

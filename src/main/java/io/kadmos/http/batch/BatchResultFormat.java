@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -53,12 +54,23 @@ final class BatchResultFormat {
     private final ObjectWriter json;
     private final ProblemWriter problems;
     private final Results results;
+    private final String proxyPrefix;
 
+    @Autowired
     BatchResultFormat(JsonMapper json, ProblemWriter problems, GatewaySettings settings) {
         this.json = json.writer().withoutFeatures(StreamWriteFeature.AUTO_CLOSE_TARGET,
                 StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
         this.problems = problems;
         this.results = new Results(settings.maxValueBytes());
+        this.proxyPrefix = "";
+    }
+
+    /** The format for a request that came through a proxy with this path prefix. */
+    BatchResultFormat(BatchResultFormat shared, String proxyPrefix) {
+        this.json = shared.json;
+        this.problems = shared.problems;
+        this.results = shared.results;
+        this.proxyPrefix = proxyPrefix;
     }
 
     /** Writes the result that the supplier waits for, without copying the value. */
@@ -79,7 +91,7 @@ final class BatchResultFormat {
 
     /** The result of a failed line. */
     byte[] refusal(long line, String method, Problem problem) {
-        return problems.body(problem.with("line", line), method, KeyPath.PREFIX);
+        return problems.body(problem.with("line", line), method, proxyPrefix, KeyPath.PREFIX);
     }
 
     /** The result of a read. @throws Problem if the key does not exist or the read failed */

@@ -1,6 +1,5 @@
 package io.kadmos.http.batch;
 
-import io.kadmos.http.MemoryBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.http.LineReader;
+import io.kadmos.http.MemoryBudget;
 import io.kadmos.http.Operations;
 import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.connection.ServedConnection;
@@ -23,6 +23,7 @@ import io.kadmos.http.kv.Query;
 import io.kadmos.http.kv.Spools;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.problem.ProxyPrefix;
 
 /** Handles batch requests, {@code POST /kv/}. Thread-safe; runs on the request thread. */
 @Component
@@ -57,8 +58,8 @@ final class Batches implements KeyHandlers.Handler {
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), budget,
                 System::nanoTime);
         CountDownLatch bodyRead = new CountDownLatch(request.getContentLengthLong() > 0 ? 1 : 0);
-        Batch batch = new Batch(new BatchOperationReader(lines, budget, limits, parts, traced, access.of(request)),
-                client(request, lines, bodyRead));
+        Batch batch = new Batch(new BatchOperationReader(lines, budget, limits, parts.below(ProxyPrefix.of(request)),
+                traced, access.of(request)), client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold results back until its buffer is full

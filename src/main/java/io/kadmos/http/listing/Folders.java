@@ -78,13 +78,14 @@ public final class Folders implements KeyHandlers.Handler {
     private void find(String name, PropertyRequest wanted, HttpServletRequest request, HttpServletResponse response,
             Operations traced) throws IOException {
         String depth = depth(request);
+        MultiStatus.Links links = MultiStatus.Links.of(name, request);
         response.setStatus(SC_MULTI_STATUS);
         response.setContentType("application/xml");
         response.setHeader("Cache-Control", "no-store");
         boolean isFolder = name.isEmpty() || name.endsWith(SLASH);
         Optional<Found> key = isFolder ? Optional.empty() : read(keys.of(name), request, traced);
         if (key.isPresent()) {
-            respond(key.get(), wanted, response);
+            respond(key.get(), wanted, links, response);
             return;
         }
         String folder = isFolder ? name : name + SLASH;
@@ -94,10 +95,10 @@ public final class Folders implements KeyHandlers.Handler {
         switch (depth) {
             case "0" -> {
                 requireFolder(folder, request, traced);
-                respond(new Folder(folder), wanted, response);
+                respond(new Folder(folder), wanted, links, response);
             }
             case "1" -> pages.stream(request, response, out -> {
-                list(folder, new MultiStatus(wanted, out), request, traced);
+                list(folder, new MultiStatus(wanted, links, out), request, traced);
                 return true;
             });
             default -> throw new Problem(Kind.FORBIDDEN, "PROPFIND of a folder must have \"Depth: 0\" or \"Depth: 1\"");
@@ -158,9 +159,10 @@ public final class Folders implements KeyHandlers.Handler {
         document.end();
     }
 
-    private static void respond(Entry entry, PropertyRequest wanted, HttpServletResponse response) throws IOException {
+    private static void respond(Entry entry, PropertyRequest wanted, MultiStatus.Links links,
+            HttpServletResponse response) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        MultiStatus document = new MultiStatus(wanted, body);
+        MultiStatus document = new MultiStatus(wanted, links, body);
         document.add(entry);
         document.end();
         response.setContentLength(body.size());

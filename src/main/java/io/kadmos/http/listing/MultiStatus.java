@@ -1,5 +1,6 @@
 package io.kadmos.http.listing;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,8 @@ import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.http.EntityTags;
 import io.kadmos.http.kv.HttpDate;
 import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.problem.Clients;
+import io.kadmos.http.problem.ProxyPrefix;
 
 /** Writes the response to a PROPFIND (RFC 4918 §13), one key or folder at a time. Not thread-safe. */
 final class MultiStatus {
@@ -29,11 +32,33 @@ final class MultiStatus {
     private static final Pattern NOT_XML = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\uFFFE\\uFFFF]");
 
     private final PropertyRequest wanted;
+    private final Links links;
     private final OutputStream out;
     private final Instant now = Instant.now();
     private boolean isEmpty = true;
 
-    MultiStatus(PropertyRequest wanted, OutputStream out) {
+    /** Makes the {@code href} of an entry inside {@code folder}, which the client reaches at {@code path}. */
+    record Links(String folder, String path) {
+
+        /**
+         * rclone skips entries outside the path that it requested, and then deletes the local files of what seems an
+         * empty folder. It resolves relative references, which are right even if a proxy does not send its prefix.
+         * Other clients may require absolute paths (RFC 4918 §8.3).
+         */
+        static Links of(String name, HttpServletRequest request) {
+            return Clients.isRclone(request) && request.getRequestURI().endsWith("/")
+                    ? new Links(name, "./")
+                    : new Links("", ProxyPrefix.checked(request) + KeyPath.PREFIX);
+        }
+
+        /** Percent-encodes everything but slashes and unreserved characters, so the result needs no XML escaping. */
+        private String href(String name) {
+            return path + UriUtils.encode(name.substring(folder.length()), StandardCharsets.UTF_8).replace("%2F", "/");
+        }
+    }
+
+    MultiStatus(PropertyRequest wanted, Links links, OutputStream out) {
+        this.links = links;
         this.wanted = wanted;
         this.out = out;
     }
@@ -51,7 +76,7 @@ final class MultiStatus {
             String value = properties.get(name);
             (value == null ? missing : found).append(element(name, value != null && wanted.withValues() ? value : ""));
         }
-        write((isEmpty ? START : "") + "<D:response><D:href>" + href(entry.name()) + "</D:href>"
+        write((isEmpty ? START : "") + "<D:response><D:href>" + links.href(entry.name()) + "</D:href>"
                 + propertyStatus(found, "200 OK") + propertyStatus(missing, "404 Not Found") + "</D:response>\n");
         isEmpty = false;
     }
@@ -101,11 +126,6 @@ final class MultiStatus {
                 ? ""
                 : "<D:propstat><D:prop>" + properties + "</D:prop><D:status>HTTP/1.1 " + status
                         + "</D:status></D:propstat>";
-    }
-
-    /** Percent-encodes everything but slashes and unreserved characters, so the result needs no XML escaping. */
-    private static String href(String name) {
-        return KeyPath.PREFIX + UriUtils.encode(name, StandardCharsets.UTF_8).replace("%2F", "/");
     }
 
     private static String escape(String text) {

@@ -4,8 +4,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Objects;
 
-/** Recognizes the clients that need a different error response. Nothing here grants or denies access. Stateless. */
-final class Clients {
+/** Recognizes the clients that need a different response. Nothing here grants or denies access. Stateless. */
+public final class Clients {
 
     private static final List<String> FETCH_METADATA = List.of("Sec-Fetch-Site", "Sec-Fetch-Mode", "Sec-Fetch-Dest",
             "Sec-Fetch-User");
@@ -21,6 +21,11 @@ final class Clients {
     /** Maven, or another program that embeds its resolver and keeps the resolver's default user agent. */
     static boolean isMaven(HttpServletRequest request) {
         return userAgent(request).contains("Apache-Maven/") || userAgent(request).equals("Aether");
+    }
+
+    /** Whether the client is rclone with its default user agent. */
+    public static boolean isRclone(HttpServletRequest request) {
+        return userAgent(request).startsWith("rclone/");
     }
 
     private static String userAgent(HttpServletRequest request) {

@@ -41,7 +41,7 @@ public final class ProblemWriter {
             // A browser would prompt for the token, cache it, and send it with requests that other pages cause.
             response.addHeader("WWW-Authenticate", "Basic realm=\"Kadmos\"");
         }
-        byte[] body = body(problem, request.getMethod(), request.getRequestURI());
+        byte[] body = body(problem, request.getMethod(), ProxyPrefix.of(request), request.getRequestURI());
         // Maven reports a 404 with problem details as a transfer error instead of a missing file.
         boolean isForMaven = problem.status() == HttpServletResponse.SC_NOT_FOUND && Clients.isMaven(request);
         response.setContentType(isForMaven ? "application/json" : CONTENT_TYPE);
@@ -53,10 +53,11 @@ public final class ProblemWriter {
      * The response body.
      *
      * @param method null if it could not be parsed
+     * @param prefix the {@link ProxyPrefix}
      * @param path as it was sent; null if it could not be parsed
      */
-    public byte[] body(Problem problem, @Nullable String method, @Nullable String path) {
-        var members = problem.members(path == null ? "" : path);
+    public byte[] body(Problem problem, @Nullable String method, String prefix, @Nullable String path) {
+        var members = problem.members(path == null ? "" : prefix + path);
         if (isWrite(method, path)) {
             boolean isUnknown = problem.kind() == Kind.OUTCOME_UNKNOWN || problem.kind() == Kind.INTERNAL;
             members.putIfAbsent("outcome", isUnknown ? "unknown" : "not-applied");

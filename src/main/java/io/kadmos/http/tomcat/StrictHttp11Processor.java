@@ -73,7 +73,7 @@ final class StrictHttp11Processor extends WatchedConnection {
 
     private void reject(Problem problem) throws IOException {
         String path = request.requestURI().toStringType();
-        byte[] body = problems.body(problem, request.getMethod(), path);
+        byte[] body = problems.body(problem, request.getMethod(), "", path); // the headers may be unreadable
         String head = "HTTP/1.1 " + problem.status() + " \r\nContent-Type: " + ProblemWriter.CONTENT_TYPE
                 + "\r\nContent-Length: " + body.length + ResponseHeaders.lines(path)
                 + "\r\nCache-Control: no-store\r\nDate: " + FastHttpDateFormat.getCurrentDate()
