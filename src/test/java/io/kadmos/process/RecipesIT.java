@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -33,7 +35,8 @@ import io.kadmos.http.TokenFile;
 
 /**
  * Runs real programs against three nodes with tokens, with the configurations from the recipes page. Each program
- * stores at least 8 MiB through one node, and reads it through another.
+ * stores at least 8 MiB through one node, and reads it through another. Node b is behind the documented
+ * nginx configuration.
  */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -61,6 +64,7 @@ final class RecipesIT {
     @TempDir
     private static Path clusterDirectory;
     private static ProcessCluster cluster;
+    private static @Nullable Nginx proxy;
 
     @TempDir
     private Path directory;
@@ -79,6 +83,9 @@ final class RecipesIT {
 
     @AfterAll
     static void stop() {
+        if (proxy != null) {
+            proxy.close();
+        }
         cluster.close();
     }
 
@@ -125,10 +132,13 @@ final class RecipesIT {
         write("photos/a <b> & 100%/+#?;'.txt", "odd name");
         write("photos/empty", "");
         write("photos/changed", "one");
+        write("photos/report", "first");
+        Files.setLastModifiedTime(write("photos/draft", "final"), FileTime.from(Instant.now().minusSeconds(60)));
         write("photos/old/deep/removed", "x");
         run("files", recipe("rclone", "a").getFirst());
 
         Files.setLastModifiedTime(write("photos/changed", "two"), FileTime.from(Instant.now().plusSeconds(60)));
+        run("files", "mv photos/draft photos/report");
         String output = run("files", "rm -r photos/old\n" + recipe("rclone", "b").getFirst() + """
                 rclone sync kadmos:photos copy
                 diff -r photos copy
@@ -149,8 +159,8 @@ final class RecipesIT {
         Files.copy(CLIENTS.resolve("round-trip.ts"), directory.resolve("round-trip.ts"));
         assertThat(run("clients", generate("-g typescript-fetch") + """
                 tsc --target es2020 --module commonjs round-trip.ts
-                node round-trip.js http://%s
-                """.formatted(cluster.node("b").address()))).contains("round trip complete");
+                node round-trip.js %s
+                """.formatted(url("b")))).contains("round trip complete");
     }
 
     @Test
@@ -160,10 +170,23 @@ final class RecipesIT {
                 + """
                         %s -q -f client dependency:build-classpath -Dmdep.outputFile="$PWD/classpath"
                         cp '%s' client/src/main/java/RoundTrip.java
-                        "$JAVA" -XX:TieredStopAtLevel=1 -cp "$(cat classpath)" client/src/main/java/RoundTrip.java http://%s
+                        "$JAVA" -XX:TieredStopAtLevel=1 -cp "$(cat classpath)" client/src/main/java/RoundTrip.java %s
                         """
-                        .formatted(MAVEN, CLIENTS.resolve("RoundTrip.java.txt"), cluster.node("b").address())))
+                        .formatted(MAVEN, CLIENTS.resolve("RoundTrip.java.txt"), url("b"))))
                 .contains("round trip complete");
+    }
+
+    @Test
+    void tofuNamesALockAddressThatIsTheAddressOfTheState() throws Exception {
+        Tool.named("tofu");
+        String backend = recipe("OpenTofu and Terraform", "b").getFirst().replace("prod/", "shared/");
+        write("b/main.tf", backend + "output \"kept\" { value = 42 }\n");
+        write("a/main.tf", backend.replace("kv/tofu/shared/lock", "kv/tofu/shared/state"));
+        run("tofu", apply("b", ""));
+        try (Script refused = start("tofu", apply("a", ""))) {
+            assertThat(refused.process().waitFor(TIMEOUT)).isTrue();
+            assertThat(refused.output()).contains("Error acquiring the state lock", "lock_address");
+        }
     }
 
     /** Runs last, because it kills a node. */
@@ -215,12 +238,24 @@ final class RecipesIT {
                 .formatted(generator, cluster.node("a").address(), options);
     }
 
+    private static String url(String node) throws IOException {
+        URI direct = URI.create("http://" + cluster.node(node).address());
+        if (!node.equals("b")) {
+            return direct.toString();
+        }
+        if (proxy == null) {
+            proxy = new Nginx(Tool.named("nginx"), clusterDirectory, direct.getPort());
+        }
+        return proxy.documentedUrl();
+    }
+
     /** The code blocks of a section of the recipes page, pointed at a node. */
     private static List<String> recipe(String heading, String node) throws IOException {
         String section = Files.readString(Path.of("docs/recipes.md")).split("\n## " + heading + "\n", 2)[1]
                 .split("\n## ", 2)[0];
+        String url = url(node);
         return Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(section).results()
-                .map(block -> block.group(1).replace("localhost:8080", cluster.node(node).address())).toList();
+                .map(block -> block.group(1).replace("http://localhost:8080", url)).toList();
     }
 
     private static String pom(String artifact, String rest) {
