@@ -42,7 +42,7 @@ function target(path, fields) {
   let filled = path;
   for (const [parameter, input] of fields) {
     if (parameter.in === 'path') {
-      filled = pathOf(input.value);
+      filled = path.startsWith('/kv/') ? pathOf(input.value) : filled.replace(`{${parameter.name}}`, encodeURIComponent(input.value));
     } else if (parameter.in === 'query' && input.value !== '') {
       query.set(parameter.name, input.value);
     }

@@ -8,7 +8,7 @@ const ROOT = new URL('..', import.meta.url).pathname.slice(0, -1);
 const MAX_LOADED_BYTES = 1024 ** 2;
 const wanted = new Set();
 
-/** Registers a callback for requests that are rejected with 401 or 403. */
+/** Registers a callback for requests that are rejected with 401 or 403. It receives the status, and whether a token was sent. */
 export function onUnauthenticated(callback) {
   wanted.add(callback);
 }
@@ -33,7 +33,7 @@ export async function send(path, options = {}) {
 function reportRejection(token, status) {
   // A late response to a request with an earlier token says nothing about the current token.
   if (token === sessionStorage.getItem(TOKEN) && (status === 401 || status === 403)) {
-    wanted.forEach(callback => callback(status));
+    wanted.forEach(callback => callback(status, Boolean(token)));
   }
 }
 
@@ -62,6 +62,14 @@ export function transfer(path, { file, more, onProgress, signal }) {
   });
 }
 
+/**
+ * Reads a key with the length and encoding that it is stored with. A browser requests no compression for a range, so a
+ * proxy changes neither. The condition never holds, so the node sends the whole value.
+ */
+export function readStored(key) {
+  return send(pathOf(key), { headers: { Range: 'bytes=0-', 'If-Range': '"none"' } });
+}
+
 /** Returns the size of a value that is too large to show, after cancelling its download. Otherwise returns 0. */
 export function skipIfLarge(response) {
   const length = Number(response.headers.get('Content-Length'));
@@ -88,7 +96,9 @@ export async function succeeded(response) {
 
 /** The request path of a key. */
 export function pathOf(key) {
-  return `/kv/${escaped(key)}`;
+  // A browser would resolve a/../b to the key b. With encoded slashes, the node receives the dots and rejects them.
+  const hasDots = key.split('/').some(part => part === '.' || part === '..');
+  return `/kv/${hasDots ? encodeURIComponent(`${key}/`) : escaped(key)}`;
 }
 
 /** Percent-encodes a key for use in a URL, keeping its slashes. */

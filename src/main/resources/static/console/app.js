@@ -5,8 +5,9 @@ import { drawBuckets } from './buckets.js';
 import { Face, mark } from './face.js';
 import { Journal } from './journal.js';
 import { KeyPanel } from './keys.js';
-import { wireAccess } from './page.js';
+import { make, wireAccess } from './page.js';
 import { wireTheme } from './theme.js';
+import { size } from './words.js';
 
 /** Round-trip times and slot counts change without events, so the page also polls. */
 const REFRESH_MS = 4000;
@@ -61,9 +62,16 @@ function showNodes(nodes, shares) {
     row.append('td').append('strong').text(node.name || '?');
     mark(row.append('td').node(), node.state);
     row.append('td').text(share?.zone ?? '');
-    row.append('td').append('code').text(node.id);
+    row.append('td').attr('class', 'wide').append('code').attr('title', node.id).text(node.id);
     row.append('td').attr('class', 'number').text(node.slots);
     row.append('td').attr('class', 'number').text(share?.fairSlots ?? 0);
+    const space = member => row.append('td').attr('class', 'number').text(node.storage ? size(node.storage[member]) : '');
+    space('usedBytes');
+    space('reclaimableBytes');
+    const free = space('freeBytes');
+    if (node.storage?.full) {
+      free.node().prepend(make('strong', { className: 'pill bad' }, 'full'), ' ');
+    }
     row.append('td').attr('class', 'number').text(node.self ? 'this node' : node.rttMillis === null ? '' : `${node.rttMillis.toFixed(1)} ms`);
     row.append('td').append('code').text(node.address);
     row.append('td').text(node.version);

@@ -12,7 +12,7 @@ import { plain } from './words.js';
 const SETTLING_MS = 500;
 
 const element = id => document.getElementById(id);
-const value = new ValueView();
+const value = new ValueView(() => list.reload());
 const list = new KeyList(choose, follow);
 const changes = new Changes(key => refreshSoon(key === value.key), () => refreshSoon(true), choose);
 const uploads = new Transfer('upload');

@@ -1,6 +1,7 @@
 // The panel for one key: its replicas, the trace of a lookup or read, and its value.
 
-import { get, pathOf, send, skipIfLarge } from './api.js';
+import { get } from './api.js';
+import { Editor } from './editor.js';
 import { mark } from './face.js';
 
 /** Why a nearer node does not hold a slot. */
@@ -20,8 +21,10 @@ export class KeyPanel {
     this.self = self;
     this.requestId = 0;
     this.placement = null;
+    const editor = new Editor(() => this.refresh());
     let pause;
     element('key').addEventListener('input', () => {
+      editor.keyChanged();
       clearTimeout(pause);
       pause = setTimeout(() => this.place(), 250);
     });
@@ -33,12 +36,6 @@ export class KeyPanel {
     });
     element('lookup').addEventListener('click', () => this.lookup());
     element('explain').addEventListener('click', () => this.explain());
-    element('value-form').addEventListener('submit', event => {
-      event.preventDefault();
-      this.put();
-    });
-    element('get').addEventListener('click', () => this.get());
-    element('delete').addEventListener('click', () => this.delete());
   }
 
   /** Shows a key, such as the one in the URL fragment: …/console/#key */
@@ -180,53 +177,6 @@ export class KeyPanel {
     return items;
   }
 
-  async get() {
-    await this.exchange('GET', {}, async response => {
-      const largeSize = skipIfLarge(response);
-      if (largeSize) {
-        element('value').value = '';
-        return `${largeSize} bytes, too large to edit: download it on the keys page`;
-      }
-      const text = await response.text();
-      if (response.ok) {
-        element('value').value = text;
-      }
-      return response.ok ? `${text.length} characters, ${response.headers.get('Content-Type')}` : JSON.parse(text).detail;
-    });
-  }
-
-  async put() {
-    const ttl = element('ttl').value.trim();
-    await this.exchange('PUT', { body: element('value').value, headers: { 'Content-Type': 'text/plain;charset=UTF-8' } },
-      problemOr(response => `on ${response.headers.get('Kadmos-Replicas')} replicas`), ttl ? `?ttl=${encodeURIComponent(ttl)}` : '');
-  }
-
-  async delete() {
-    await this.exchange('DELETE', {}, problemOr(response => `on ${response.headers.get('Kadmos-Replicas')} replicas`));
-  }
-
-  async exchange(method, options, describe, query = '') {
-    if (!this.key) {
-      element('key').focus();
-      return;
-    }
-    const began = performance.now();
-    const answer = d3.select(element('answer'));
-    try {
-      const response = await send(pathOf(this.key) + query, { ...options, method });
-      const text = await describe(response);
-      const millis = Math.round(performance.now() - began);
-      answer.selectAll('*').remove();
-      answer.append('strong').attr('class', response.ok ? 'good' : response.status === 404 ? 'warn' : 'bad').text(`${method} ${response.status}`);
-      answer.append('span').text(`  ${text}, ${millis} ms  `);
-      answer.append('code').text(response.headers.get('ETag') ?? '');
-      await this.refresh();
-    } catch (problem) {
-      answer.selectAll('*').remove();
-      answer.append('span').attr('class', 'bad').text(`no response: ${problem.message}`);
-    }
-  }
-
   fail(where, problem) {
     if (where === 'placement') {
       this.placement = null;
@@ -235,10 +185,6 @@ export class KeyPanel {
     box.selectAll('*').remove();
     box.append('p').attr('class', 'hint spaced').text(problem.message);
   }
-}
-
-function problemOr(describe) {
-  return async response => response.ok ? describe(response) : (await response.json()).detail;
 }
 
 function micros(count) {

@@ -1,20 +1,20 @@
 // Shows the value of the selected key. Values are untrusted, so they are shown as text and never as HTML.
 
-import { escaped, pathOf, send, skipIfLarge, succeeded, timeOf } from './api.js';
+import { escaped, pathOf, readStored, send, skipIfLarge, succeeded, timeOf } from './api.js';
 import { Transfer } from './transfer.js';
-import { advice, moment, plain, size } from './words.js';
+import { advice, moment, plain, size, textOf } from './words.js';
 
 const MAX_SHOWN = 20000;
-/** Control characters that indicate binary data. Tabs and line breaks are allowed. */
-const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
 
 const element = id => document.getElementById(id);
 
 export class ValueView {
-  constructor() {
+  constructor(onDeleted) {
     this.key = null;
     this.requestId = 0;
     this.isLarge = false;
+    this.version = null;
+    element('delete').addEventListener('click', () => this.delete().then(onDeleted));
     const downloads = new Transfer('download');
     element('download').addEventListener('click', event => {
       if (this.isLarge) {
@@ -26,6 +26,7 @@ export class ValueView {
 
   open(key) {
     this.key = key;
+    this.clear();
     element('chosen').textContent = plain(key);
     element('place').href = `./#${escaped(key)}`;
     this.read();
@@ -39,7 +40,7 @@ export class ValueView {
     }
     const requestId = ++this.requestId;
     try {
-      const response = await succeeded(await send(pathOf(this.key)));
+      const response = await succeeded(await readStored(this.key));
       const largeSize = skipIfLarge(response);
       const bytes = largeSize ? null : await response.arrayBuffer();
       if (requestId === this.requestId) {
@@ -47,12 +48,34 @@ export class ValueView {
       }
     } catch (problem) {
       if (requestId === this.requestId) {
-        this.offer(null, false);
-        element('chosen-value').textContent = '';
+        this.clear();
         // A browser also reports a network error if a value does not match its Content-Encoding.
         this.note('bad', problem.status ? advice(problem) : `${advice(problem)}; or read the value with curl`);
       }
     }
+  }
+
+  /** Deletes the version that is shown, after a confirmation. */
+  async delete() {
+    const { key, version } = this;
+    if (!confirm(`Delete ${plain(key)}? This cannot be undone.`)) {
+      return;
+    }
+    try {
+      await succeeded(await send(pathOf(key), { method: 'DELETE', headers: { 'If-Match': version } }));
+      if (key === this.key) {
+        this.clear();
+        this.note('', 'deleted');
+      }
+    } catch (problem) {
+      this.note('bad', `deleting ${plain(key)} failed: ${problem.status === 412 ? 'the value has changed; reload it first' : advice(problem)}`);
+    }
+  }
+
+  clear() {
+    this.offer(null, false);
+    element('chosen-value').textContent = '';
+    element('delete').disabled = true;
   }
 
   /** Shows a value, or only its metadata if it is large and bytes is null. */
@@ -64,6 +87,8 @@ export class ValueView {
     element('chosen-value').textContent = text === null ? `This value is ${bytes ? 'binary' : 'large'}. Download it to view it.`
       : text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN)}\n… download it to see the rest` : text;
     this.offer(bytes, !bytes);
+    this.version = headers.get('Kadmos-Version');
+    element('delete').disabled = false;
   }
 
   /** Offers bytes as a download. The generic type makes a browser save the file instead of rendering it in this origin. */
@@ -88,15 +113,5 @@ export class ValueView {
   note(tone, ...parts) {
     element('chosen-note').className = `hint ${tone}`;
     element('chosen-note').replaceChildren(...parts);
-  }
-}
-
-/** Decodes bytes as UTF-8 text, or returns null if they are binary. */
-function textOf(bytes) {
-  try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    return BINARY.test(text) ? null : text;
-  } catch {
-    return null;
   }
 }

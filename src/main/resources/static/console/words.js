@@ -5,9 +5,22 @@ import { make } from './page.js';
 const UNITS = [['d', 86400], ['h', 3600], ['min', 60], ['s', 1]];
 /** Invisible characters, and characters that change the text direction. */
 const HIDDEN = /[\u00ad\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
+/** Control characters that indicate binary data. Tabs and line breaks are allowed. */
+const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
+
+/** Decodes bytes as UTF-8 text, or returns null if they are binary. */
+export function textOf(bytes) {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    return BINARY.test(text) ? null : text;
+  } catch {
+    return null;
+  }
+}
 
 export function size(bytes) {
-  return bytes < 1024 ? `${bytes} B` : bytes < 1024 ** 2 ? `${(bytes / 1024).toFixed(1)} KiB` : `${(bytes / 1024 ** 2).toFixed(1)} MiB`;
+  const power = [4, 3, 2, 1].find(each => bytes >= 1024 ** each);
+  return power ? `${(bytes / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB` : `${bytes} B`;
 }
 
 /** What went wrong, and what to do about it. */

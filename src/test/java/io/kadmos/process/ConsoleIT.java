@@ -123,6 +123,12 @@ final class ConsoleIT {
 
             page.navigate(address + "/console/");
             assertThat(page.locator("#access")).isVisible();
+            assertThat(page.locator("#token")).isFocused();
+            assertThat(page.locator("main")).isHidden();
+            Browser.picture(page, "console-token");
+            page.locator("#token").fill("wrong");
+            page.keyboard().press("Enter");
+            assertThat(page.locator("#access")).containsText("does not accept");
             page.locator("#token").fill("operators-token");
             page.keyboard().press("Enter");
             assertThat(page.locator("#health")).hasText("healthy");

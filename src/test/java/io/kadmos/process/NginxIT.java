@@ -10,6 +10,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,6 +152,14 @@ final class NginxIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void folderListingsHaveThePublicPath(Proxy proxy) throws Exception {
+        gateway.put("/kv/folder/a", "x");
+        assertThat(run("curl -f -X PROPFIND -H 'Depth: 1' " + proxy.url() + "/kv/folder/"))
+                .contains("<D:href>" + URI.create(proxy.url()).getPath() + "/kv/folder/a<");
+    }
+
     @Test
     void compressionWeakensTheEtagAndTheRejectionSaysSo() throws Exception {
         String url = nginx.documentedUrl() + "/kv/compressed";
@@ -174,6 +183,12 @@ final class NginxIT {
                 page.navigate(proxy.url() + "/");
                 assertThat(page).hasURL(proxy.url() + "/console/");
                 assertThat(page.locator("#journal")).containsText("connected to the event stream");
+                gateway.put("/kv/compressible", "text ".repeat(100), "Content-Type: text/plain");
+                page.locator("#key").fill("compressible");
+                page.locator("#get").click();
+                assertThat(page.locator("#answer")).containsText("GET 200");
+                page.locator("#put").click();
+                assertThat(page.locator("#answer")).containsText("PUT 204");
                 page.navigate(proxy.url() + "/console/keys.html");
                 page.locator("#follow-list").click();
                 assertThat(page.locator("#follow-state")).hasText("live");
