@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -48,9 +49,13 @@ final class SmallHeapIT {
     private final List<Socket> open = new ArrayList<>();
 
     /** With the long deadline, a 503 means that the node rejected a request, and not that the machine is slow. */
-    private void start(String heap) throws Exception {
+    @BeforeEach
+    void configure() throws Exception {
         node = new ProcessNode(directory.resolve("small"), FreePorts.draw(), List.of(
                 "--kadmos.peer.bind-host=127.0.0.1", "--kadmos.http.request-deadline=10s"));
+    }
+
+    private void start(String heap) throws Exception {
         node.start(List.of("-Xmx" + heap));
         node.awaitReady();
     }
