@@ -224,7 +224,8 @@ livenessProbe:
 # Succeeds if the node can serve requests; otherwise the response gives the reason.
 readinessProbe:
   enabled: true
-  periodSeconds: 3
+  # Two failures must fit into the 5 seconds for which a node still serves after it has become unready.
+  periodSeconds: 2
   timeoutSeconds: 3
   failureThreshold: 2
 # Complete probe definitions that replace those above.

@@ -26,12 +26,13 @@ import org.slf4j.LoggerFactory;
 public final class ApiServer {
 
     /** A second attempt may reach another API server while one is being replaced. */
-    private static final int ATTEMPTS = 2;
+    private static final int MIN_ATTEMPTS = 2;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     /** More than etcd stores for one object. */
     private static final long MAX_RESPONSE_BYTES = 2 << 20;
+    private static final String CORE = "/api/v1";
     private static final String APPS = "/apis/apps/v1";
     private static final String JSON = "application/json";
     /** Keeps the list of the pods of a large cluster below the size limit. */
@@ -52,20 +53,56 @@ public final class ApiServer {
         this.timeout = timeout;
     }
 
-    /** Determines whether a terminating pod will return. */
-    public PodTerminationKind terminationKindOf(Pod pod) {
-        PodTerminationKind termination = attempt(pod);
-        for (int i = 1; i < ATTEMPTS && termination instanceof PodTerminationKind.Unknown; i++) {
+    /**
+     * Determines whether a terminating pod will return. An API server that is overloaded or restarting is asked again
+     * for as long as {@code patience} allows.
+     */
+    public PodTerminationKind terminationKindOf(Pod pod, Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        for (int attempt = 1;; attempt++) {
+            PodTerminationKind termination;
+            boolean isDenied = false;
+            try {
+                HttpResponse<String> response = statefulSetOf(pod);
+                termination = termination(pod, response);
+                isDenied = isDenied(response);
+            } catch (UnavailableException e) {
+                termination = new PodTerminationKind.Unknown(e.reason);
+            }
+            boolean isLast = attempt >= MIN_ATTEMPTS && (isDenied || System.nanoTime() - deadline >= 0);
+            if (!(termination instanceof PodTerminationKind.Unknown) || isLast || !pause()) {
+                return termination;
+            }
             LOG.debug("retrying the API server request: {}", termination.reason());
-            termination = attempt(pod);
         }
-        return termination;
+    }
+
+    /** Whether all pods are being removed, so that none will ever take over slots. False if that is unknown. */
+    public boolean isTornDown(Pod pod) {
+        try {
+            HttpResponse<String> response = statefulSetOf(pod);
+            if (response.statusCode() != 200) {
+                return response.statusCode() == 404 || isDenied(response);
+            }
+            StatefulSet set = StatefulSet.parse(response.body());
+            return set.isBeingDeleted() || set.replicas() == 0 || isNamespaceBeingDeleted();
+        } catch (UnavailableException | IllegalArgumentException e) {
+            LOG.debug("cannot read the StatefulSet", e);
+            return false;
+        }
+    }
+
+    /** Kubernetes deletes a namespace's pods before its StatefulSets. The permission for this request is optional. */
+    private boolean isNamespaceBeingDeleted() throws UnavailableException {
+        HttpResponse<String> response = get(CORE, "", JSON);
+        return response.statusCode() == 200
+                && StatefulSet.tree(response.body()).at("/metadata/deletionTimestamp").isString();
     }
 
     /** Determines whether a terminating pod that will return must wait for other nodes, and for which. */
     public StopTurn turnOf(Pod pod) {
         try {
-            HttpResponse<String> response = get(APPS, "statefulsets/" + pod.statefulSet(), JSON);
+            HttpResponse<String> response = statefulSetOf(pod);
             if (response.statusCode() == 404) {
                 return new StopTurn.Immediate("the StatefulSet is deleted");
             }
@@ -77,7 +114,10 @@ public final class ApiServer {
             if (reason.isPresent()) {
                 return new StopTurn.Immediate(reason.get());
             }
-            response = get("/api/v1", "pods?labelSelector=" + URLEncoder.encode(set.selector(), StandardCharsets.UTF_8),
+            if (isNamespaceBeingDeleted()) {
+                return new StopTurn.Immediate("the namespace is being deleted");
+            }
+            response = get(CORE, "/pods?labelSelector=" + URLEncoder.encode(set.selector(), StandardCharsets.UTF_8),
                     METADATA_ONLY);
             return response.statusCode() == 200
                     ? StopQueue.parse(response.body()).turnOf(pod, set, Instant.now())
@@ -91,7 +131,7 @@ public final class ApiServer {
 
     private static StopTurn refusal(HttpResponse<String> response, String permission) {
         String returned = "the API server returned " + response.statusCode();
-        return response.statusCode() == 401 || response.statusCode() == 403
+        return isDenied(response)
                 ? new StopTurn.Denied(returned + ": the service account was deleted, or needs the " + permission)
                 : new StopTurn.Unavailable(returned);
     }
@@ -106,7 +146,7 @@ public final class ApiServer {
             String problem;
             try {
                 HttpResponse<String> response = get("/apis/discovery.k8s.io/v1",
-                        "endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D" + service, JSON);
+                        "/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D" + service, JSON);
                 Optional<ZoneLookup> result = zone(node, response);
                 if (result.isPresent()) {
                     return result.get();
@@ -143,24 +183,24 @@ public final class ApiServer {
         }
     }
 
-    private PodTerminationKind attempt(Pod pod) {
-        try {
-            return termination(pod, get(APPS, "statefulsets/" + pod.statefulSet(), JSON));
-        } catch (UnavailableException e) {
-            return new PodTerminationKind.Unknown(e.reason);
-        }
+    private HttpResponse<String> statefulSetOf(Pod pod) throws UnavailableException {
+        return get(APPS, "/statefulsets/" + pod.statefulSet(), JSON);
+    }
+
+    private static boolean isDenied(HttpResponse<String> response) {
+        return response.statusCode() == 401 || response.statusCode() == 403;
     }
 
     /**
-     * Reads a resource in the pod's namespace. The HTTP client's own timeout covers only the response headers; this
-     * timeout covers the body too.
+     * Reads the pod's namespace or a resource in it. The HTTP client's own timeout covers only the response headers;
+     * this timeout covers the body too.
      */
     private HttpResponse<String> get(String api, String resource, String accept) throws UnavailableException {
         HttpClient client = null;
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
             HttpRequest request = HttpRequest
-                    .newBuilder(address.resolve(api + "/namespaces/" + account.namespace() + "/" + resource))
+                    .newBuilder(address.resolve(api + "/namespaces/" + account.namespace() + resource))
                     .header("Authorization", "Bearer " + account.token()).header("Accept", accept).build();
             return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -27,6 +27,7 @@ public final class ApiServerDouble implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Path account;
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private volatile Answer namespace = exchange -> send(exchange, 403, "");
     private volatile Answer reply = exchange -> send(exchange, 500, "");
 
     /** Responds to a request. */
@@ -72,6 +73,12 @@ public final class ApiServerDouble implements AutoCloseable {
                 : PodList.STATEFUL_SET));
     }
 
+    /** Reports the namespace as terminating. Until then, a request for it is forbidden. */
+    public void deleteNamespace() {
+        namespace = exchange -> send(exchange, 200, """
+                {"kind": "Namespace", "metadata": {"deletionTimestamp": "2026-01-01T00:00:00Z"}}""");
+    }
+
     /** Responds to every request with this status and body. */
     public void reply(int status, String body) {
         reply = exchange -> send(exchange, status, body);
@@ -110,7 +117,7 @@ public final class ApiServerDouble implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                 + exchange.getRequestHeaders().getFirst("Authorization"));
-        reply.to(exchange);
+        (exchange.getRequestURI().getPath().equals("/api/v1/namespaces/" + NAMESPACE) ? namespace : reply).to(exchange);
     }
 
     static void send(HttpExchange exchange, int status, String body) throws IOException {

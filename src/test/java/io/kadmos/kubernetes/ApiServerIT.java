@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.TestAuthority;
 import io.kadmos.http.TestAuthority.Signed;
@@ -22,6 +25,7 @@ final class ApiServerIT {
 
     private static final Pod POD = new Pod("kadmos", 3);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration BOUND = TIMEOUT.multipliedBy(2).plusSeconds(5);
 
     @TempDir
@@ -94,6 +98,35 @@ final class ApiServerIT {
         assertThat(fate()).isInstanceOf(PodTerminationKind.Gone.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503})
+    void outlastsAnOverloadedServer(int status) {
+        server.reply(exchange -> {
+            if (server.requests().size() == 3) {
+                server.replicas(3);
+            }
+            ApiServerDouble.send(exchange, status, "");
+        });
+        assertThat(client(LONG).terminationKindOf(POD, LONG)).isInstanceOf(PodTerminationKind.Gone.class);
+    }
+
+    @Test
+    void doesNotOutwaitARejection() {
+        server.reply(401, "");
+        assertThat(client(LONG).terminationKindOf(POD, LONG)).isInstanceOf(PodTerminationKind.Unknown.class);
+        assertThat(server.requests()).hasSize(2);
+    }
+
+    /** Kubernetes deletes the pods of a namespace first, and creates no new ones. */
+    @Test
+    void noPodWaitsInANamespaceThatIsBeingDeleted() {
+        Pod pod = new Pod("kadmos", 1);
+        server.serve(new PodList().deleted(pod.toString(), Instant.now()));
+        assertThat(client(LONG).turnOf(pod)).as("without the permission").isInstanceOf(StopTurn.Queued.class);
+        server.deleteNamespace();
+        assertThat(client(LONG).turnOf(pod)).isEqualTo(new StopTurn.Immediate("the namespace is being deleted"));
+    }
+
     @Test
     void doesNotWaitForLong() throws Exception {
         server.reply(exchange -> {
@@ -158,10 +191,14 @@ final class ApiServerIT {
     }
 
     private PodTerminationKind fate() {
-        return fateWithin(Duration.ofMinutes(2));
+        return fateWithin(LONG);
     }
 
     private PodTerminationKind fateWithin(Duration timeout) {
-        return new ApiServer(server.address(), new ServiceAccount(server.account()), timeout).terminationKindOf(POD);
+        return client(timeout).terminationKindOf(POD, Duration.ZERO);
+    }
+
+    private ApiServer client(Duration timeout) {
+        return new ApiServer(server.address(), new ServiceAccount(server.account()), timeout);
     }
 }

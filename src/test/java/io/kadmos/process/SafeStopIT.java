@@ -73,6 +73,7 @@ final class SafeStopIT {
         one.awaitOutput(WAITING_FOR + "kadmos-0;");
         two.awaitOutput(WAITING_FOR + "kadmos-0, kadmos-1;");
         assertWritable(two);
+        assertThat(two.readiness()).contains("\"readinessState\":{\"status\":\"UP\"}");
 
         restart(zero);
         one.awaitEnd();

@@ -62,6 +62,21 @@ final class ScaleDownIT {
         }
     }
 
+    @Test
+    void aDrainEndsWhenItsNamespaceIsDeleted() throws Exception {
+        try (ApiServerDouble server = ApiServerDouble.start(directory.resolve("kubernetes"));
+                ProcessCluster cluster = new ProcessCluster(directory, List.of("kadmos-1"))) {
+            server.replicas(1);
+            form(cluster, server);
+            ProcessNode leaver = cluster.node("kadmos-1");
+            leaver.askToStop();
+            leaver.awaitOutput("draining before shutdown");
+            server.deleteNamespace();
+            leaver.awaitEnd();
+            assertThat(leaver.output()).contains("no node is left to take over");
+        }
+    }
+
     private static void form(ProcessCluster cluster, ApiServerDouble server) throws Exception {
         cluster.form("--kadmos.cluster.secret=" + ProcessCluster.SECRET,
                 "--kadmos.kubernetes.scale-down-detection=true", "--kadmos.kubernetes.api-server=" + server.address(),

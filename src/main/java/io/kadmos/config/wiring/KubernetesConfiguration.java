@@ -27,6 +27,7 @@ class KubernetesConfiguration {
     private static final String DETECTION = "kadmos.kubernetes.scale-down-detection=true requires ";
     /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration API_PATIENCE = Duration.ofSeconds(30);
 
     @Bean
     PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, StopChecks checks,
@@ -37,7 +38,8 @@ class KubernetesConfiguration {
         ApiServer server = server(settings.kubernetes(), environment, DETECTION);
         SafeStop safeStop = new SafeStop(() -> server.turnOf(pod),
                 turn -> checks.check(identity.nodeName(), turn::isLeaving), InstantSource.system());
-        return new PodDrain(node, () -> server.terminationKindOf(pod), safeStop, settings.kubernetes().drainTimeout());
+        return new PodDrain(node, () -> server.terminationKindOf(pod, API_PATIENCE), () -> server.isTornDown(pod),
+                safeStop, settings.kubernetes().drainTimeout());
     }
 
     /** The API server. {@code requires} begins the error message for a missing prerequisite. */
