@@ -24,10 +24,11 @@ spec:
   backoffLimit: 0
   ttlSecondsAfterFinished: 3600
   template:
-    {{- $container := include "kadmos.jobContainer" (dict "root" . "command" (list "kadmos" "status")
+    {{- $container := include "kadmos.jobContainer" (dict "root" . "command" (list "kadmos" "status" "--retry-for=30")
         "env" $client.env "mounts" $client.mounts) | fromYaml }}
     {{- include "kadmos.jobPod" (dict "root" . "component" "upgrade-check" "containers" (list $container)
         "volumes" $client.volumes) | nindent 4 }}
+{{- include "kadmos.rollbackGuard" (dict "root" . "statefulSet" $running) }}
 {{- else if lt $ready $replicas }}
 {{- fail (printf "only %d of %d pods of %s are ready, so a rollout could cost slots their majority. Repair the cluster first, or to roll out a fix, add --set safeStop.enabled=false" $ready $replicas $name) }}
 {{- end }}

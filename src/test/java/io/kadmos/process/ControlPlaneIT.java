@@ -221,6 +221,9 @@ final class ControlPlaneIT {
             assertThat(release.statefulSet().toString()).doesNotContain("kadmos:fix");
             release.helm("upgrade", upgrade + " --set=safeStop.enabled=false");
             assertThat(release.statefulSet().toString()).contains("kadmos:fix");
+            assertThat(release.helmFails("rollback", "3")).contains("kadmos-rollback");
+            assertThat(kubelet.log(release.namespace(), "kadmos-rollback")).contains("never deployed");
+            release.helm("rollback", "2");
         }
     }
 

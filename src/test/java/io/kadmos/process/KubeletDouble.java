@@ -194,6 +194,11 @@ final class KubeletDouble implements AutoCloseable {
             return secret(namespace, reference.path("name").asString())
                     .getOrDefault(reference.path("key").asString(), "");
         }
+        JsonNode entry = variable.at("/valueFrom/configMapKeyRef");
+        if (entry.isObject()) {
+            String map = plane.send("GET", path(namespace, "configmaps", entry.path("name").asString()), null).body();
+            return ControlPlane.JSON.readTree(map).path("data").path(entry.path("key").asString()).asString("");
+        }
         String value = variable.path("value").asString("");
         String service = "kadmos." + namespace + ".svc:8080";
         if (value.contains(service) && !serviceAddresses.containsKey(namespace)) {
