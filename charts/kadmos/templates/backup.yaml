@@ -13,8 +13,14 @@
 {{- $volume := dict "name" "backups" "persistentVolumeClaim" (dict "claimName" (default $name $persistence.existingClaim)) }}
 {{- $tokenSecret := default (print (include "kadmos.fullname" .) "-backup-token") $backup.tokenSecret }}
 {{- $client := include "kadmos.client" (dict "root" . "tokenSecret" $tokenSecret) | fromYaml }}
-{{- $container := include "kadmos.jobContainer" (dict "root" . "env" $client.env "mounts" (append $client.mounts $mount)
-    "command" (list "kadmos" "backup" "/backups" "--keep" (default 7 $backup.keep | int | toString))) | fromYaml }}
+{{- $env := $client.env }}
+{{- if $backup.afterBackup }}
+{{- $env = append $env (dict "name" "JOB_ID" "valueFrom" (dict "fieldRef"
+    (dict "fieldPath" "metadata.labels['batch.kubernetes.io/controller-uid']"))) }}
+{{- end }}
+{{- $container := include "kadmos.jobContainer" (dict "root" . "env" $env "mounts" (append $client.mounts $mount)
+    "command" (list "bash" "-c" (.Files.Get "files/backup.sh") "backup.sh"
+        "kadmos" "backup" "/backups" "--keep" (default 7 $backup.keep | int | toString) "--retry-for=60")) | fromYaml }}
 {{- $pod := dict "root" . "component" "backup" "containers" (list $container) "volumes" (append $client.volumes $volume) }}
 {{- with $backup.afterBackup }}
 {{- $containers := list }}
@@ -25,9 +31,7 @@
 {{- end }}
 {{- $containers = append $containers $after }}
 {{- end }}
-{{- /* OnFailure repeats only the container that failed, so a failed upload does not take another backup. */}}
-{{- $_ := set $pod "restartPolicy" "OnFailure" }}
-{{- $_ = set $pod "initContainers" $pod.containers }}
+{{- $_ := set $pod "initContainers" $pod.containers }}
 {{- $_ = set $pod "containers" $containers }}
 {{- end }}
 apiVersion: batch/v1
@@ -46,7 +50,9 @@ spec:
         {{- include "kadmos.jobPod" $pod | nindent 8 }}
 ---
 {{- $client = include "kadmos.client" (dict "root" . "tokenSecret" (include "kadmos.adminTokenSecretName" .)) | fromYaml }}
-{{- $script := `if [ -z "$FILE" ]; then exec ls -l /backups; fi; exec kadmos restore $OPTIONS "/backups/$FILE"` }}
+{{- $script := `if [ -z "$FILE" ]; then exec ls -l /backups; fi
+case "$OPTIONS" in *--retry-for*) ;; *) OPTIONS="$OPTIONS --retry-for=60" ;; esac
+exec kadmos restore $OPTIONS "/backups/$FILE"` }}
 {{- $container = include "kadmos.jobContainer" (dict "root" . "command" (list "sh" "-fc" $script) "env" $client.env
     "mounts" (append $client.mounts (merge (dict "readOnly" true) $mount))) | fromYaml }}
 # A Job that an operator creates to restore the backup FILE, or without FILE to list the backups. See README.md.

@@ -3,6 +3,12 @@ package io.kadmos.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
 import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1EnvVar;
 import io.kubernetes.client.openapi.models.V1Job;
@@ -13,11 +19,8 @@ import io.kubernetes.client.openapi.models.V1PolicyRule;
 import io.kubernetes.client.openapi.models.V1Role;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,13 +70,40 @@ final class ChartJobsTest {
     @Test
     void backsUpWithItsOwnTokenToAVolumeThatIsKept() throws IOException {
         RenderedChart chart = RenderedChart.of(BACKUP);
-        assertThat(BackupJob.command()).containsExactly("kadmos", "backup", "/backups", "--keep", "7");
+        assertThat(BackupJob.command()).endsWith("kadmos", "backup", "/backups", "--keep", "7", "--retry-for=60");
         List<V1EnvVar> environment = BackupJob.pod(chart).getContainers().getFirst().getEnv();
         assertThat(environment.getFirst().getValue()).isEqualTo("http://kadmos.prod.svc:8080");
         assertThat(environment.getLast().getValueFrom().getSecretKeyRef().getName()).isEqualTo("kadmos-backup-token");
         assertThat(BackupJob.pod(chart).getAutomountServiceAccountToken()).isFalse();
         assertThat(chart.one(V1PersistentVolumeClaim.class, "kadmos-backup").getMetadata().getAnnotations())
                 .containsEntry("helm.sh/resource-policy", "keep");
+    }
+
+    /** With OnFailure, Kubernetes deletes the pod of a failed Job, and its logs with it. */
+    @Test
+    void theLogOfAFailedUploadRemains() throws IOException {
+        assertThat(BackupJob.pod(RenderedChart.of(Map.of("backup.enabled", true, "backup.afterBackup[0].name", "upload",
+                "backup.afterBackup[0].image", "rclone"))).getRestartPolicy()).isEqualTo("Never");
+    }
+
+    /** The first attempt fails, as it does before the nodes have a new token. */
+    @Test
+    @Tag("long")
+    void aJobRetriesItsBackupButCompletesOnlyOne() throws Exception {
+        Path client = Files.writeString(directory.resolve("kadmos"), """
+                #!/bin/sh
+                echo "$JOB_ID" >> attempts
+                [ "$(wc -l < attempts)" -gt 1 ]
+                """);
+        assertThat(client.toFile().setExecutable(true)).isTrue();
+        ProcessBuilder pod = new ProcessBuilder(BackupJob.command().stream()
+                .map(word -> word.equals("kadmos") ? client.toString() : word.replace("/backups", ".")).toList())
+                .directory(directory.toFile());
+        for (String job : List.of("first", "first", "second")) {
+            pod.environment().put("JOB_ID", job);
+            assertThat(pod.start().waitFor()).isZero();
+        }
+        assertThat(Files.readAllLines(directory.resolve("attempts"))).containsExactly("first", "first", "second");
     }
 
     @Test
