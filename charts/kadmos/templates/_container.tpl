@@ -40,6 +40,9 @@ resources:
 volumeMounts:
   - { name: data, mountPath: /data }
   - { name: tmp, mountPath: /tmp }
+  {{- if .Values.scaleDownDetection.enabled }}
+  - { name: kubernetes-api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+  {{- end }}
   {{- if .Values.peer.encryption.enabled }}
   - { name: peer, mountPath: /etc/kadmos/peer, readOnly: true }
   {{- end }}
@@ -140,7 +143,19 @@ volumeMounts:
 {{/* All volumes except the data volume. Secrets are mounted as directories, because only those are updated. */}}
 {{- define "kadmos.volumes" -}}
 - name: tmp
-  emptyDir: { sizeLimit: 64Mi }
+  # The kubelet evicts the pod above this limit. The command line buffers a piped value of up to 1 GiB here.
+  emptyDir: { sizeLimit: 2Gi }
+{{- if .Values.scaleDownDetection.enabled }}
+- name: kubernetes-api
+  projected:
+    sources:
+      # The kubelet renews a token when a fifth of its lifetime is left, but not in a terminating pod.
+      - serviceAccountToken:
+          path: token
+          expirationSeconds: {{ mul 6 .Values.terminationGracePeriodSeconds | max 7200 | min 4294967296 }}
+      - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
+      - downwardAPI: { items: [{ path: namespace, fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }] }
+{{- end }}
 {{- if not .Values.persistence.enabled }}
 - name: data
   emptyDir: {}

@@ -129,6 +129,11 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{/* A classic sidecar of Istio exits while a terminating node still needs it, and keeps a Job from completing. */}}
+{{- define "kadmos.meshAnnotations" -}}
+sidecar.istio.io/nativeSidecar: "true"
+{{- end }}
+
 {{/* The pods that bootstrap the cluster. */}}
 {{- define "kadmos.initialMembers" -}}
 {{- $names := list -}}

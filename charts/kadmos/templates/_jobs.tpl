@@ -1,6 +1,6 @@
 {{/*
 The pod template of a Job: dict "root" $ "component" "backup" "containers" (list …), and optionally initContainers,
-volumes, serviceAccount and restartPolicy. The pod lacks the name label, so that no Service or budget selects it.
+volumes and serviceAccount. The pod lacks the name label, so that no Service or budget selects it.
 */}}
 {{- define "kadmos.jobPod" -}}
 {{- $values := .root.Values -}}
@@ -10,12 +10,12 @@ volumes, serviceAccount and restartPolicy. The pod lacks the name label, so that
 metadata:
   labels:
     {{- merge $labels (default dict $jobs.podLabels) $values.commonLabels | toYaml | nindent 4 }}
-  {{- with merge (dict) (default dict $jobs.podAnnotations) $values.commonAnnotations }}
+  {{- with merge (dict) (default dict $jobs.podAnnotations) $values.commonAnnotations (include "kadmos.meshAnnotations" . | fromYaml) }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  restartPolicy: {{ .restartPolicy | default "Never" }}
+  restartPolicy: Never
   {{- with .serviceAccount }}
   serviceAccountName: {{ . }}
   {{- end }}

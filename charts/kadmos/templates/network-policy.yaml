@@ -29,6 +29,18 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
     {{- end }}
+    # In Istio's ambient mode, the kubelet's probes come from this address.
+    - ports:
+        - { port: management, protocol: TCP }
+      from:
+        - ipBlock: { cidr: 169.254.7.127/32 }
+    {{- if and .Values.networkPolicy.allowExternal (has (dict "namespaceSelector" dict) .Values.networkPolicy.managementFrom) }}
+    # The tunnel of the ambient mode. It reaches both TCP ports, so it is open only if they admit every pod.
+    - ports:
+        - { port: 15008, protocol: TCP }
+      from:
+        - namespaceSelector: {}
+    {{- end }}
     {{- with .Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -26,6 +26,11 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
+  # No pod waits in a namespace that is being deleted. A Role can grant access to its own namespace.
+  - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [{{ .Release.Namespace | quote }}]
+    verbs: [get]
   {{- end }}
   {{- if $listsEndpoints }}
   # A pod reads its zone from the endpoints of the headless Service. Their generated names cannot be listed here.

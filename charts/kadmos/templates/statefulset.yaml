@@ -6,7 +6,7 @@
 {{- with .Values.auth.tokens }}
 {{- $_ := set $annotations "kadmos.io/tokens-checksum" (toJson . | sha256sum) }}
 {{- end }}
-{{- $podAnnotations := merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
+{{- $podAnnotations := merge (dict) .Values.podAnnotations .Values.commonAnnotations (include "kadmos.meshAnnotations" . | fromYaml) }}
 {{- if .Values.scaleDownDetection.enabled }}
 {{- $podAnnotations = merge $podAnnotations (dict "kadmos.io/safe-stop" "true") }}
 {{- end }}

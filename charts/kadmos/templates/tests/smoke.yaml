@@ -7,12 +7,13 @@ metadata:
   name: {{ $name }}-smoke-test
   namespace: {{ .Release.Namespace }}
   labels:
-    app.kubernetes.io/instance: {{ .Release.Name }}
-    app.kubernetes.io/component: test
-    {{ $name }}-client: "true"
+    {{- merge (dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "test"
+        (print $name "-client") "true") (default dict (.Values.jobs).podLabels) | toYaml | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    {{- /* Helm uninstalls no hooks. Earlier versions would delete this pod before helm test --logs has read it. */}}
+    helm.sh/hook-delete-policy: before-hook-creation{{ if regexMatch `^v4\.([2-9]|\d\d)|^v[5-9]` .Capabilities.HelmVersion.Version }},hook-succeeded{{ end }}
+    {{- merge (dict) (default dict (.Values.jobs).podAnnotations) (include "kadmos.meshAnnotations" . | fromYaml) | toYaml | nindent 4 }}
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
@@ -43,9 +44,10 @@ spec:
         - |
           # ask HOST PORT METHOD PATH [BODY]: prints the answer.
           ask() {
-            exec 3<> "/dev/tcp/$1/$2"
-            printf '%s %s HTTP/1.0\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' \
-              "$3" "$4" "$TOKEN" "$(printf %s "${5:-}" | wc -c)" "${5:-}" >&3
+            # A network policy may admit a new pod only after some seconds.
+            until exec 3<> "/dev/tcp/$1/$2"; do ((SECONDS < 60)) || return; sleep 1; done
+            printf '%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' \
+              "$3" "$4" "$1.{{ .Release.Namespace }}.svc:$2" "$TOKEN" "$(printf %s "${5:-}" | wc -c)" "${5:-}" >&3
             cat <&3
           }
           expect() {

@@ -46,6 +46,19 @@ final class ChartAccessTest {
         assertThat(rules.getLast().getFrom().getFirst().getIpBlock().getCidr()).isEqualTo("192.0.2.0/24");
     }
 
+    /** The tunnel of Istio's ambient mode reaches every TCP port, so it must not undo a restriction. */
+    @Test
+    void admitsTheAmbientMeshOnlyIfAllPodsMayConnect() throws IOException {
+        assertThat(policy(DEFAULTS)).contains("15008", "169.254.7.127/32");
+        assertThat(policy(Map.of("networkPolicy.allowExternal", false))).doesNotContain("15008");
+        assertThat(policy(Map.of("networkPolicy.managementFrom[0].ipBlock.cidr", "192.0.2.0/24")))
+                .doesNotContain("15008");
+    }
+
+    private static String policy(Map<String, ?> values) throws IOException {
+        return RenderedChart.of(values).one(V1NetworkPolicy.class, "kadmos").toString();
+    }
+
     @Test
     void generatesATokenOfWhichPodsKnowTheHash() throws IOException, NoSuchAlgorithmException {
         RenderedChart chart = RenderedChart.of(WITHOUT_JOB);
@@ -133,7 +146,7 @@ final class ChartAccessTest {
 
     private static V1NetworkPolicyIngressRule rule(List<V1NetworkPolicyIngressRule> rules, String port) {
         return rules.stream().filter(rule -> rule.getPorts() != null && rule.getPorts().stream()
-                .anyMatch(each -> port.equals(each.getPort().getStrValue()))).findFirst().orElseThrow();
+                .anyMatch(each -> port.equals(each.getPort().toString()))).findFirst().orElseThrow();
     }
 
     private static V1Secret secret(RenderedChart chart, String name) {

@@ -185,7 +185,7 @@ final class ChartTest {
         RenderedChart chart = RenderedChart.onKubernetes("v1.35.0-gke.1", directory);
         assertThat(chart.setting("KADMOS_NODE_ZONE")).isEqualTo("metadata.labels['topology.kubernetes.io/zone']");
         assertThat(chart.hasSetting("KADMOS_KUBERNETES_ZONESERVICE")).isFalse();
-        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(2);
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(3);
     }
 
     @Test
@@ -193,7 +193,7 @@ final class ChartTest {
         RenderedChart chart = RenderedChart.onKubernetes("v1.30.0", directory);
         assertThat(chart.setting("KADMOS_KUBERNETES_ZONESERVICE")).isEqualTo("kadmos-headless");
         assertThat(chart.setting("KADMOS_KUBERNETES_NODENAME")).isEqualTo("spec.nodeName");
-        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(3).contains(new V1PolicyRule()
+        assertThat(chart.one(V1Role.class, "kadmos").getRules()).hasSize(4).contains(new V1PolicyRule()
                 .apiGroups(List.of("discovery.k8s.io")).resources(List.of("endpointslices")).verbs(List.of("list")));
         assertThat(chart.names()).noneMatch(name -> name.startsWith("Cluster"));
     }
@@ -217,7 +217,34 @@ final class ChartTest {
                 .containsEntry("kadmos.io/safe-stop", "true");
         assertThat(off.statefulSet().getSpec()).isEqualTo(on.statefulSet().getSpec());
         assertThat(on.one(V1Role.class, "kadmos").getRules()).contains(
-                new V1PolicyRule().apiGroups(List.of("")).resources(List.of("pods")).verbs(List.of("list")));
+                new V1PolicyRule().apiGroups(List.of("")).resources(List.of("pods")).verbs(List.of("list")),
+                new V1PolicyRule().apiGroups(List.of("")).resources(List.of("namespaces"))
+                        .resourceNames(List.of("prod")).verbs(List.of("get")));
+    }
+
+    /** The kubelet renews a token when a fifth of its lifetime is left, but not in a terminating pod. */
+    @Test
+    void theTokenOutlastsTheGracePeriod() throws IOException {
+        var pod = RenderedChart.of(DEFAULTS).nodePod();
+        assertThat(pod.getVolumes()).filteredOn(volume -> volume.getProjected() != null)
+                .map(volume -> volume.getProjected().getSources().getFirst().getServiceAccountToken()).singleElement()
+                .matches(token -> token.getExpirationSeconds() / 5 > pod.getTerminationGracePeriodSeconds());
+    }
+
+    @Test
+    void theLargestValueFitsIntoTheTemporaryDirectory() throws IOException {
+        assertThat(RenderedChart.of(DEFAULTS).nodePod().getVolumes().getFirst().getEmptyDir().getSizeLimit().getNumber()
+                .longValue()).isGreaterThan(1L << 30);
+    }
+
+    @Test
+    void aSidecarOfIstioLivesAsLongAsItsPod(@TempDir Path directory) throws IOException {
+        RenderedChart chart = RenderedChart.withTestPod(directory);
+        V1Pod test = chart.one(V1Pod.class, "kadmos-smoke-test");
+        assertThat(List.of(chart.statefulSet().getSpec().getTemplate().getMetadata(), test.getMetadata()))
+                .allSatisfy(pod -> assertThat(pod.getAnnotations()).containsEntry("sidecar.istio.io/nativeSidecar",
+                        "true"));
+        assertThat(test.toString()).doesNotContain("HTTP/1.0");
     }
 
     @Test

@@ -78,6 +78,12 @@ final class ChartUpgradeTest {
         assertThat(notes(Map.of("podManagementPolicy", "OrderedReady"))).contains("WARNING", "OrderedReady");
     }
 
+    @Test
+    void theNotesGiveCurlTheCertificates() throws IOException {
+        assertThat(notes(Map.of("tls.enabled", true, "tls.existingSecret", "web", "tls.clientAuth", "need")))
+                .contains("get secret web", "--cacert ", "--cert ", "--key ", "--connect-to ");
+    }
+
     /** {@code helm template} prints no notes, so a copy of the chart puts them into a ConfigMap. */
     private String notes(Map<String, ?> values) throws IOException {
         Path chart = Files.createTempDirectory(directory, "chart");
