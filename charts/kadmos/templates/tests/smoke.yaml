@@ -46,8 +46,9 @@ spec:
           ask() {
             # A network policy may admit a new pod only after some seconds.
             until exec 3<> "/dev/tcp/$1/$2"; do ((SECONDS < 60)) || return; sleep 1; done
-            printf '%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' \
-              "$3" "$4" "$1.{{ .Release.Namespace }}.svc:$2" "$TOKEN" "$(printf %s "${5:-}" | wc -c)" "${5:-}" >&3
+            # An IP address is a valid Host whatever kadmos.http.allowed-hosts says.
+            printf '%s %s HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s' \
+              "$3" "$4" "$TOKEN" "$(printf %s "${5:-}" | wc -c)" "${5:-}" >&3
             cat <&3
           }
           expect() {
