@@ -3,20 +3,24 @@ package io.kadmos.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +57,7 @@ final class ReleasedDataIT {
     void theDataDirectoryOpensWhole(Path release) throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("alice"), FreePorts.draw(), SETTINGS);
         unzip(release.resolve("data.zip"), node.data());
-        Map<String, ObjectNode> expected = entries(Files.readString(release.resolve("backup.ndjson")));
+        Map<String, ObjectNode> expected = entries(backup(release));
         try (AutoCloseable _ = node::kill) {
             node.start();
             node.awaitReady();
@@ -71,7 +75,7 @@ final class ReleasedDataIT {
     @MethodSource("releases")
     void theBackupImportsWhole(Path release) throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("bob"), FreePorts.draw(), SETTINGS);
-        String backup = Files.readString(release.resolve("backup.ndjson"));
+        String backup = backup(release);
         try (AutoCloseable _ = node::kill) {
             node.start();
             node.awaitReady();
@@ -105,7 +109,9 @@ final class ReleasedDataIT {
             node.kill();
 
             node.start(List.of("-Dkadmos.limits.max-value-bytes=2MB"));
-            node.awaitOutput("large-values is now on permanently");
+            if (released.contains("\nformat=1\n")) {
+                node.awaitOutput("large-values is now on permanently");
+            }
             node.awaitReady();
             assertThat(node.put("after", value)).isEqualTo(201);
             assertThat(identity).content().contains("\nformat=2\n");
@@ -132,9 +138,26 @@ final class ReleasedDataIT {
         return entries(node.send(node.request("/cluster/export"), BodyHandlers.ofString()).body());
     }
 
+    private static String backup(Path release) throws IOException {
+        Path plain = release.resolve("backup.ndjson");
+        try (InputStream in = Files.exists(plain)
+                ? Files.newInputStream(plain)
+                : new GZIPInputStream(Files.newInputStream(release.resolve("backup.ndjson.gz")))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** The line of each key. That of a large value also gets the hashes of its chunks. */
     private Map<String, ObjectNode> entries(String backup) {
-        return backup.lines().map(line -> (ObjectNode) json.readTree(line))
-                .filter(line -> line.has("key") && expiry(line).isAfter(Instant.now()))
+        List<ObjectNode> keys = new ArrayList<>();
+        backup.lines().map(line -> (ObjectNode) json.readTree(line)).forEach(line -> {
+            if (line.has("key")) {
+                keys.add(line);
+            } else if (line.has("chunk")) {
+                keys.getLast().withArray("chunks").add(line.get("chunk").asString().hashCode());
+            }
+        });
+        return keys.stream().filter(line -> expiry(line).isAfter(Instant.now()))
                 .collect(Collectors.toMap(line -> line.get("key").asString(), line -> line));
     }
 
