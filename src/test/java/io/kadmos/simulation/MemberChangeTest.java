@@ -122,7 +122,13 @@ class MemberChangeTest {
      */
     @Test
     void slotsThatWouldLoseTheirMajorityComeFirst() {
-        Scenario scenario = acquainted(SimulationOptions.calm(4, 6).withSlotBits(6));
+        // The share in a single run depends on its timing, and varies between a tenth and nine tenths.
+        assertThat(IntStream.rangeClosed(1, 8).mapToDouble(this::shareOfSafeSlotsThatDidNotWait).average()
+                .orElseThrow()).isLessThan(2.0 / 3);
+    }
+
+    private double shareOfSafeSlotsThatDidNotWait(int seed) {
+        Scenario scenario = acquainted(SimulationOptions.calm(seed, 6).withSlotBits(6));
         Set<Slot> ofOne = slotsOf(scenario, 0);
         Set<Slot> ofTheOther = slotsOf(scenario, 1);
         List<Slot> endangered = ofOne.stream().filter(ofTheOther::contains).toList();
@@ -133,8 +139,7 @@ class MemberChangeTest {
         Stream.of(0, 1).map(scenario::machine).forEach(leaver -> leaver.drain(() -> {}));
         scenario.until(() -> endangered.stream().noneMatch(slot -> newest(scenario, slot).epoch() == 1));
         assertThat(endangered).isNotEmpty();
-        assertThat(safe).filteredOn(slot -> newest(scenario, slot).epoch() > 1).as("slots that did not wait")
-                .hasSizeLessThan(safe.size() * 2 / 3);
+        return (double) safe.stream().filter(slot -> newest(scenario, slot).epoch() > 1).count() / safe.size();
     }
 
     /** A reconfiguration must not leak timers. */
