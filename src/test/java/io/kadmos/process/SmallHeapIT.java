@@ -115,18 +115,22 @@ final class SmallHeapIT {
                         return socket;
                     });
                 }
-                for (int i = 0; i < 20; i++) {
-                    Thread.sleep(200); // spreads the requests over the time in which the uploads wait for memory
-                    assertThat(exchange("PUT /kv/small", "s".repeat(10_000))).startsWith("HTTP/1.1 20");
-                    assertThat(exchange("GET /kv/small", "")).startsWith("HTTP/1.1 200");
-                    assertThat(exchange("GET /kv/", "")).startsWith("HTTP/1.1 200");
-                    assertThat(exchange("POST /kv/", "{\"get\":\"small\"}\n")).contains("\"status\":200");
-                    if (beginning.startsWith("PUT")) {
-                        assertThat(exchange("GET /kv/medium", "")).startsWith("HTTP/1.1 200");
-                    }
-                }
+                assertOthersAreServed(beginning.startsWith("PUT"));
             } finally {
                 closeAll();
+            }
+        }
+    }
+
+    private void assertOthersAreServed(boolean includesMediumValue) throws Exception {
+        for (int i = 0; i < 20; i++) {
+            Thread.sleep(200); // spreads the requests over the time in which the uploads wait for memory
+            assertThat(exchange("PUT /kv/small", "s".repeat(10_000))).startsWith("HTTP/1.1 20");
+            assertThat(exchange("GET /kv/small", "")).startsWith("HTTP/1.1 200");
+            assertThat(exchange("GET /kv/", "")).startsWith("HTTP/1.1 200");
+            assertThat(exchange("POST /kv/", "{\"get\":\"small\"}\n")).contains("\"status\":200");
+            if (includesMediumValue) {
+                assertThat(exchange("GET /kv/medium", "")).startsWith("HTTP/1.1 200");
             }
         }
     }
