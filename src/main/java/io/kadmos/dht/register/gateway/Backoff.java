@@ -13,6 +13,7 @@ final class Backoff {
     private static final int MAX_MILLIS = 40;
     private static final int CAP_MILLIS = 320;
     private static final int MAX_DOUBLINGS = 3;
+    private static final int MAX_LARGE_DOUBLINGS = 6;
     private static final int MAX_BRIEF_MILLIS = 8;
     private static final int MAX_PATIENCE_DOUBLINGS = 10;
 
@@ -33,6 +34,17 @@ final class Backoff {
         int most = Math.min(MAX_MILLIS << Math.min(retries, MAX_DOUBLINGS), CAP_MILLIS);
         retries++;
         return atMost(left, Duration.ofMillis(random.nextInt(MIN_MILLIS, most + 1)));
+    }
+
+    /**
+     * The delay after a preempted round with a large value. Several such rounds do not fit into the limit of
+     * {@link #next}, so this limit keeps doubling, up to 2.56 s or half of the remaining time.
+     */
+    Duration afterLargeRound(Duration left) {
+        long most = Math.min(MAX_MILLIS << Math.min(retries, MAX_LARGE_DOUBLINGS),
+                Math.max(CAP_MILLIS, left.toMillis() / 2));
+        retries++;
+        return atMost(left, Duration.ofMillis(random.nextLong(MIN_MILLIS, most + 1)));
     }
 
     /**

@@ -151,7 +151,7 @@ final class ProposalRun {
      * so they back off exponentially.
      */
     private void outbid(Configuration configuration, boolean isLarge) {
-        Runnable next = isLarge ? this::again : this::soon;
+        Runnable next = isLarge ? this::later : this::soon;
         if (!(operation instanceof Write write) || !write.isSent()) {
             next.run();
             return;
@@ -170,6 +170,10 @@ final class ProposalRun {
     /** Only a write has steps that concern idempotency records. */
     private void learn(UnaryOperator<KnownIdempotencyRecords> update) {
         ((Write) operation).learn(update);
+    }
+
+    private void later() {
+        gateway.loop().schedule(backoff.afterLargeRound(deadline.remaining()), this::attempt);
     }
 
     private void soon() {
