@@ -205,6 +205,15 @@ groups:
           summary: 'The disk of {{ $labels.instance }} has persistent read errors.'
           description: Other nodes take over its slots after kadmos.replication.replace-after. Then replace the volume, and start the node with an empty data directory.
           runbook_url: docs/troubleshooting.md#kadmosdiskworn
+      - alert: KadmosBackgroundStalled
+        expr: kadmos_background_stalled == 1
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The task {{ $labels.task }} of {{ $labels.instance }} makes no progress.'
+          description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
+          runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
       - alert: KadmosSlowDisk
         expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
         for: 10m

@@ -241,6 +241,23 @@ tests:
               description: Other nodes take over its slots after kadmos.replication.replace-after. Then replace the volume, and start the node with an empty data directory.
               runbook_url: docs/troubleshooting.md#kadmosdiskworn
 
+  - name: a stalled background task alerts
+    interval: 1m
+    input_series:
+      - series: kadmos_background_stalled{job="kadmos", instance="a", task="compaction"}
+        values: 1x10
+      - series: kadmos_background_stalled{job="kadmos", instance="a", task="expiry"}
+        values: 0x10
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: KadmosBackgroundStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos, instance: a, task: compaction}
+            exp_annotations:
+              summary: 'The task compaction of a makes no progress.'
+              description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
+              runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
+
   - name: slow operations and slow disks alert by their 99th percentile
     interval: 30s
     input_series:

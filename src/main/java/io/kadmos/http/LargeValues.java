@@ -19,6 +19,7 @@ import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.Upload;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.ChunkOutcome;
 import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.NotApplied;
@@ -66,13 +67,14 @@ public final class LargeValues {
         return maxChunks - permits.availablePermits();
     }
 
-    /** Checks this node's share of a value against its disk. @throws Problem if the share does not fit */
+    /** Checks this node's share of a value. @throws Problem if it would not fit on the disk even without garbage */
     public void requireSpace(long length, Operations traced) {
-        long free = freeDiskBytes.getAsLong();
-        if (length > free) {
+        if (length > Math.max(0, freeDiskBytes.getAsLong())) {
             NodeStatus status = traced.status();
-            int held = status.nodes().stream().filter(NodeStatus.Peer::isSelf).mapToInt(NodeStatus.Peer::slots).sum();
-            if (held > 0 && length * held > free * status.slots().total()) {
+            NodeStatus.Peer self = status.nodes().stream().filter(NodeStatus.Peer::isSelf).findFirst().orElseThrow();
+            long available = self.storage().map(StorageReport::reclaimableBytes).orElse(0L)
+                    + Math.max(0, freeDiskBytes.getAsLong());
+            if (length * self.slots() / status.slots().total() > available) {
                 throw Outcomes.notApplied(NotApplied.Reason.STORAGE_FULL);
             }
         }
@@ -143,7 +145,7 @@ public final class LargeValues {
         Call call = traced.callWithin(STEP_TIMEOUT);
         int last = (end - 1) / manifest.chunkBytes();
         int requested = start / manifest.chunkBytes();
-        try (ChunkWindow<ChunkOutcome> window = admit(progress); Download download = node.download(manifest)) {
+        try (Download download = node.download(manifest); ChunkWindow<ChunkOutcome> window = admit(progress)) {
             for (int index = requested; index <= last; index++) {
                 while (requested <= last && window.tryGrow()) {
                     window.add(download.chunk(requested++, call));

@@ -9,6 +9,7 @@ import java.util.function.ToDoubleFunction;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.dht.node.BackgroundTask;
 import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
@@ -38,6 +39,7 @@ final class NodeGauges implements MeterBinder {
         bindSlots(registry);
         bindPlacement(registry);
         bindStorage(registry);
+        bindMaintenance(registry);
         gauge("kadmos.clock.skew", "Offset of this node's clock from the cluster median; positive if it is ahead",
                 now -> now.clockSkew().toNanos() / 1e9).baseUnit("seconds").register(registry);
     }
@@ -96,9 +98,6 @@ final class NodeGauges implements MeterBinder {
     private void bindStorage(MeterRegistry registry) {
         gauge("kadmos.storage.keys", "Keys with a value on this node, including the chunks of large values",
                 now -> now.rows().keys()).register(registry);
-        gauge("kadmos.storage.reclaimable", "Data of replaced, deleted, expired and abandoned large values that this"
-                + " node has not deleted yet", now -> now.rows().reclaimableBytes()).baseUnit("bytes")
-                .register(registry);
         gauge("kadmos.storage.tombstones", "Tombstones and idempotency records on this node",
                 now -> now.rows().tombstones()).register(registry);
         gauge("kadmos.storage.indexed", "Fraction of this node's keys in the listing index; below 1 while the index is"
@@ -108,6 +107,22 @@ final class NodeGauges implements MeterBinder {
                 now -> now.rows().isDiskFull() ? 1 : 0).register(registry);
         gauge("kadmos.storage.stalled", "1 while the disk has not completed a read or write for several seconds",
                 now -> now.rows().isDiskStalled() ? 1 : 0).register(registry);
+    }
+
+    private void bindMaintenance(MeterRegistry registry) {
+        gauge("kadmos.storage.reclaimable", "Disk space of replaced, deleted, expired and abandoned values above 4 KiB"
+                + " that this node has not freed yet", now -> now.maintenance().storage().reclaimableBytes())
+                .baseUnit("bytes").register(registry);
+        gauge("kadmos.storage.free", "Disk space that is left before this node rejects writes",
+                now -> now.maintenance().storage().freeBytes()).baseUnit("bytes").register(registry);
+        gauge("kadmos.scrub.last.completed.timestamp", "When this node last finished verifying all its rows and"
+                + " values; 0 if it has not since it started", now -> now.maintenance().lastScrub().getEpochSecond())
+                .baseUnit("seconds").register(registry);
+        for (BackgroundTask task : BackgroundTask.values()) {
+            gauge("kadmos.background.stalled", "1 while a background task has been failing for over two minutes",
+                    now -> now.maintenance().stalled().contains(task) ? 1 : 0).tag("task", task.code())
+                    .register(registry);
+        }
     }
 
     private Gauge.Builder<Snapshot> gauge(String name, String description, ToDoubleFunction<Measurements> value) {

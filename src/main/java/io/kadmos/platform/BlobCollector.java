@@ -1,182 +1,241 @@
 package io.kadmos.platform;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.storage.BodyTable;
+import io.kadmos.platform.BlobReferences.Reference;
 
 /**
- * Reclaims the disk space of deleted and overwritten values in RocksDB's blob files, on its own thread.
+ * Reclaims the disk space of deleted and overwritten values in RocksDB's blob files.
  *
  * <p>The problem: RocksDB frees blobs only during compaction, and schedules compaction by the size of its tables. A
  * table refers to a 1 MiB blob with about 100 bytes, so deleting gigabytes triggers nothing. RocksDB's own blob garbage
- * collection has the opposite fault: every compaction of those small tables would rewrite a fixed share of all blob
- * files, whether or not they hold garbage. It is therefore off, except during the second step below.
+ * collection rewrites the oldest files whether or not they hold garbage, and stops the database at the first corrupt
+ * blob. It is therefore off.
  *
- * <p>The approach has two steps. After the body table has changed, a pass compacts the references. That is cheap, tells
- * RocksDB which blobs are garbage, and deletes every file that holds nothing else. If the remaining garbage exceeds a
- * fifth of the database, further passes move the live blobs out of the oldest files, until it is below a tenth. Each
- * pass moves a limited amount, because flushed memtables cannot be compacted meanwhile. Thread-safe.
+ * <p>The approach: a pass compacts the references, which deletes every file without a live value. It then chooses the
+ * files with the largest share of garbage, and writes their live values again as ordinary writes, which empties those
+ * files too. The work is thus proportional to the garbage, and a corrupt blob keeps only its own file.
+ *
+ * <p>{@link DiskMaintenance} runs the passes on one thread. The other methods are thread-safe.
  */
 final class BlobCollector implements AutoCloseable {
 
-    /** The pause between passes, unless garbage is being moved out or a pass is slow. */
-    static final Duration INTERVAL = Duration.ofSeconds(20);
-
-    private static final Logger LOG = LoggerFactory.getLogger(BlobCollector.class);
-    private static final double START_SHARE = 0.2;
-    /** The share of garbage at which a nearly full volume starts moving blobs. */
-    private static final double URGENT_SHARE = 0.02;
-    /** Less garbage is not worth a pass. */
+    /** A file with this share of garbage is always emptied, because that frees at least as much as it writes. */
+    private static final double CHEAP_SHARE = 0.5;
+    /** While the whole database has more garbage than this share, files with more than this share are emptied. */
+    private static final double TOLERATED_SHARE = 0.18;
+    /** The least share of garbage for which a file is emptied when space is short. */
+    private static final double URGENT_SHARE = 0.05;
+    /** Less garbage is not worth moving values. */
     private static final long LEAST_GARBAGE_BYTES = 1 << 20;
-    /** A few seconds of work, during which too few memtables are flushed to stall writes. */
-    private static final long STEP_BYTES = 256 << 20;
+    /** Limits what a pass writes before it frees anything, and the keys that it holds in memory. */
+    private static final long STEP_BYTES = 64 << 20;
+    private static final int STEP_VALUES = 16_384;
+    /** Clients' writes wait while a group of values is moved. */
+    private static final long GROUP_BYTES = 2 << 20;
+    private static final int GROUP_VALUES = 128;
+    private static final int FILE_HEADER_AND_FOOTER_BYTES = 62;
     /** Tables up to this size are compacted entirely, which also finds large rows of format 1 that were replaced. */
     private static final long SMALL_TABLES_BYTES = 32 << 20;
-    /** After compacting references, the thread rests at least this many times as long as that took. */
-    private static final int REST = 20;
+    private static final byte[] FIRST_KEY = {0};
+    private static final byte[] END_KEY = {-1};
 
     private final RocksDB database;
     private final Path path;
-    private final Runnable changed;
+    private final BlobReferences references;
     private final CompactRangeOptions compaction = new CompactRangeOptions().setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-    private final ScheduledExecutorService thread = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("disk-blobs").factory());
-    /** True at first, because the previous process may have stopped before its last pass. */
-    private final AtomicBoolean hasChanges = new AtomicBoolean(true);
-    private volatile boolean isUrgent;
-    private boolean isMoving;
+    /** The size of the values that were replaced since the latest compaction of the references. */
+    private final AtomicLong replacedBytes = new AtomicLong();
+    private volatile long garbageBytes;
+    /** The part of the garbage that is spread too thinly to be freed. */
+    private volatile long residueBytes;
+    /** Whether the next pass covers all tables: large rows of format 1 refer to blobs from outside the body table. */
+    private boolean coversAllTables;
 
-    /** {@code changed} runs after every pass that may have changed the size of the database. */
-    BlobCollector(RocksDB database, Path path, Runnable changed) {
+    BlobCollector(RocksDB database, Options options, Path path) {
         this.database = database;
         this.path = path;
-        this.changed = changed;
+        this.references = new BlobReferences(database, options);
     }
 
-    /** Starts the passes. Must be called at most once. */
-    void start() {
-        schedule(INTERVAL);
+    /** The result of a pass. */
+    enum Result {
+        /** No file is worth emptying. */
+        DONE,
+        /** Another pass may free more. */
+        MORE,
+        /** None of the chosen files could be emptied. */
+        STUCK
     }
 
-    /** Records that a committed batch has changed the body table. */
-    void bodiesChanged() {
-        hasChanges.set(true);
+    /** Writes the current values of keys again, in order with all other writes. Skips unreadable values. */
+    @FunctionalInterface
+    interface Rewriter {
+
+        void rewrite(List<byte[]> keys) throws RocksDBException, InterruptedException;
     }
 
-    /** Lowers the share of garbage that is tolerated, until the next pass has finished with it. */
-    void volumeIsFull() {
-        isUrgent = true;
-    }
+    private record BlobFile(long number, long bytes, long liveBytes, long liveValues) {
 
-    private synchronized void schedule(Duration pause) {
-        if (!thread.isShutdown()) {
-            var _ = thread.schedule(this::run, pause.toNanos(), TimeUnit.NANOSECONDS);
+        double garbageShare() {
+            return bytes == 0 ? 0 : 1 - (double) (liveBytes + FILE_HEADER_AND_FOOTER_BYTES) / bytes;
         }
     }
 
-    private void run() {
-        long beganNanos = System.nanoTime();
-        boolean continues = false;
-        try {
-            continues = pass();
-        } catch (RocksDBException | IOException | RuntimeException e) { // top-level handler of this thread
-            hasChanges.set(true);
-            if (!thread.isShutdown()) {
-                LOG.warn("cannot reclaim disk space from deleted values yet: {}", e.toString());
+    /** Records that committed batches have replaced or deleted values of this size. */
+    void replaced(long bytes) {
+        replacedBytes.addAndGet(bytes);
+    }
+
+    /** The size of the replaced values that no pass has seen yet. */
+    long replacedBytes() {
+        return replacedBytes.get();
+    }
+
+    /** About how many bytes passes would free if space were short. */
+    long reclaimableBytes() {
+        return replacedBytes.get() + Math.max(0, garbageBytes - residueBytes);
+    }
+
+    /** Runs one pass. {@code isShort} says whether space is so short that thinly spread garbage must be freed too. */
+    Result pass(BooleanSupplier isShort, Rewriter rewriter) throws RocksDBException, InterruptedException {
+        compactReferences();
+        long total = property("live-blob-file-size") + property("live-sst-files-size");
+        boolean isUrgent = isShort.getAsBoolean();
+        boolean isExcessive = garbageBytes > total * TOLERATED_SHARE;
+        if (garbageBytes < LEAST_GARBAGE_BYTES) {
+            return done(garbageBytes);
+        }
+        double usualShare = isExcessive ? TOLERATED_SHARE : CHEAP_SHARE;
+        Set<Long> chosen = choose(isUrgent ? URGENT_SHARE : usualShare);
+        if (chosen.isEmpty()) {
+            if (!coversAllTables && (isExcessive || (isUrgent && garbageBytes > total * URGENT_SHARE))) {
+                coversAllTables = true;
+                return Result.MORE;
+            }
+            return done(isUrgent ? garbageBytes : Math.min(residueBytes, garbageBytes));
+        }
+        move(chosen, rewriter);
+        compactReferences();
+        long remaining = chosen.stream().filter(number -> file(number).exists()).count();
+        boolean isStuck = coversAllTables && remaining == chosen.size();
+        coversAllTables = remaining == chosen.size();
+        residueBytes = 0;
+        return isStuck ? Result.STUCK : Result.MORE;
+    }
+
+    private Result done(long residue) {
+        residueBytes = residue;
+        coversAllTables = false;
+        return Result.DONE;
+    }
+
+    /** Compacts all tables, which frees the space of replaced rows. */
+    void compactAllTables() throws RocksDBException {
+        compact(FIRST_KEY, END_KEY);
+    }
+
+    private void compactReferences() throws RocksDBException {
+        if (coversAllTables || property("live-sst-files-size") <= SMALL_TABLES_BYTES) {
+            compactAllTables();
+        } else {
+            compact(BodyTable.firstKey(), BodyTable.endKey());
+        }
+    }
+
+    private void compact(byte[] from, byte[] to) throws RocksDBException {
+        long replaced = replacedBytes.get();
+        database.compactRange(database.getDefaultColumnFamily(), from, to, compaction);
+        garbageBytes = property("live-blob-file-garbage-size");
+        replacedBytes.addAndGet(-replaced);
+    }
+
+    /** The files with the most garbage, as many as one step can move, but at least one if any has this share. */
+    private Set<Long> choose(double leastShare) throws RocksDBException {
+        Map<Long, LongSummaryStatistics> live = new HashMap<>();
+        forEachReference(each -> live.computeIfAbsent(each.file(), _ -> new LongSummaryStatistics())
+                .accept(each.bytes()));
+        List<BlobFile> candidates = live.entrySet().stream()
+                .map(each -> new BlobFile(each.getKey(), file(each.getKey()).length(), each.getValue().getSum(),
+                        each.getValue().getCount()))
+                .filter(each -> each.garbageShare() >= leastShare)
+                .sorted(Comparator.comparingDouble(BlobFile::garbageShare).reversed()).toList();
+        long bytesLeft = Math.min(STEP_BYTES, (path.toFile().getUsableSpace() - RocksStore.LOG_BYTES) / 3);
+        long valuesLeft = STEP_VALUES;
+        Set<Long> chosen = new HashSet<>();
+        for (BlobFile candidate : candidates) {
+            bytesLeft -= candidate.liveBytes;
+            valuesLeft -= candidate.liveValues;
+            if (chosen.isEmpty() || (bytesLeft >= 0 && valuesLeft >= 0)) {
+                chosen.add(candidate.number);
             }
         }
-        Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
-        Duration rest = took.multipliedBy(REST);
-        schedule(continues ? took : rest.compareTo(INTERVAL) > 0 ? rest : INTERVAL);
+        return chosen;
     }
 
-    /** Runs one pass on the calling thread. Returns whether more blobs must be moved. */
-    boolean pass() throws RocksDBException, IOException {
-        if (!isMoving && hasChanges.getAndSet(false)) {
-            boolean isSmall = property("live-sst-files-size") <= SMALL_TABLES_BYTES;
-            database.compactRange(database.getDefaultColumnFamily(), isSmall ? null : BodyTable.firstKey(),
-                    isSmall ? null : BodyTable.endKey(), compaction);
-            changed.run();
+    /** Keeps the values of each file together, because values that were written together are often deleted together. */
+    private void move(Set<Long> files, Rewriter rewriter) throws RocksDBException, InterruptedException {
+        List<Reference> live = new ArrayList<>();
+        forEachReference(each -> {
+            if (files.contains(each.file())) {
+                live.add(each);
+            }
+        });
+        live.sort(Comparator.comparingLong(Reference::file));
+        Iterator<Reference> remaining = live.iterator();
+        // Without space for the log and a flush, moving values would block the deletes that free whole files.
+        while (remaining.hasNext() && path.toFile().getUsableSpace() > RocksStore.LOG_BYTES / 2) {
+            List<byte[]> group = new ArrayList<>();
+            for (long bytes = 0; remaining.hasNext() && bytes < GROUP_BYTES && group.size() < GROUP_VALUES;) {
+                Reference next = remaining.next();
+                group.add(next.key());
+                bytes += next.bytes();
+            }
+            rewriter.rewrite(group);
         }
-        double share = isUrgent ? URGENT_SHARE : START_SHARE;
-        long garbage = property("live-blob-file-garbage-size");
-        long total = property("live-blob-file-size") + property("live-sst-files-size");
-        boolean wasMoving = isMoving;
-        isMoving = false; // stays false if the step fails
-        if (garbage >= LEAST_GARBAGE_BYTES && garbage > total * (wasMoving ? share / 2 : share)) {
-            isMoving = moveOldest();
-        }
-        isUrgent &= isMoving;
-        return isMoving;
     }
 
-    /** Moves the live blobs of the oldest files to new ones. Returns false if the volume has no space for that. */
-    private boolean moveOldest() throws RocksDBException, IOException {
-        long budget = Math.min(Math.max(STEP_BYTES, property("live-sst-files-size")),
-                Files.getFileStore(path).getUsableSpace() / 2);
-        List<Long> sizes = blobFileSizes();
-        int files = 0;
-        for (long bytes = 0; files < sizes.size() && bytes + sizes.get(files) <= budget; files++) {
-            bytes += sizes.get(files);
-        }
-        if (files == 0) {
-            return false;
-        }
-        collectDuringCompaction(Math.min(1, (files + 0.5) / sizes.size()));
-        try {
-            database.compactRange(database.getDefaultColumnFamily(), null, null, compaction);
-        } finally {
-            collectDuringCompaction(0);
-        }
-        changed.run();
-        return true;
+    private void forEachReference(Consumer<Reference> found) throws RocksDBException {
+        references.forEach(coversAllTables ? FIRST_KEY : BodyTable.firstKey(),
+                coversAllTables ? END_KEY : BodyTable.endKey(), found);
     }
 
-    /** Makes every compaction move the live blobs of the oldest files, which are this share of all blob files. */
-    private void collectDuringCompaction(double share) throws RocksDBException {
-        database.setOptions(MutableColumnFamilyOptions.builder().setEnableBlobGarbageCollection(share > 0)
-                .setBlobGarbageCollectionAgeCutoff(share).build());
-    }
-
-    /** The sizes of the blob files, oldest first. A file that has just been deleted counts as empty. */
-    private List<Long> blobFileSizes() throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.matches("[0-9]+\\.blob"))
-                    .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
-                    .map(name -> path.resolve(name).toFile().length()).toList();
-        }
+    private File file(long number) {
+        return path.resolve(String.format(Locale.ROOT, "%06d.blob", number)).toFile();
     }
 
     private long property(String name) throws RocksDBException {
         return database.getLongProperty("rocksdb." + name);
     }
 
-    /** Aborts a running pass and waits for the thread. */
+    /** Aborts the running compaction and all later ones. */
+    void cancel() {
+        compaction.setCanceled(true);
+    }
+
     @Override
     public void close() {
-        synchronized (this) {
-            thread.shutdownNow();
-        }
-        compaction.setCanceled(true);
-        thread.close();
         compaction.close();
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.RocksDBException;
@@ -11,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.storage.StorageException;
 
@@ -32,27 +34,32 @@ final class DiskWriter {
     /** A group that keeps growing stays open for this many pauses, each at most twice as long as a commit. */
     private static final int MAX_PAUSES = 3;
     private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
+    /** The volume is measured after this many bytes, so that a burst cannot pass a limit unnoticed. */
+    private static final int MEASURED_BYTES = 256 << 10;
     /** RocksDB checks for free space every few seconds. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private final RocksStore store;
+    private final FreeSpaceMonitor freeSpace;
     private final EventLoop loop;
     private final DiskListener listener;
     private final BlockingQueue<Job> queue = new LinkedBlockingQueue<>();
     private final Thread thread;
     private volatile boolean outOfSpace;
     private long lastCommitNanos;
+    private long unmeasuredBytes;
 
-    private DiskWriter(RocksStore store, EventLoop loop, DiskListener listener) {
+    private DiskWriter(RocksStore store, FreeSpaceMonitor freeSpace, EventLoop loop, DiskListener listener) {
         this.store = store;
+        this.freeSpace = freeSpace;
         this.loop = loop;
         this.listener = listener;
         this.thread = Thread.ofPlatform().name("disk-writer").unstarted(this::work);
     }
 
     /** Starts the thread. */
-    static DiskWriter start(RocksStore store, EventLoop loop, DiskListener listener) {
-        DiskWriter writer = new DiskWriter(store, loop, listener);
+    static DiskWriter start(RocksStore store, FreeSpaceMonitor freeSpace, EventLoop loop, DiskListener listener) {
+        DiskWriter writer = new DiskWriter(store, freeSpace, loop, listener);
         writer.thread.start();
         return writer;
     }
@@ -65,6 +72,13 @@ final class DiskWriter {
     /** Queues a task that runs on this thread, after the batches before it. */
     void inOrder(Runnable task) {
         queue.add(new Job.Task(task));
+    }
+
+    /** Writes the current values of keys again, and waits for that. Skips values that are absent or unreadable. */
+    void rewrite(List<byte[]> keys) throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        queue.add(new Job.Rewrite(keys, done));
+        done.await();
     }
 
     /** Finishes the queue, then ends the thread. Returns whether it ended within the timeout. */
@@ -118,6 +132,10 @@ final class DiskWriter {
             switch (job) {
                 case Job.Write write -> group.add(write);
                 case Job.Task(var task) -> task.run();
+                case Job.Rewrite(var keys, var done) -> {
+                    commitAgain(keys);
+                    done.countDown();
+                }
                 case Job.Stop() -> {
                     return false;
                 }
@@ -125,6 +143,20 @@ final class DiskWriter {
         }
         commit(group);
         return true;
+    }
+
+    /** No other write can come between reading a value and writing it, because only this thread writes. */
+    private void commitAgain(List<byte[]> keys) throws RocksDBException {
+        Group group = new Group();
+        for (byte[] key : keys) {
+            if (store.read(key) instanceof Reading.Found(var value)) {
+                group.add(new Job.Write(List.of(new Edit(key, value, value.length)), () -> {}));
+            }
+            if (group.bytes >= MAX_GROUP_BYTES) {
+                group = commit(group);
+            }
+        }
+        commit(group);
     }
 
     /**
@@ -138,6 +170,11 @@ final class DiskWriter {
                 commitWhenSpaceIsFree(group.batches);
                 lastCommitNanos = System.nanoTime() - beganNanos;
                 listener.written(Duration.ofNanos(lastCommitNanos));
+            }
+            unmeasuredBytes += group.bytes;
+            if (unmeasuredBytes >= MEASURED_BYTES) {
+                unmeasuredBytes = 0;
+                freeSpace.measure();
             }
             loop.execute(() -> runCallbacks(group.writes));
         }
@@ -202,6 +239,8 @@ final class DiskWriter {
         record Write(List<Edit> batch, Runnable durable) implements Job {}
 
         record Task(Runnable task) implements Job {}
+
+        record Rewrite(List<byte[]> keys, CountDownLatch done) implements Job {}
 
         record Stop() implements Job {}
     }

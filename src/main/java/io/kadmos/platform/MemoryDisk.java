@@ -61,7 +61,17 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public boolean isFull() {
-        return bytes > maxBytes;
+        return bytes >= maxBytes;
+    }
+
+    @Override
+    public long bytesUntilReserve() {
+        return Math.max(0, maxBytes + maxBytes / 4 - bytes);
+    }
+
+    @Override
+    public Usage usage() {
+        return new Usage(bytes, 0, maxBytes - bytes, false);
     }
 
     @Override

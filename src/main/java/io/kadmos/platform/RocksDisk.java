@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,7 @@ import io.kadmos.dht.storage.StorageException;
  * <p>Peers and clients can send data faster than the disk accepts it. The queue never rejects a batch. Instead,
  * {@link #isBehind} reports that the queue exceeds its limit in bytes, and callers apply backpressure.
  *
- * <p>All methods except {@link #open}, {@link #bytes} and {@link #close} must be called on the loop.
+ * <p>All methods except {@link #open}, {@link #close} and those that report sizes must be called on the loop.
  */
 public final class RocksDisk implements Disk, AutoCloseable {
 
@@ -54,23 +55,24 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private final RocksStore store;
     private final DiskWriter writer;
     private final ExecutorService readers;
-    private final ExecutorService maintenance;
+    private final DiskMaintenance maintenance;
     private final FreeSpaceMonitor freeSpace;
     private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
     /** Values that were read and that the loop has not taken yet. */
     private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
     private final long queueBytes;
     private Runnable raiseDirectoryFormat = () -> {};
-    private long pendingBytes;
+    private final AtomicLong pendingBytes = new AtomicLong();
 
-    private RocksDisk(EventLoop loop, RocksStore store, DiskWriter writer, Path database, Settings settings) {
+    private RocksDisk(Path database, Ballast ballast, Settings settings, EventLoop loop, DiskListener listener) {
         this.loop = loop;
-        this.store = store;
-        this.writer = writer;
+        this.store = RocksStore.open(database, settings.sync(), settings.cacheBytes());
+        this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, ballast);
+        this.writer = DiskWriter.start(store, freeSpace, loop, listener);
         this.queueBytes = settings.queueBytes();
         this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
-        this.maintenance = Executors.newSingleThreadExecutor(Thread.ofPlatform().name("disk-upkeep").factory());
-        this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, maintenance);
+        this.maintenance = new DiskMaintenance(store, writer, freeSpace);
+        maintenance.start();
     }
 
     /**
@@ -91,13 +93,12 @@ public final class RocksDisk implements Disk, AutoCloseable {
      * @throws StorageException if the database cannot be trusted
      */
     public static RocksDisk open(Path database, Settings settings, EventLoop loop, DiskListener listener) {
-        RocksStore store = RocksStore.open(database, settings.sync(), settings.cacheBytes());
-        return new RocksDisk(loop, store, DiskWriter.start(store, loop, listener), database, settings);
+        return new RocksDisk(database, Ballast.NONE, settings, loop, listener);
     }
 
     /** Like the other {@code open}, for a data directory, whose identity file {@link #raiseFormat} then updates. */
     public static RocksDisk open(StorageDirectory directory, Settings settings, EventLoop loop, DiskListener listener) {
-        RocksDisk disk = open(directory.database(), settings, loop, listener);
+        RocksDisk disk = new RocksDisk(directory.database(), directory.ballast(), settings, loop, listener);
         disk.raiseDirectoryFormat = directory::raiseFormat;
         return disk;
     }
@@ -111,11 +112,10 @@ public final class RocksDisk implements Disk, AutoCloseable {
     @Override
     public void write(List<Edit> batch, Runnable durable) {
         int bytes = bytes(batch);
-        pendingBytes += bytes;
-        freeSpace.written(bytes);
+        pendingBytes.addAndGet(bytes);
         batch.forEach(edit -> pending.put(edit.key(), edit));
         writer.write(batch, () -> {
-            pendingBytes -= bytes;
+            pendingBytes.addAndGet(-bytes);
             batch.forEach(this::forget);
             durable.run();
         });
@@ -172,12 +172,28 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public boolean isFull() {
-        return freeSpace.isShort() || writer.isOutOfSpace();
+        return afterQueue(freeSpace.freeBytes()) <= 0;
+    }
+
+    @Override
+    public long bytesUntilReserve() {
+        return Math.max(0, afterQueue(freeSpace.bytesUntilReserve()));
+    }
+
+    @Override
+    public Usage usage() {
+        return new Usage(store.bytes(), maintenance.reclaimableBytes(), afterQueue(freeSpace.freeBytes()),
+                maintenance.isFailing());
+    }
+
+    /** What remains of some space when the queued batches are written. */
+    private long afterQueue(long bytes) {
+        return writer.isOutOfSpace() ? 0 : bytes - pendingBytes.get();
     }
 
     @Override
     public boolean isBehind() {
-        return pendingBytes > queueBytes;
+        return pendingBytes.get() > queueBytes;
     }
 
     @Override

@@ -61,19 +61,20 @@ final class RocksStore implements AutoCloseable {
     private static final int LOG_FILES = 2;
     private static final int ENTRY_OVERHEAD_BYTES = 16;
     /** The write-ahead log of the memtables, plus one memtable being flushed. */
-    private static final long LOG_BYTES = (MEMTABLES + 1) * MEMTABLE_BYTES;
+    static final long LOG_BYTES = (MEMTABLES + 1) * MEMTABLE_BYTES;
     /** A small volume gets small tables, so that compaction needs little free space. */
     private static final long TABLES_OF_A_VOLUME = 64;
     private static final long MIN_TABLE_BYTES = 2 << 20;
     private static final long MAX_TABLE_BYTES = 64 << 20;
     /** A table and what it overlaps in the next level, which is ten times as large. */
     private static final long MERGED_TABLES = 12;
-    private static final long MAX_RECLAIMED_BYTES = 1 << 30;
+    /** Above the size of a row with an inline value, so that listing rows reads no blobs. */
+    private static final int MIN_BLOB_BYTES = BodyTable.INLINE_BYTES + 1024;
     private static final String TROUBLE = "; the data may be intact: check that the volume works, is writable and has"
             + " free space, then restart the node";
     /** An operator creates this file to start once with a log that has lost acknowledged writes. */
     private static final String LOSS_CONSENT = "ACCEPT-DATA-LOSS";
-    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
 
     /** Recently read blocks, with the indexes and filters of the tables, so that those are bounded as well. */
     private final LRUCache blockCache;
@@ -94,6 +95,8 @@ final class RocksStore implements AutoCloseable {
     private final BlobCollector blobs;
     private boolean usesBlobs;
     private volatile long blobBytes;
+    private volatile long tablesBytes;
+    private final boolean canCompact;
 
     private RocksStore(Path path, boolean sync, long cacheBytes) throws RocksDBException, IOException {
         Files.createDirectories(path);
@@ -101,14 +104,15 @@ final class RocksStore implements AutoCloseable {
                 MAX_TABLE_BYTES);
         blockCache = new LRUCache(cacheBytes);
         damage = new DamagedTables(path);
-        options = options().setDisableAutoCompactions(damage.check());
+        canCompact = !damage.check();
+        options = options().setDisableAutoCompactions(!canCompact);
         writing = new WriteOptions().setSync(sync);
         Path consent = path.toAbsolutePath().normalize().resolve(LOSS_CONSENT);
         new LogCheck(path, options).findLoss().ifPresent(loss -> refuseWithoutConsent(path, loss, consent));
         database = RocksDB.open(options, path.toString());
         durableEdits = database.getLatestSequenceNumber();
         synced = SyncedPosition.open(path, durableEdits);
-        blobs = new BlobCollector(database, path, this::measureAfterCollection);
+        blobs = new BlobCollector(database, options, path);
         Files.deleteIfExists(consent);
         measure();
     }
@@ -163,9 +167,6 @@ final class RocksStore implements AutoCloseable {
         } catch (RocksDBException e) { // the option is in effect even if RocksDB could not write its options file
             LOG.warn("cannot record that the database uses blob files: {}", describe(e));
         }
-        if (!options.disableAutoCompactions()) {
-            blobs.start();
-        }
     }
 
     /** The collector of the blob files. */
@@ -175,12 +176,12 @@ final class RocksStore implements AutoCloseable {
 
     /** Applies batches in their order, all in one write; once it returns they are as durable as the settings ask. */
     void commit(List<List<Edit>> batches) throws RocksDBException {
-        boolean changesBodies = false;
+        long replacedBytes = 0;
         try (WriteBatch all = new WriteBatch(size(batches))) {
             for (List<Edit> batch : batches) {
                 for (Edit edit : batch) {
                     add(all, edit);
-                    changesBodies |= BodyTable.contains(edit.key());
+                    replacedBytes += edit.replacedBytes();
                 }
             }
             database.write(writing, all);
@@ -191,9 +192,7 @@ final class RocksStore implements AutoCloseable {
             throw e;
         }
         durableEdits = database.getLatestSequenceNumber();
-        if (changesBodies) {
-            blobs.bodiesChanged();
-        }
+        blobs.replaced(replacedBytes);
         if (writing.sync()) {
             synced.advance(durableEdits);
         }
@@ -228,37 +227,28 @@ final class RocksStore implements AutoCloseable {
      * before it deletes the old ones.
      */
     long workingBytes() {
-        return LOG_BYTES + Math.min(bytes, MERGED_TABLES * tableBytes + LOG_BYTES);
+        return LOG_BYTES + Math.min(tablesBytes, MERGED_TABLES * tableBytes + LOG_BYTES);
     }
 
-    /**
-     * Compacts all tables to reclaim the space of deleted and overwritten values now. Does nothing for a large
-     * database, which compacts continuously, or for one with {@link DamagedTables}.
-     */
-    void reclaim() {
-        blobs.volumeIsFull();
-        if (bytes - blobBytes > MAX_RECLAIMED_BYTES || options.disableAutoCompactions()) {
-            return;
-        }
-        try {
-            database.compactRange();
-        } catch (RocksDBException e) {
-            LOG.warn("cannot reclaim disk space from deleted values yet: {}", describe(e));
-        }
+    /** The size of the tables, without blob files. */
+    long tablesBytes() {
+        return tablesBytes;
     }
 
-    private void measureAfterCollection() {
-        try {
-            measure();
-        } catch (RocksDBException e) {
-            LOG.warn("cannot determine the size of the database: {}", describe(e));
-        }
+    boolean hasBlobs() {
+        return blobBytes > 0;
     }
 
-    private void measure() throws RocksDBException {
+    /** False for a database with {@link DamagedTables}. */
+    boolean canCompact() {
+        return canCompact;
+    }
+
+    /** Determines the sizes of the database again. */
+    void measure() throws RocksDBException {
         blobBytes = database.getLongProperty("rocksdb.total-blob-file-size");
-        bytes = blobBytes + database.getLongProperty("rocksdb.total-sst-files-size")
-                + database.getLongProperty("rocksdb.cur-size-all-mem-tables");
+        tablesBytes = database.getLongProperty("rocksdb.total-sst-files-size");
+        bytes = blobBytes + tablesBytes + database.getLongProperty("rocksdb.cur-size-all-mem-tables");
         measuredNanos = System.nanoTime();
     }
 
@@ -373,8 +363,8 @@ final class RocksStore implements AutoCloseable {
                 .setMemtableWholeKeyFiltering(true)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setMinBlobSize(BodyTable.INLINE_BYTES + 1)
-                .setBlobFileSize(tableBytes)
+                .setMinBlobSize(MIN_BLOB_BYTES)
+                .setBlobFileSize(Math.min(tableBytes, 2 * MEMTABLE_BYTES))
                 .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(LOG_FILE_BYTES)

@@ -46,11 +46,13 @@ public final class StorageDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final @Nullable DiskIdentity stored;
+    private final Ballast ballast;
 
     private StorageDirectory(Path path, FileChannel lockFile, @Nullable DiskIdentity stored) {
         this.path = path;
         this.lockFile = lockFile;
         this.stored = stored;
+        this.ballast = Ballast.open(path);
     }
 
     /** Creates the directory if need be, locks it and reads its owner. */
@@ -132,6 +134,11 @@ public final class StorageDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw refusal(path, "cannot be written: " + describe(e));
         }
+    }
+
+    /** The space that the directory holds for the case of a full volume. */
+    Ballast ballast() {
+        return ballast;
     }
 
     /** The path of the database. */

@@ -202,7 +202,8 @@ final class BackupIT {
 
     @Test
     void aStreamBeyondTheSpoolLimitNamesTheRemedy(@TempDir Path directory) throws IOException {
-        try (RunningGateway small = RunningGateway.startWith(Spools.class, new Spools(directory, 1))) {
+        try (RunningGateway small = RunningGateway.startWith(Spools.class,
+                new Spools(directory, 1, () -> Long.MAX_VALUE))) {
             byte[] noise = new byte[100_000];
             new Random(1).nextBytes(noise);
             small.stream("PUT", "/kv/large", noise);

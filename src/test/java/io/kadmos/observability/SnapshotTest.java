@@ -3,7 +3,9 @@ package io.kadmos.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,12 +15,14 @@ import io.kadmos.dht.node.Measurements;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.node.Readiness;
+import io.kadmos.dht.record.StorageReport;
 
 final class SnapshotTest {
 
     private static final Measurements NUMBERS = new Measurements(Readiness.Reason.READY, Map.of(),
             new Measurements.Contacts(1, 0, 0), new NodeStatus.Slots(4096, 4096, 0, 0), 7, 0,
-            new Measurements.Rows(3, 1, 1, false, false, 0), 0, Duration.ZERO, PlacementStatus.NONE);
+            new Measurements.Rows(3, 1, 1, false, false), 0, Duration.ZERO, PlacementStatus.NONE,
+            new Measurements.Maintenance(new StorageReport(0, 0, 1), Instant.EPOCH, Set.of()));
 
     @Test
     void asksTheNodeOnceForManyGaugesAndAgainASecondLater() {

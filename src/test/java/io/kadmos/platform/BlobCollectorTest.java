@@ -28,6 +28,8 @@ final class BlobCollectorTest {
     @TempDir
     private Path directory;
     private RocksStore store;
+    private boolean isShort;
+    private int moved;
 
     @BeforeEach
     void storeValues() throws Exception {
@@ -73,22 +75,78 @@ final class BlobCollectorTest {
         collect();
         assertThat(blobBytes()).isGreaterThan(32L * MIB);
 
-        store.blobs().volumeIsFull();
+        isShort = true;
         collect();
         assertThat(blobBytes()).isLessThan(31L * MIB);
+    }
+
+    @Test
+    void freeingRecentValuesMovesNoOlderFile() throws Exception {
+        delete(i -> i >= VALUES - 6 && i % 2 == 0);
+        assertThat(store.blobs().reclaimableBytes()).isEqualTo(3L * MIB);
+        isShort = true;
+        collect();
+
+        assertThat(blobBytes()).isLessThan(30L * MIB);
+        assertThat(moved).isLessThan(12);
+        assertThat(store.blobs().reclaimableBytes()).isZero();
+    }
+
+    @Test
+    void aCorruptBlobKeepsOnlyItsOwnFileUntilItIsReplaced() throws Exception {
+        try (Stream<Path> files = Files.list(directory)) {
+            Path oldest = files.filter(file -> file.toString().endsWith(".blob")).sorted().findFirst().orElseThrow();
+            byte[] bytes = Files.readAllBytes(oldest);
+            bytes[1000] ^= 1;
+            Files.write(oldest, bytes);
+        }
+        assertThat(store.read(key(0))).isInstanceOf(Reading.Unreadable.class);
+        delete(i -> i % 4 != 0);
+
+        assertThat(collect()).isEqualTo(BlobCollector.Result.STUCK);
+        assertThat(blobBytes()).isLessThan(17L * MIB);
+
+        store.commit(List.of(List.of(new Edit(key(0), value(0), MIB))));
+        assertThat(collect()).isEqualTo(BlobCollector.Result.DONE);
+        assertThat(blobBytes()).isLessThan(9L * MIB);
+    }
+
+    @Test
+    void largeRowsOutsideTheBodyTableAreMovedToo() throws Exception {
+        byte[] row = {'r', 1};
+        store.commit(List.of(List.of(new Edit(row, value(0)), new Edit(key(0), value(0)), new Edit(key(1), value(1)))));
+        collect();
+        delete(_ -> true);
+        collect();
+
+        assertThat(blobBytes()).isLessThan(2L * MIB);
+        assertThat(((Reading.Found) store.read(row)).value()).isEqualTo(value(0));
     }
 
     private void delete(IntPredicate isChosen) throws RocksDBException {
         for (int i = 0; i < VALUES; i++) {
             if (isChosen.test(i)) {
-                store.commit(List.of(List.of(new Edit(key(i), null))));
+                store.commit(List.of(List.of(new Edit(key(i), null, MIB))));
             }
         }
     }
 
-    private void collect() throws RocksDBException, IOException {
-        for (int passes = 1; store.blobs().pass(); passes++) {
+    private BlobCollector.Result collect() throws Exception {
+        BlobCollector.Result result = BlobCollector.Result.MORE;
+        for (int passes = 0; result == BlobCollector.Result.MORE; passes++) {
             assertThat(passes).isLessThan(10);
+            result = store.blobs().pass(() -> isShort, this::rewrite);
+        }
+        store.measure();
+        return result;
+    }
+
+    private void rewrite(List<byte[]> keys) throws RocksDBException {
+        for (byte[] key : keys) {
+            if (store.read(key) instanceof Reading.Found(var value)) {
+                store.commit(List.of(List.of(new Edit(key, value))));
+                moved++;
+            }
         }
     }
 

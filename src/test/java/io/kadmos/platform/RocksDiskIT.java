@@ -207,9 +207,19 @@ final class RocksDiskIT {
             try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
                 List<List<Edit>> around = List.of(List.of(put("a", "" + start), put("z", "" + start)));
                 store.commit(around);
-                store.reclaim();
-                store.commit(around);
+                compactAndCommit(store, around);
             }
+        }
+    }
+
+    /** The write after a failed compaction fails too, and marks the database. */
+    private static void compactAndCommit(RocksStore store, List<List<Edit>> batches) throws RocksDBException {
+        try {
+            if (store.canCompact()) {
+                store.blobs().compactAllTables();
+            }
+        } finally {
+            store.commit(batches);
         }
     }
 
@@ -251,7 +261,7 @@ final class RocksDiskIT {
     }
 
     @Test
-    void takesAnIndexThatIsNotInMemoryForNoEmptyValue() {
+    void takesAnIndexThatIsNotInMemoryForNoEmptyValue() throws Exception {
         for (String value : List.of("1", "2")) { // each start flushes the log to a table
             opened(disk -> {
                 disk.write(put("a", value));
@@ -260,7 +270,7 @@ final class RocksDiskIT {
             });
         }
         RocksStore store = RocksStore.open(directory, true, 0);
-        store.reclaim(); // the compacted table is the first whose index can be evicted
+        store.blobs().compactAllTables(); // the compacted table is the first whose index can be evicted
         assertThat(store.readFromMemory(bytes("a"))).isEmpty();
         assertThat(store.read(bytes("a"))).isInstanceOf(Reading.Found.class);
         store.close();

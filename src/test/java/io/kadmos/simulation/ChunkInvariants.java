@@ -1,5 +1,6 @@
 package io.kadmos.simulation;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,8 @@ final class ChunkInvariants {
     private final Set<UploadId> proposed = new HashSet<>();
     /** When the deletion of an upload's chunks began. */
     private final Map<UploadId, Long> deletedAt = new HashMap<>();
+    /** When {@link #checkGarbageAge} first found that no manifest names an upload. */
+    private final Map<UploadId, Long> garbageSince = new HashMap<>();
 
     ChunkInvariants(World world, Cluster cluster) {
         this.world = world;
@@ -81,6 +84,16 @@ final class ChunkInvariants {
                 .collect(Collectors.toSet());
         return keys.stream().filter(key -> !named.contains(UploadId.of(key).orElseThrow()) && !held(key).isEmpty())
                 .map(key -> UploadId.of(key).orElseThrow()).distinct().toList();
+    }
+
+    /** Checks that no upload has been garbage for longer than a limit. Must be called regularly while clients run. */
+    void checkGarbageAge(Duration limit) {
+        long now = world.scheduler().nowNanos();
+        List<UploadId> garbage = garbage();
+        garbageSince.keySet().retainAll(Set.copyOf(garbage));
+        garbage.stream().filter(upload -> now - garbageSince.computeIfAbsent(upload, _ -> now) > limit.toNanos())
+                .findFirst().ifPresent(upload -> world.findings()
+                        .add(upload + " is one of " + garbage.size() + " unused uploads, and older than " + limit));
     }
 
     private List<StoredRecord> held(Key key) {

@@ -42,7 +42,9 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -173,6 +175,9 @@ class ExtremeNumbersTest {
                 new Request.AskRoutingTable(), new Request.SurveySlots(SLOT),
                 new Request.EndRound(WHERE, KEY, ballot),
                 new Request.VerifyRow(WHERE, KEY),
+                new Request.ReportStorage(new StorageReport(3, 2, 1)),
+                new Request.CheckUploads(List.of(new UploadId(new Version(1, 2), 3).recordKey()),
+                        List.of(stranger.node())),
                 new Request.AskRelease(new DiskId(1, 2)),
                 new Request.AskView(-1),
                 new Request.GiveUpDisks(List.of(stranger)));

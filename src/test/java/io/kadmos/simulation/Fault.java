@@ -28,7 +28,7 @@ enum Fault {
     READ_ERRORS,
     /** A bit flips in stored rows. */
     BIT_ROT,
-    /** Disks report that they are full. */
+    /** Another program takes a volume's space, up to the watermark, the reserve or the last byte. */
     FULL_DISKS,
     /** Processes restart at a different address, possibly one that another process had. */
     NEW_ADDRESSES,

@@ -85,13 +85,11 @@ final class LargeValueStories {
     /** A member misses the upload record but receives the chunks, and the upload lasts several grace periods. */
     static Ending slowUpload(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.crash(2);
-            Upload upload = open(story, 0);
-            story.pass(Duration.ofMillis(3_000 + seed % 10 * 100));
-            story.boot(2);
-            story.within(ScriptedScenario.LONG, Facts.isReady(2));
-            send(story, upload);
+            // Repair brings the chunks, but skips the record, which is always recent.
+            Partition link = story.cut((from, to) -> from == 0 && to == 2);
+            Upload upload = send(story, open(story, 0));
             story.pass(UNTIL_COLLECTED);
+            story.heal(link);
             if (!(story.reply(commit(upload, seed)) instanceof Written)) {
                 story.contradict("an upload that was renewed all the time cannot commit");
             }

@@ -115,7 +115,7 @@ class LargeValueTest {
     }
 
     private static long reclaimable(ScriptedScenario story) {
-        return story.reply(node(story, 1).measurements()).rows().reclaimableBytes();
+        return story.reply(node(story, 1).measurements()).maintenance().storage().reclaimableBytes();
     }
 
     private static void run(Consumer<ScriptedScenario> steps) {

@@ -208,6 +208,21 @@ enum Mutant {
     /** A collector deletes chunks without an upload record although a manifest names them. */
     OWNER_NOT_CHECKED(Shape.UPLOAD_RECORD_LOST, "register.large.OwnerNotCheckedMutant",
             "register.large.UploadVisit#unlessNamed"),
+    /** A replica stores values in the reserve of its disk. */
+    RESERVE_IGNORED(Shape.SMALL_VOLUME, "storage.ReserveIgnoredMutant",
+            "storage.Rows#hasSpaceFor"),
+    /** A collector finds garbage only by visiting one upload after another. */
+    COLLECTOR_ONLY_SCANS(Shape.SUSTAINED_UPLOADS, "register.large.CollectorOnlyScansMutant",
+            "register.large.ChunkCollector#changed"),
+    /** A collector that is short of space ignores downloads. */
+    DOWNLOADS_NOT_ASKED(Shape.DOWNLOAD_ON_FULL_DISKS, "register.large.DownloadsNotAskedMutant",
+            "register.large.ActiveDownloads#isUnused"),
+    /** A collector ignores the downloads of a node that only it cannot reach. */
+    SILENT_GATEWAY_IGNORED(Shape.DOWNLOAD_BEHIND_BROKEN_LINK, "register.large.SilentGatewayIgnoredMutant",
+            "register.large.ActiveDownloads#reachesAny"),
+    /** A corrupt value is repaired only by a quorum of other members. */
+    VALUE_NOT_REFETCHED(Shape.CORRUPT_BODY_AND_LOST_MEMBER, "storage.ValueNotRefetchedMutant",
+            "storage.Row#isOnlyValueCorrupt"),
     /** A member that responds twice is counted twice. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.gateway.MemberCountedTwiceMutant",
             "register.gateway.Proposal#onAcceptResponse",

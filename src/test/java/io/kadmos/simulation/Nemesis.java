@@ -85,7 +85,7 @@ final class Nemesis {
         world.network().calm();
         for (Machine machine : cluster.machines()) {
             machine.disk().health(DiskHealth.GOOD);
-            machine.disk().full(false);
+            machine.disk().volume().enlarge();
             machine.disk().hang(false);
             machine.disk().wear(null);
             machine.clock().correct();
@@ -394,7 +394,8 @@ final class Nemesis {
 
     private void fill(Machine victim) {
         inject(Fault.FULL_DISKS, "node-" + victim.index() + "'s disk is full");
-        victim.disk().full(true);
-        world.scheduler().after(random.nextLong(5_000_000_000L), () -> victim.disk().full(false));
+        long takenBytes = random.nextBoolean() ? SimulatedVolume.MARGIN_BYTES : 2 * SimulatedVolume.RESERVE_BYTES;
+        victim.disk().volume().leaveFree(random.nextLong(-takenBytes, SimulatedVolume.MARGIN_BYTES));
+        world.scheduler().after(random.nextLong(5_000_000_000L), victim.disk().volume()::enlarge);
     }
 }

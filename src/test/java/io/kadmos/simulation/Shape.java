@@ -130,6 +130,16 @@ enum Shape {
     SLOW_DOWNLOAD(LargeValueStories::slowDownload),
     /** The upload record of a large value is lost. */
     UPLOAD_RECORD_LOST(LargeValueStories::uploadRecordLost),
+    /** One member has a much smaller volume. */
+    SMALL_VOLUME(DiskSpaceScenarios::smallVolume),
+    /** Clients overwrite large values without a pause. */
+    SUSTAINED_UPLOADS(DiskSpaceScenarios::sustainedUploads),
+    /** Space is short during a download. */
+    DOWNLOAD_ON_FULL_DISKS(DiskSpaceScenarios::downloadOnFullDisks),
+    /** Space is short during a download, and one link is broken. */
+    DOWNLOAD_BEHIND_BROKEN_LINK(DiskSpaceScenarios::downloadBehindBrokenLink),
+    /** A value is corrupt on one member, and another member is lost. */
+    CORRUPT_BODY_AND_LOST_MEMBER(DiskSpaceScenarios::corruptBodyAndLostMember),
     /** The bootstrap coordinator loses its disk after it has decided. */
     TWO_INITIATORS(InitiatorStory::lateOffer);
 

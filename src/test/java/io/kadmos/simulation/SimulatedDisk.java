@@ -27,6 +27,7 @@ final class SimulatedDisk {
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
     private static final long LONGEST_READ_NANOS = 300_000;
+    private static final long RETRY_NANOS = 500_000_000;
     /** A slow sync or a state transfer queues more batches than this. */
     private static final int QUEUED_BATCHES = 32;
 
@@ -39,7 +40,7 @@ final class SimulatedDisk {
     private final TreeMap<RowName, byte[]> visible = new TreeMap<>();
     private final Deque<Batch> unsynced = new ArrayDeque<>();
     private DiskHealth health = DiskHealth.GOOD;
-    private boolean full;
+    private final SimulatedVolume volume = new SimulatedVolume();
     private boolean hanging;
     private @Nullable RowName worn;
     private @Nullable RowName spoiled;
@@ -70,6 +71,7 @@ final class SimulatedDisk {
     /** Opens the disk for a process. */
     Disk open(SimulatedLoop loop) {
         session = new Session(loop);
+        volume.count(visible);
         openScans = 0;
         mostOpenScans = 0;
         return session;
@@ -129,6 +131,7 @@ final class SimulatedDisk {
         durable.putAll(earlier.rows);
         visible.clear();
         visible.putAll(earlier.rows);
+        volume.count(visible);
         durableEdits = earlier.edits;
         ledger.replaced(machine);
     }
@@ -142,7 +145,11 @@ final class SimulatedDisk {
 
     /** Sets whether the disk reports that it is above its high watermark. */
     void full(boolean isFull) {
-        full = isFull;
+        volume.aboveWatermark(isFull);
+    }
+
+    SimulatedVolume volume() {
+        return volume;
     }
 
     void health(DiskHealth changed) {
@@ -234,7 +241,7 @@ final class SimulatedDisk {
     /** Writes a row as if an earlier process had written it; no process may be running. */
     void put(RowName row, byte[] value) {
         durable.put(row, value);
-        visible.put(row, value);
+        apply(visible, row, value);
     }
 
     /** The contents that would survive a crash at this moment. */
@@ -271,11 +278,11 @@ final class SimulatedDisk {
         durableEdits += batch.edits().size();
     }
 
-    private static void apply(Map<RowName, byte[]> map, RowName name, byte @Nullable [] value) {
-        if (value == null) {
-            map.remove(name);
-        } else {
-            map.put(name, value);
+    @SuppressWarnings("ReferenceEquality") // only the visible entries take space
+    private void apply(Map<RowName, byte[]> map, RowName name, byte @Nullable [] value) {
+        byte[] before = value == null ? map.remove(name) : map.put(name, value);
+        if (map == visible) {
+            volume.replaced(name, before, value);
         }
     }
 
@@ -344,7 +351,17 @@ final class SimulatedDisk {
 
         @Override
         public boolean isFull() {
-            return full;
+            return usage().freeBytes() <= 0;
+        }
+
+        @Override
+        public long bytesUntilReserve() {
+            return volume.bytesUntilReserve();
+        }
+
+        @Override
+        public Usage usage() {
+            return volume.usage();
         }
 
         @Override
@@ -378,6 +395,10 @@ final class SimulatedDisk {
 
         private void synced(int batches) {
             if (session != this) {
+                return;
+            }
+            if (volume.refusesWrite()) {
+                after(RETRY_NANOS, () -> synced(batches));
                 return;
             }
             for (int i = 0; i < batches; i++) {

@@ -228,8 +228,9 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param highWatermark Volume usage above which the node rejects writes that need more space. Deletes still work.
      *        Range: between 0% and 100%. Reason: Leaves space for compaction, and time for an operator to react.
      * @param reclaimAfter How long the cluster keeps the data of a replaced, deleted or abandoned value above 1 MiB
-     *        after its last transfer. Use the same value on all nodes. Range: between 10s and 1d. Reason: A download
-     *        that is in progress can finish even if the value is replaced and replicas are briefly unavailable.
+     *        after its last transfer, unless disk space is short. Use the same value on all nodes. Range: between 10s
+     *        and 1d. Reason: A download that is in progress can finish even if the value is replaced and replicas are
+     *        briefly unavailable.
      */
     public record Storage(Engine engine, boolean sync, Share highWatermark, Duration reclaimAfter) {
 

@@ -110,7 +110,7 @@ class GatewayConfiguration {
 
     @Bean
     LargeValues largeValues(Node node, ValueLimit limit, HeapShares shares, NodeStorage storage) {
-        return new LargeValues(node, limit, shares.streamedChunks(), storage.freeBytes());
+        return new LargeValues(node, limit, shares.streamedChunks(), () -> storage.disk().usage().freeBytes());
     }
 
     @Bean

@@ -1,6 +1,5 @@
 package io.kadmos.config.wiring;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,10 +32,10 @@ import io.kadmos.platform.StorageDirectory;
  * @param nodeName the configured name, else the name stored in the directory, else the host name
  * @param ownSecret supplies the node's own secret, generating it if none is stored (always with the memory engine)
  * @param bytes supplies the size of the stored data; thread-safe
- * @param freeBytes supplies how much more fits below the high watermark; thread-safe, may block
+ * @param spoolBytes supplies how much a spooled response may take without using the reserve; thread-safe
  */
 record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> ownSecret, LongSupplier bytes,
-        LongSupplier freeBytes, Runnable closing) implements AutoCloseable {
+        LongSupplier spoolBytes, Runnable closing) implements AutoCloseable {
 
     /** Far longer than a working disk takes to read the states of all slots. */
     private static final long READ_TIMEOUT_MINUTES = 5;
@@ -57,8 +56,7 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
             RandomGenerator random) {
         MemoryDisk disk = new MemoryDisk(loop, shares.memoryDiskBytes());
         return new NodeStorage(nodeName(settings, Optional.empty()), new DiskId(random.nextLong(), random.nextLong()),
-                disk, () -> OwnSecret.draw(random), disk::bytes, () -> shares.memoryDiskBytes() - disk.bytes(),
-                () -> {});
+                disk, () -> OwnSecret.draw(random), disk::bytes, () -> Long.MAX_VALUE, () -> {});
     }
 
     private static NodeStorage onDisk(KadmosSettings settings, HeapShares shares, EventLoop loop,
@@ -77,7 +75,7 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
                         hasOtherMembers(disk, loop, Id.ofNode(settings.cluster().name(), nodeName)));
                 return OwnSecret.of(settings.node().dataDir(), random);
             };
-            return new NodeStorage(nodeName, diskId, disk, ownSecret, disk::bytes, () -> freeBytes(settings), () -> {
+            return new NodeStorage(nodeName, diskId, disk, ownSecret, disk::bytes, disk::bytesUntilReserve, () -> {
                 disk.close();
                 directory.close();
             });
@@ -103,12 +101,6 @@ record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<String> o
             throw new SettingException(problem);
         }
         SettingWarnings.warn(problem);
-    }
-
-    private static long freeBytes(KadmosSettings settings) {
-        File volume = settings.node().dataDir().toFile();
-        return volume.getUsableSpace()
-                - (long) (volume.getTotalSpace() * (1 - settings.storage().highWatermark().fraction()));
     }
 
     private static boolean hasOtherMembers(Disk disk, EventLoop loop, Id self) {

@@ -14,9 +14,9 @@ class SpoolConfiguration {
 
     /** In the data directory if the node has one: the temporary directory of a container is small. */
     @Bean
-    Spools spools(KadmosSettings settings) {
+    Spools spools(KadmosSettings settings, NodeStorage storage) {
         return new Spools(settings.storage().engine() == Engine.MEMORY
                 ? Path.of(System.getProperty("java.io.tmpdir"))
-                : settings.node().dataDir(), Spools.MAX_BYTES);
+                : settings.node().dataDir(), Spools.MAX_BYTES, storage.spoolBytes());
     }
 }

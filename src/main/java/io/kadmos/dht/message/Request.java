@@ -18,6 +18,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 
 /**
@@ -394,6 +395,25 @@ public sealed interface Request extends Message {
      * @param serving a digest of the members that serve in the caller's view
      */
     record AskView(long serving) implements Request {}
+
+    /** Reports how the caller uses its disk space (protocol.md S2). Response: {@link Response.Storage}. */
+    record ReportStorage(StorageReport report) implements Request {}
+
+    /**
+     * A collector announces dead uploads, and asks which of them are being downloaded (protocol.md L7). Response:
+     * {@link Response.Downloading}.
+     *
+     * @param records the keys of the upload records
+     * @param silent the nodes that the caller cannot ask
+     */
+    record CheckUploads(List<Key> records, List<Id> silent) implements Request {
+
+        /** Copies the lists and checks their lengths. */
+        public CheckUploads {
+            records = Bounds.atMost(MAX_BATCH, records, "records");
+            silent = Bounds.atMost(MAX_BATCH, silent, "nodes");
+        }
+    }
 
     /** Fetches another node's routing table for an operator. Response: {@link Response.RoutingTable}. */
     record AskRoutingTable() implements Request {}

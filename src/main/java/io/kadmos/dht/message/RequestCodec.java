@@ -7,6 +7,7 @@ import io.kadmos.dht.message.Request.AskFormation;
 import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Request.AskView;
+import io.kadmos.dht.message.Request.CheckUploads;
 import io.kadmos.dht.message.Request.CompareConfigurations;
 import io.kadmos.dht.message.Request.CompareDisk;
 import io.kadmos.dht.message.Request.CompareSlots;
@@ -28,6 +29,7 @@ import io.kadmos.dht.message.Request.PrepareChange;
 import io.kadmos.dht.message.Request.ProbePath;
 import io.kadmos.dht.message.Request.ProposeForming;
 import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Request.ReportStorage;
 import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Request.TellSuccessions;
 import io.kadmos.dht.message.Request.VerifyRow;
@@ -71,6 +73,8 @@ final class RequestCodec {
             case SurveySlots(var first) -> out.slot(first);
             case EndRound(var where, var key, var ballot) -> out.where(where).key(key).ballot(ballot);
             case VerifyRow(var where, var key) -> out.where(where).key(key);
+            case ReportStorage(var report) -> out.storage(report);
+            case CheckUploads(var records, var silent) -> out.list(records, Writer::key).list(silent, Writer::id);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
             case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
@@ -114,6 +118,9 @@ final class RequestCodec {
             case ASK_VIEW -> new AskView(in.u64());
             case END_ROUND -> new EndRound(in.where(), in.key(), in.ballot());
             case VERIFY_ROW -> new VerifyRow(in.where(), in.key());
+            case REPORT_STORAGE -> new ReportStorage(in.storage());
+            case CHECK_UPLOADS ->
+                new CheckUploads(in.list(Request.MAX_BATCH, Reader::key), in.list(Request.MAX_BATCH, Reader::id));
             case ASK_RELEASE -> new AskRelease(in.disk());
             case GIVE_UP_DISKS -> new GiveUpDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());

@@ -41,7 +41,9 @@ public enum RequestType {
     ASK_RELEASE(0x1c, "ask-release"),
     ASK_VIEW(0x1d, "ask-view"),
     END_ROUND(0x1e, "end-round"),
-    VERIFY_ROW(0x1f, "verify-row");
+    VERIFY_ROW(0x1f, "verify-row"),
+    REPORT_STORAGE(0x20, "report-storage"),
+    CHECK_UPLOADS(0x21, "check-uploads");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -78,6 +80,8 @@ public enum RequestType {
             case Request.Prepare _ -> PREPARE;
             case Request.EndRound _ -> END_ROUND;
             case Request.VerifyRow _ -> VERIFY_ROW;
+            case Request.ReportStorage _ -> REPORT_STORAGE;
+            case Request.CheckUploads _ -> CHECK_UPLOADS;
             case Request.Accept _ -> ACCEPT;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;

@@ -22,6 +22,7 @@ import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.StorageReport;
 
 /**
  * A response to a {@link Request}, or a refusal (protocol.md §3). A response that reveals or confirms state is sent
@@ -165,6 +166,18 @@ public sealed interface Response extends Message {
 
     /** Response to {@link Request.EndRound}. */
     record RoundEnded() implements Response {}
+
+    /** How the responder uses its disk space. */
+    record Storage(StorageReport report) implements Response {}
+
+    /** The keys of those upload records of a {@link Request.CheckUploads} whose chunks a download may need. */
+    record Downloading(List<Key> records) implements Response {
+
+        /** Copies the keys and checks their number. */
+        public Downloading {
+            records = Bounds.atMost(Request.MAX_BATCH, records, "records");
+        }
+    }
 
     /**
      * Response to {@link Request.CompareSlots}: the slots whose digests differ and that the responder serves in the

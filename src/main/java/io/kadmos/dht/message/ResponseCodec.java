@@ -12,6 +12,7 @@ import io.kadmos.dht.message.Response.DifferingSlots;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.DiskSeen;
 import io.kadmos.dht.message.Response.DisksGivenUp;
+import io.kadmos.dht.message.Response.Downloading;
 import io.kadmos.dht.message.Response.KeysChanged;
 import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.message.Response.Nodes;
@@ -29,6 +30,7 @@ import io.kadmos.dht.message.Response.SalvagedRows;
 import io.kadmos.dht.message.Response.SlotFound;
 import io.kadmos.dht.message.Response.SlotsListed;
 import io.kadmos.dht.message.Response.Standings;
+import io.kadmos.dht.message.Response.Storage;
 import io.kadmos.dht.message.Response.Successions;
 import io.kadmos.dht.message.Response.Surveyed;
 import io.kadmos.dht.message.Response.TakeoverPage;
@@ -85,6 +87,8 @@ final class ResponseCodec {
             case RoutingTable(var report) -> RoutingReportCodec.write(out, report);
             case Surveyed(var slots) -> out.list(slots, ResponseCodec::writeSurvey);
             case WrongEpoch(var newer) -> out.transition(newer);
+            case Storage(var report) -> out.storage(report);
+            case Downloading(var records) -> out.list(records, Writer::key);
             case View view -> writeView(view, out);
             case Accepted(), RoundEnded(), Released(), DisksGivenUp() -> {
                 // These have no fields.
@@ -121,15 +125,14 @@ final class ResponseCodec {
                     in.list(Rows.MAX_ROWS, Reader::key), in.flag(), Cutoff.NONE);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
             case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_QUESTIONS, ResponseCodec::readResponseBody));
-            case KEYS_LISTED -> new KeysListed(
-                    in.optional(slots -> slots.list(Request.CompareSlots.MAX_SLOTS, Reader::where)),
-                    in.list(KeysListed.MAX_ROWS, ResponseCodec::readEntry),
-                    in.optional(until -> until.bytes(KeyRange.MAX_BYTES)));
+            case KEYS_LISTED -> readKeys(in);
             case KEYS_CHANGED -> new KeysChanged(readChanges(in));
             case DISK_SEEN -> new DiskSeen(in.u64());
             case ROUTING_TABLE -> new RoutingTable(RoutingReportCodec.read(in));
             case SURVEYED -> new Surveyed(in.list(Request.MAX_BATCH, ResponseCodec::readSurvey));
             case ROUND_ENDED -> new RoundEnded();
+            case STORAGE -> new Storage(in.storage());
+            case DOWNLOADING -> new Downloading(in.list(Request.MAX_BATCH, Reader::key));
             case RELEASED -> new Released();
             case VIEW -> readView(in);
             case DISKS_GIVEN_UP -> new DisksGivenUp();
@@ -140,6 +143,12 @@ final class ResponseCodec {
             case BUSY -> new Busy();
             case UNSUPPORTED -> new Unsupported();
         };
+    }
+
+    private static KeysListed readKeys(Reader in) {
+        return new KeysListed(in.optional(slots -> slots.list(Request.CompareSlots.MAX_SLOTS, Reader::where)),
+                in.list(KeysListed.MAX_ROWS, ResponseCodec::readEntry),
+                in.optional(until -> until.bytes(KeyRange.MAX_BYTES)));
     }
 
     private static void writeResponseBody(Writer out, Response reply) {

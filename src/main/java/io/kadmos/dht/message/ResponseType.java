@@ -41,6 +41,8 @@ public enum ResponseType {
     RELEASED(0x9c, "released"),
     VIEW(0x9d, "view"),
     ROUND_ENDED(0x9e, "round-ended"),
+    STORAGE(0x9f, "storage"),
+    DOWNLOADING(0xa0, "downloading"),
     OUTBID(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -99,6 +101,8 @@ public enum ResponseType {
             case Response.RoutingTable _ -> ROUTING_TABLE;
             case Response.Surveyed _ -> SURVEYED;
             case Response.RoundEnded _ -> ROUND_ENDED;
+            case Response.Storage _ -> STORAGE;
+            case Response.Downloading _ -> DOWNLOADING;
             case Response.Released _ -> RELEASED;
             case Response.View _ -> VIEW;
             case Response.DisksGivenUp _ -> DISKS_GIVEN_UP;

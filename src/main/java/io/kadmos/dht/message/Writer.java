@@ -28,6 +28,7 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 
@@ -228,5 +229,9 @@ final class Writer {
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());
         }
         return buffer;
+    }
+
+    Writer storage(StorageReport report) {
+        return u64(report.usedBytes()).u64(report.reclaimableBytes()).u64(report.freeBytes());
     }
 }

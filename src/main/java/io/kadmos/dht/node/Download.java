@@ -9,7 +9,7 @@ import io.kadmos.dht.register.ChunkOutcome;
 import io.kadmos.dht.register.large.DownloadRun;
 
 /**
- * The download of one version of a large value through a {@link Node} (protocol.md L4). From the first chunk until the
+ * The download of one version of a large value through a {@link Node} (protocol.md L4). From its creation until the
  * download is closed, the cluster keeps that version's chunks, even if the value is replaced. The caller must always
  * close the download. One thread at a time may use it.
  */
@@ -25,14 +25,25 @@ public final class Download implements AutoCloseable {
         this.manifest = manifest;
     }
 
+    /** Protects the chunks from now on, although the first one may be requested much later. */
+    Download open() {
+        var _ = node.<Boolean>operate(_ -> false, (running, done) -> {
+            var _ = run(running);
+            done.accept(true);
+        });
+        return this;
+    }
+
+    private DownloadRun run(NodeOperations running) {
+        if (run == null) {
+            run = running.download(manifest);
+        }
+        return run;
+    }
+
     /** Reads a chunk. Several reads may be in flight. The outcome comes within the timeout of the call. */
     public CompletableFuture<ChunkOutcome> chunk(int index, Call call) {
-        return node.operate(refusal -> refusal, (running, done) -> {
-            if (run == null) {
-                run = running.download(manifest);
-            }
-            run.chunk(index, call, done);
-        });
+        return node.operate(refusal -> refusal, (running, done) -> run(running).chunk(index, call, done));
     }
 
     /** Ends the download. No chunk may be requested afterwards. */

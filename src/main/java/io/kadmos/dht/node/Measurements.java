@@ -1,9 +1,12 @@
 package io.kadmos.dht.node;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.StorageReport;
 
 /**
  * A snapshot of the values behind the node's metrics. Immutable and thread-safe.
@@ -17,7 +20,7 @@ import io.kadmos.dht.record.NodeState;
  */
 public record Measurements(Readiness.Reason reason, Map<NodeState, Integer> nodes, Contacts contacts,
         NodeStatus.Slots slots, int slotsHeld, int slotsWithoutQuorum, Rows rows, int narrowPaths,
-        Duration clockSkew, PlacementStatus placement) {
+        Duration clockSkew, PlacementStatus placement, Maintenance maintenance) {
 
     /** Copies the nodes. */
     public Measurements {
@@ -41,8 +44,13 @@ public record Measurements(Readiness.Reason reason, Map<NodeState, Integer> node
      * @param indexed the fraction of keys that can already be listed, from 0 to 1
      * @param isDiskFull whether the volume is above its high watermark
      * @param isDiskStalled whether disk operations are stalled
-     * @param reclaimableBytes the size of the chunks that belong to no value and await collection
      */
-    public record Rows(long keys, long tombstones, double indexed, boolean isDiskFull, boolean isDiskStalled,
-            long reclaimableBytes) {}
+    public record Rows(long keys, long tombstones, double indexed, boolean isDiskFull, boolean isDiskStalled) {}
+
+    /**
+     * Disk space and background work.
+     *
+     * @param lastScrub when the latest full scrub ended; the epoch if none has since the node started
+     */
+    public record Maintenance(StorageReport storage, Instant lastScrub, Set<BackgroundTask> stalled) {}
 }

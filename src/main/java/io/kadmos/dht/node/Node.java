@@ -115,7 +115,7 @@ public final class Node {
 
     /** Prepares the download of the large value that a read has found. The caller must close it. */
     public Download download(Manifest manifest) {
-        return new Download(this, manifest);
+        return new Download(this, manifest).open();
     }
 
     /**

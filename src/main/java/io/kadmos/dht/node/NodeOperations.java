@@ -76,11 +76,11 @@ final class NodeOperations {
     }
 
     UploadRun upload(Key key) {
-        return new UploadRun(registers, parts.largeValues(), key);
+        return parts.upload(key);
     }
 
     DownloadRun download(Manifest manifest) {
-        return new DownloadRun(registers, parts.largeValues(), manifest);
+        return parts.download(manifest);
     }
 
     void giveUpDamage(Key key, Call call, Consumer<ReadOutcome> done) {
@@ -147,7 +147,7 @@ final class NodeOperations {
     }
 
     Measurements measurements() {
-        return report.measurements(parts.reclaimableBytes());
+        return report.measurements(parts.maintenance());
     }
 
     RoutingReport routingTable() {

@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.TransferStatus;
 
 /**
@@ -42,9 +43,11 @@ public record NodeStatus(String clusterName, Optional<Id> clusterId, Self self, 
      *
      * @param roundTrip the expected round trip; empty for this node itself
      * @param slots of how many slots it is a member
+     * @param storage empty if the node is silent or does not report its disk space
      */
     public record Peer(String name, Id id, DiskId disk, Endpoint endpoint, NodeState state,
-            Optional<Duration> roundTrip, Instant lastSeen, int slots, String release, boolean isSelf) {}
+            Optional<Duration> roundTrip, Instant lastSeen, int slots, String release, boolean isSelf,
+            Optional<StorageReport> storage) {}
 
     /**
      * Slot counts by state.

@@ -2,15 +2,22 @@ package io.kadmos.dht.node;
 
 import java.time.Duration;
 
+import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.following.Followers;
 import io.kadmos.dht.register.gateway.PreferredMembers;
 import io.kadmos.dht.register.gateway.RangeClient;
 import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.large.ActiveDownloads;
 import io.kadmos.dht.register.large.ChunkCollector;
+import io.kadmos.dht.register.large.DownloadRun;
+import io.kadmos.dht.register.large.UploadRun;
 import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
@@ -19,9 +26,12 @@ import io.kadmos.dht.register.upkeep.DamageRepair;
 import io.kadmos.dht.register.upkeep.ExpirySweeper;
 import io.kadmos.dht.register.upkeep.Repair;
 import io.kadmos.dht.register.upkeep.RepairServer;
+import io.kadmos.dht.register.upkeep.Scrub;
 import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.storage.PromiseCeiling;
+import io.kadmos.dht.storage.Rows;
 
 /** Wires the parts of a node that read and write keys, serve as a replica, and repair it. Event loop only. */
 final class RegisterParts {
@@ -37,6 +47,12 @@ final class RegisterParts {
     private final ExpirySweeper sweeper;
     private final LargeValueSettings largeValues;
     private final ChunkCollector collector;
+    private final ActiveDownloads downloads;
+    private final Rows rows;
+    private final DamageRepair damageRepair;
+    private final Scrub scrub;
+    private final StorageReports storage;
+    private final StallMonitor stalls;
 
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
@@ -47,7 +63,8 @@ final class RegisterParts {
                 membership::isRestored);
         ranges = new RangeClient(client, settings, slots::compareConfigurations);
         server = new ReplicaServer(replica, context.loop(),
-                slot -> context.table().configuration(slot).map(members::hedgeDelay).orElse(Duration.ZERO));
+                slot -> context.table().configuration(slot).map(members::hedgeDelay).orElse(Duration.ZERO),
+                () -> ownStorage().reclaimableBytes());
         rangeServer = new RangeServer(replica);
         changeServer = new KeyChangeServer(replica, context.loop(), context.clock(),
                 context.random().nextLong());
@@ -56,8 +73,35 @@ final class RegisterParts {
         repair = new Repair(replica, members, client, context.loop(), context.random(), settings.repairInterval());
         sweeper = new ExpirySweeper(replica, client, context.loop(), settings.sweepInterval());
         largeValues = settings.largeValues();
-        collector = new ChunkCollector(replica, client, largeValues);
-        context.rows().onDamage(new DamageRepair(replica, client)::found);
+        downloads = new ActiveDownloads(client.gateway(),
+                () -> membership.peers().stream().filter(peer -> peer.state() != NodeState.GONE).map(Peer::asMember)
+                        .toList());
+        collector = new ChunkCollector(replica, client, largeValues, downloads);
+        rows = context.rows();
+        damageRepair = new DamageRepair(replica, client);
+        scrub = new Scrub(replica, context.loop(), context.random(), settings.repairInterval().multipliedBy(2));
+        storage = new StorageReports(membership, client.gateway(), this::ownStorage);
+        stalls = new StallMonitor(context.loop(), this::isFailing);
+        rows.onDamage(damageRepair::found);
+        members.use(storage);
+        client.throttleExpiringWritesWhile(sweeper::isBehind);
+    }
+
+    private StorageReport ownStorage() {
+        Disk.Usage disk = rows.usage();
+        // Chunks are counted before compression.
+        long reclaimable = Math.min(disk.usedBytes(), disk.reclaimableBytes() + collector.garbageBytes());
+        return new StorageReport(disk.usedBytes(), reclaimable, Math.max(0, disk.freeBytes()));
+    }
+
+    private boolean isFailing(BackgroundTask task) {
+        return switch (task) {
+            case CHUNK_COLLECTION -> collector.isFailing();
+            case COMPACTION -> rows.usage().isCollectionFailing();
+            case EXPIRY -> sweeper.isFailing();
+            case CORRUPTION_REPAIR -> damageRepair.hasCorruptRows();
+            case SCRUB -> scrub.isFailing();
+        };
     }
 
     /** Registers the handlers of requests about registers. */
@@ -66,13 +110,18 @@ final class RegisterParts {
         rangeServer.register(registry);
         changeServer.register(registry);
         repairServer.register(registry);
+        downloads.register(registry);
+        storage.register(registry);
     }
 
-    /** Starts repair, the sweep of expired values and the collection of chunks, which run until the loop stops. */
+    /** Starts the background work, which runs until the loop stops. */
     void start() {
         repair.start();
         sweeper.start();
         collector.start();
+        scrub.start();
+        storage.start();
+        stalls.start();
     }
 
     /** Another node was discovered or has changed state. */
@@ -85,14 +134,22 @@ final class RegisterParts {
         return client;
     }
 
-    /** The settings of uploads and downloads. */
-    LargeValueSettings largeValues() {
-        return largeValues;
+    UploadRun upload(Key key) {
+        return new UploadRun(client, largeValues, collector, key);
     }
 
-    /** The size of this node's chunks that await collection. */
-    long reclaimableBytes() {
-        return collector.pendingBytes();
+    DownloadRun download(Manifest manifest) {
+        return new DownloadRun(client, largeValues, downloads, manifest);
+    }
+
+    /** The disk space of this node and of the other nodes. */
+    StorageReports storage() {
+        return storage;
+    }
+
+    /** The state of the background work. */
+    Measurements.Maintenance maintenance() {
+        return new Measurements.Maintenance(ownStorage(), scrub.lastFullPass(), stalls.stalled());
     }
 
     /** The subscribers of this gateway. */

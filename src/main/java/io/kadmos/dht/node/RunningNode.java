@@ -96,7 +96,7 @@ final class RunningNode {
                         this::announcesFeatures),
                 ceiling, settings.registers(), membership);
         StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
-                new StatusReport.Watches(wrongSecrets, disk, features));
+                new StatusReport.Watches(wrongSecrets, disk, features, registers.storage()));
         operations = new NodeOperations(self, membership, rpc, slots, registers, report);
         membership.registerHandlers(rpc);
         slots.register(rpc);

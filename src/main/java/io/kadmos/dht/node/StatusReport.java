@@ -53,7 +53,7 @@ final class StatusReport {
     private final Watches watches;
 
     /** Monitors of conditions that the other parts of the node do not track. */
-    record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk, FeatureGate features) {}
+    record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk, FeatureGate features, StorageReports storage) {}
 
     StatusReport(LocalNode self, FormingPlan plan, Membership membership, SlotParts parts, Rpc rpc,
             Watches watches) {
@@ -90,7 +90,7 @@ final class StatusReport {
                 .toList();
     }
 
-    Measurements measurements(long reclaimableBytes) {
+    Measurements measurements(Measurements.Maintenance maintenance) {
         Map<NodeState, Integer> nodes = new EnumMap<>(NodeState.class);
         nodes.merge(state(), 1, Integer::sum);
         membership.peers().forEach(peer -> nodes.merge(
@@ -99,8 +99,9 @@ final class StatusReport {
         int held = table.count(known -> known.contains(self.asMember()));
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),
                 new Measurements.Rows(rows.values(), rows.tombstones(), rows.keyOrder().built(), rows.isFull(),
-                        watches.disk().health() == Health.HANGING, reclaimableBytes),
-                membership.status().narrow().names().size(), membership.skew().offset(), parts.placement().status());
+                        watches.disk().health() == Health.HANGING),
+                membership.status().narrow().names().size(), membership.skew().offset(), parts.placement().status(),
+                maintenance);
     }
 
     Readiness readiness() {
@@ -226,11 +227,12 @@ final class StatusReport {
         nodes.add(new NodeStatus.Peer(self.nodeName(), self.id(), self.disk(), membership.introduction().advertised(),
                 state(),
                 Optional.empty(), membership.now().wall(), slotsByNode.getOrDefault(self.id(), 0), self.release(),
-                true));
+                true, watches.storage().of(self.id())));
         membership.peers().stream().sorted(Comparator.comparing(Peer::id, self.id().nearestFirst()))
                 .map(peer -> new NodeStatus.Peer(peer.name(), peer.id(), peer.disk(), peer.contact().endpoint(),
                         peer.state(), Optional.of(rpc.expectedRoundTrip(peer.id())), peer.lastHeard().wall(),
-                        slotsByNode.getOrDefault(peer.id(), 0), peer.introduction().release(), false))
+                        slotsByNode.getOrDefault(peer.id(), 0), peer.introduction().release(), false,
+                        watches.storage().of(peer.id())))
                 .forEach(nodes::add);
         return nodes;
     }

@@ -31,6 +31,11 @@ public record LargeValueSettings(int chunkBytes, Duration grace) {
         return grace.dividedBy(5);
     }
 
+    /** How long a member leaves a step of the collection to the member before it. At most two seconds. */
+    public Duration turn() {
+        return Duration.ofMillis(Math.clamp(grace.toMillis() / 5, 1, 2_000));
+    }
+
     /** The pause between two passes of the collector. */
     public Duration collectionInterval() {
         return grace.dividedBy(10);

@@ -56,8 +56,30 @@ public interface Disk {
      */
     default void raiseFormat() {}
 
-    /** Whether the volume was above its high-water mark a few seconds ago. Writes still succeed. */
+    /** Whether the volume is above its high watermark. Writes still succeed. */
     boolean isFull();
+
+    /**
+     * How many more bytes fit before the reserve that the node needs to start, delete and drain. Callers must not store
+     * values beyond it (protocol.md S1).
+     */
+    default long bytesUntilReserve() {
+        return Long.MAX_VALUE;
+    }
+
+    /** How the space of the disk is used. Callable from any thread. */
+    default Usage usage() {
+        return new Usage(0, 0, isFull() ? 0 : Long.MAX_VALUE, false);
+    }
+
+    /**
+     * The use of a disk's space.
+     *
+     * @param reclaimableBytes the part of the used bytes that belongs to replaced entries, and that the disk will free
+     * @param freeBytes how many more bytes fit before the disk is full; negative if it is above that limit
+     * @param isCollectionFailing whether the disk has repeatedly failed to free that space
+     */
+    record Usage(long usedBytes, long reclaimableBytes, long freeBytes, boolean isCollectionFailing) {}
 
     /**
      * Whether the queued batches have used up their memory budget. Writes still succeed, but callers should reject or
@@ -74,9 +96,17 @@ public interface Disk {
     /**
      * One batch entry: sets a value, or deletes the key if the value is null. The disk does not copy the arrays, so the
      * caller must not change them.
+     *
+     * @param replacedBytes the length of the large value that this entry replaces, as a hint for reclaiming space
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record Edit(byte[] key, byte @Nullable [] value) {}
+    record Edit(byte[] key, byte @Nullable [] value, int replacedBytes) {
+
+        /** An entry that replaces no large value. */
+        public Edit(byte[] key, byte @Nullable [] value) {
+            this(key, value, 0);
+        }
+    }
 
     /** The result of a read. */
     sealed interface Reading {

@@ -70,14 +70,15 @@ public final class BodyTable {
     void edit(Row row, @Nullable StoredRecord after, List<Edit> batch) {
         corrupt.remove(row.key());
         byte[] rowKey = Layout.row(row.slot(), row.key());
+        int replacedBytes = row.valueBytes() > inlineBytes ? row.valueBytes() : 0;
         if (after != null && isSeparate(after)) {
             batch.add(new Edit(rowKey, RowFormat.writeWithoutValue(after)));
-            batch.add(new Edit(Layout.body(rowKey), after.body().value().array()));
+            batch.add(new Edit(Layout.body(rowKey), after.body().value().array(), replacedBytes));
             return;
         }
         batch.add(new Edit(rowKey, after == null ? null : RowFormat.write(after)));
         if (isOn.getAsBoolean() && (row.mayHaveUnreadValue() || isSeparate(row.recordOrNull()))) {
-            batch.add(new Edit(Layout.body(rowKey), null));
+            batch.add(new Edit(Layout.body(rowKey), null, replacedBytes));
         }
     }
 

@@ -28,8 +28,8 @@ public final class Row {
     /** The uptime of the latest promise, while competing proposers wait for its round to finish. */
     private @Nullable Duration awaitedSince;
     private boolean damaged;
-    /** Whether the record lacks its value, which is allowed only in the moment before the row is erased. */
-    private boolean isValueUnread;
+    /** The row on the disk, if that is intact but its separate value was skipped or is corrupt. */
+    private StoredRow.@Nullable Separate withoutValue;
     private @Nullable PendingWrite newestWrite;
 
     Row(Slot slot, Key key, @Nullable StoredRecord record, Ballot promised, long forgottenUpTo) {
@@ -121,7 +121,7 @@ public final class Row {
         record = accepted;
         promised = accepted == null ? promised : Ballot.max(promised, accepted.accepted());
         damaged = false;
-        isValueUnread = false;
+        withoutValue = null;
         awaitedSince = null;
         newestWrite = new PendingWrite(this);
         return newestWrite;
@@ -132,14 +132,39 @@ public final class Row {
         return record;
     }
 
-    /** Records that the value is in the body table and was not read. */
-    void skippedValue() {
-        isValueUnread = true;
+    /** Records that the value of this intact row was not read, or could not be read. */
+    void lacksValueOf(StoredRow.@Nullable Separate stored) {
+        withoutValue = stored;
+    }
+
+    /** Whether the value in {@link #record} is only an empty placeholder; see {@link Rows#loadHeader}. */
+    public boolean isValueSkipped() {
+        return !damaged && withoutValue != null;
+    }
+
+    /** Whether only the separate value is corrupt, so that {@link Rows#restoreValue} can repair the row. */
+    public boolean isOnlyValueCorrupt() {
+        return damaged && withoutValue != null;
+    }
+
+    /** This row's own record, if its value is corrupt and a copy has the same version and checksum. */
+    Optional<StoredRecord> completedBy(StoredRecord copy) {
+        return Optional.ofNullable(withoutValue)
+                .filter(own -> damaged && own.header().version().equals(copy.header().version()))
+                .flatMap(own -> own.with(copy.body().value().array()));
+    }
+
+    /** The length of the value on the disk; 0 if there is none or the length is unknown. */
+    int valueBytes() {
+        if (withoutValue != null) {
+            return withoutValue.valueBytes();
+        }
+        return record == null ? 0 : record.body().value().length();
     }
 
     /** Whether the body table may hold a value of this row that the record does not show. */
     boolean mayHaveUnreadValue() {
-        return damaged || isValueUnread;
+        return damaged || withoutValue != null;
     }
 
     /** Whether the row may be evicted, because none of its writes is pending. */

@@ -13,18 +13,17 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.RecordDamaged;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Bounds;
 import io.kadmos.dht.runtime.Disk.Edit;
-import io.kadmos.dht.runtime.Disk.Reading;
 import io.kadmos.dht.runtime.Disk.Scanned;
-import io.kadmos.dht.storage.DepartedRows.Departed;
 
 /**
  * The registers of this replica: all rows on the disk, and a cache of the rows in use.
@@ -50,6 +49,8 @@ public final class Rows {
 
     /** A listing stops after this many bytes but returns at least one record, so it holds at most 2 MiB. */
     static final int LISTED_BYTES = 1 << 20;
+    /** Enough for manifests and upload records, whose updates lead to free space. */
+    private static final int ALWAYS_REPLACED_BYTES = 1024;
 
     private final Disk disk;
     private final PromiseCeiling ceiling;
@@ -57,15 +58,13 @@ public final class Rows {
     private final RowCache cached;
     private final BodyTable bodies;
     private final RowScans scans;
-    private final Map<Key, List<Consumer<Row>>> loading = new HashMap<>();
     private final SlotDigests digests = new SlotDigests();
     private final KeyOrder keyOrder;
     private final RowEdits edits;
     private final Map<Slot, DigestRecount> recounts = new HashMap<>();
     private final KeyChangeLog changes = new KeyChangeLog();
-    private Consumer<Key> damageListener = key -> {};
-    private final DepartedRows departed = new DepartedRows();
-    private final long promisedBeforeStart;
+    private Consumer<UploadId> uploadListener = upload -> {};
+    private final RowLoader loader;
 
     /**
      * The rows on a disk. The ceiling must be loaded, because promises of earlier starts count up to it
@@ -78,7 +77,7 @@ public final class Rows {
         this.bodies = new BodyTable(disk);
         this.scans = new RowScans(disk, this, bodies::isCorrupt);
         this.events = events;
-        this.promisedBeforeStart = ceiling.durable();
+        this.loader = new RowLoader(disk, cached, bodies, ceiling, events);
         KeyIndex index = new KeyIndex();
         this.keyOrder = new KeyOrder(disk, this, index);
         this.edits = new RowEdits(digests, index, bodies);
@@ -86,7 +85,12 @@ public final class Rows {
 
     /** Sets the listener that is called for every corrupt row that is found. */
     public void onDamage(Consumer<Key> listener) {
-        damageListener = listener;
+        loader.onDamage(listener);
+    }
+
+    /** Sets the listener that is called when this replica accepts an upload record, or replaces a manifest. */
+    public void onUploadChange(Consumer<UploadId> listener) {
+        uploadListener = listener;
     }
 
     /** Reads the digests of all slots. The rows must not be used until the callback has run. */
@@ -109,49 +113,12 @@ public final class Rows {
 
     /** Loads the row of a key: at once from memory, or later from the disk. */
     public void load(Slot slot, Key key, Consumer<Row> loaded) {
-        Row row = cached.get(key);
-        if (row != null) {
-            loaded.accept(row);
-            return;
-        }
-        List<Consumer<Row>> waiting = loading.get(key);
-        if (waiting != null) {
-            waiting.add(loaded);
-            return;
-        }
-        read(slot, key, () -> false, loaded);
+        loader.load(slot, key, loaded);
     }
 
-    /** Reads a row that is neither cached nor being read. If it is to be erased, its separate value is not read. */
-    private void read(Slot slot, Key key, BooleanSupplier isErased, Consumer<Row> loaded) {
-        loading.put(key, new ArrayList<>(List.of(loaded)));
-        disk.get(Layout.row(slot, key), reading -> {
-            switch (reading) {
-                case Reading.Absent() -> arrived(slot, key, RowContent.ABSENT);
-                case Reading.Unreadable _ -> arrived(slot, key, RowContent.UNREADABLE);
-                case Reading.Found(var bytes) -> found(slot, key, RowFormat.read(bytes).orElse(null), isErased);
-            }
-        });
-    }
-
-    private void found(Slot slot, Key key, @Nullable StoredRow stored, BooleanSupplier isErased) {
-        switch (stored) {
-            case null -> arrived(slot, key, RowContent.CORRUPT);
-            case StoredRow.Inline(var record) -> arrived(slot, key, RowContent.intact(record));
-            case StoredRow.Separate separate when cached.get(key) == null && isErased.getAsBoolean() -> {
-                Row row = row(slot, key, separate.withoutValue());
-                row.skippedValue();
-                cached.add(row);
-                erase(row);
-                handOver(slot, key);
-            }
-            case StoredRow.Separate separate -> bodies.read(slot, key, separate, content -> {
-                if (cached.get(key) == null) {
-                    bodies.found(key, content);
-                }
-                arrived(slot, key, content);
-            });
-        }
+    /** Like {@link #load}, but may skip a separate value. For callers that only replace or erase the value. */
+    public void loadHeader(Slot slot, Key key, Consumer<Row> loaded) {
+        loader.loadHeader(slot, key, loaded);
     }
 
     /** Runs an action as soon as the promise ceiling covers a record, so that it may be stored (protocol.md R3). */
@@ -166,7 +133,36 @@ public final class Rows {
      *     unreadable, the node would count less as promised than it has accepted
      */
     public void store(Row row, StoredRecord record, Runnable durable) {
+        UploadIndex.changedBy(row, record).ifPresent(uploadListener);
         write(row, record, record, durable);
+    }
+
+    /**
+     * Whether a record may be stored without using up the disk's reserve (protocol.md S1). A tombstone always may, and
+     * so may a small value that replaces another value.
+     */
+    public boolean hasSpaceFor(Row row, StoredRecord record) {
+        int bytes = record.body().value().length();
+        return record.header().tombstone() || (row.valueBytes() > 0 && bytes <= ALWAYS_REPLACED_BYTES)
+                || bytes < disk.bytesUntilReserve();
+    }
+
+    /** Whether {@link #hasSpaceFor} holds for every record. */
+    public boolean hasSpaceForAnyRecord() {
+        return Body.MAX_VALUE_BYTES < disk.bytesUntilReserve();
+    }
+
+    /**
+     * Replaces the corrupt value of an intact row with that of another member's copy, if the version and the checksum
+     * match. The row keeps its ballot, so its digest and index entries stay valid (protocol.md R26).
+     */
+    public void restoreValue(Row row, StoredRecord copy) {
+        row.completedBy(copy).filter(record -> hasSpaceFor(row, record)).ifPresent(record -> {
+            List<Edit> batch = new ArrayList<>(2);
+            bodies.edit(row, record, batch);
+            disk.write(batch, replaceInMemory(row, record)::durable);
+            loader.trim();
+        });
     }
 
     /** Stores a record that another replica has accepted. Gateways are notified only if it may be new to them. */
@@ -183,7 +179,7 @@ public final class Rows {
 
     /** Whether {@link #load} would return a row without reading the disk. */
     public boolean isCached(Key key) {
-        return cached.get(key) != null;
+        return cached(key) != null;
     }
 
     /** Removes a row that the members of the slot do not have, at once in memory and soon on the disk. */
@@ -196,17 +192,12 @@ public final class Rows {
      * is loaded. Runs {@code done} in either case, without waiting for the write.
      */
     public void eraseIf(Slot slot, Key key, BooleanSupplier isUseless, Runnable done) {
-        Consumer<Row> loaded = row -> {
+        loadHeader(slot, key, row -> {
             if ((row.isDamaged() || row.recordOrNull() != null) && isUseless.getAsBoolean()) {
                 erase(row);
             }
             done.run();
-        };
-        if (cached.get(key) != null || loading.containsKey(key)) {
-            load(slot, key, loaded);
-        } else {
-            read(slot, key, isUseless, loaded);
-        }
+        });
     }
 
     /**
@@ -234,8 +225,8 @@ public final class Rows {
     public void replaceState(Slot slot, SlotState state, List<Row> erased, Runnable durable) {
         List<Edit> batch = new ArrayList<>();
         batch.add(SlotStates.edit(slot, state));
-        boolean repaired = erased.stream().map(this::inMemory).anyMatch(Row::isDamaged);
-        List<Row.PendingWrite> writes = erased.stream().map(row -> replace(inMemory(row), null, batch)).toList();
+        boolean repaired = erased.stream().map(loader::inMemory).anyMatch(Row::isDamaged);
+        List<Row.PendingWrite> writes = erased.stream().map(row -> replace(loader.inMemory(row), null, batch)).toList();
         disk.write(batch, () -> {
             writes.forEach(Row.PendingWrite::durable);
             durable.run();
@@ -243,25 +234,20 @@ public final class Rows {
         if (repaired) {
             recount(slot);
         }
-        trim();
-    }
-
-    /** A row may have been evicted, and loaded again as another object, while other rows were loading. */
-    private Row inMemory(Row loaded) {
-        Row row = cached.get(loaded.key());
-        if (row == null) {
-            cached.add(loaded);
-            departed.remove(loaded.key());
-        }
-        return row == null ? loaded : row;
+        loader.trim();
     }
 
     private Row.PendingWrite replace(Row row, @Nullable StoredRecord record, List<Edit> batch) {
         batch.addAll(edits.of(row, record));
+        Row.PendingWrite write = replaceInMemory(row, record);
+        recounted(row, record);
+        return write;
+    }
+
+    private Row.PendingWrite replaceInMemory(Row row, @Nullable StoredRecord record) {
         int bytesBefore = row.footprintBytes();
         Row.PendingWrite write = row.replace(record);
         cached.resized(row, bytesBefore);
-        recounted(row, record);
         return write;
     }
 
@@ -280,12 +266,17 @@ public final class Rows {
         if (repaired) {
             recount(row.slot());
         }
-        trim();
+        loader.trim();
     }
 
     /** Whether the disk is above its high watermark, so that rows should not grow. */
     public boolean isFull() {
         return disk.isFull();
+    }
+
+    /** How the space of the disk is used. */
+    public Disk.Usage usage() {
+        return disk.usage();
     }
 
     /** Whether the disk's write queue is full, so that a large row should wait or be rejected. */
@@ -343,7 +334,8 @@ public final class Rows {
 
     /** The row of a key if it is cached. If it is not, all its writes are durable. */
     @Nullable Row cached(Key key) {
-        return cached.get(key);
+        Row row = cached.get(key);
+        return row == null || row.isValueSkipped() ? null : row;
     }
 
     /** Lists what is still readable where {@link #list} fails. Rows may be missing (protocol.md R17). */
@@ -356,6 +348,11 @@ public final class Rows {
         return new Expiries(disk, this);
     }
 
+    /** A check of the rows and values on the disk. */
+    public RowVerifier verifier() {
+        return new RowVerifier(disk, this, loader);
+    }
+
     /** The upload records and chunks by upload. */
     public UploadIndex uploads() {
         return new UploadIndex(disk);
@@ -366,52 +363,6 @@ public final class Rows {
         return cached.usedBytes();
     }
 
-    private void arrived(Slot slot, Key key, RowContent content) {
-        if (cached.get(key) != null) { // the row was erased meanwhile, so this result is stale
-            handOver(slot, key);
-            return;
-        }
-        Row row = content.isDamaged() ? damaged(slot, key, content.isReadError()) : row(slot, key, content.record());
-        cached.add(row);
-        handOver(slot, key);
-        if (content.isReadError() && row.isDamaged() && cached.remove(row)) {
-            left(row); // the error may be temporary, so the next use reads the disk again
-        }
-        trim();
-    }
-
-    private void handOver(Slot slot, Key key) {
-        List<Consumer<Row>> waiting = loading.remove(key);
-        if (waiting != null) {
-            waiting.forEach(consumer -> load(slot, key, consumer)); // a consumer may evict the row
-        }
-    }
-
-    private Row row(Slot slot, Key key, @Nullable StoredRecord record) {
-        Ballot accepted = record == null ? Ballot.absentIn(0) : record.accepted();
-        Optional<Departed> left = departed.remove(key);
-        Ballot promised = left.map(Departed::promised).orElse(accepted);
-        long bound = Math.max(forgottenUpTo(), left.map(Departed::bound).orElse(0L));
-        return new Row(slot, key, record, Ballot.max(accepted, promised), bound);
-    }
-
-    /** A row that is found corrupt again has made no promise since, except the recorded one (protocol.md R15). */
-    private Row damaged(Slot slot, Key key, boolean isReadError) {
-        Optional<Departed> left = departed.remove(key).filter(Departed::damaged);
-        if (left.isEmpty() || !isReadError) { // otherwise each repair's read would start another repair
-            events.accept(new RecordDamaged(slot.index()));
-            damageListener.accept(key);
-        }
-        Row row = Row.damaged(slot, key,
-                left.map(Departed::bound).orElseGet(() -> Math.max(ceiling.durable(), forgottenUpTo())));
-        left.map(Departed::promised).ifPresent(row::promiseAtLeast);
-        return row;
-    }
-
-    private long forgottenUpTo() {
-        return Math.max(promisedBeforeStart, departed.forgottenUpTo());
-    }
-
     /** A page of a slot was listed, so a recount that a read error has stopped can continue. */
     void listed(Slot slot) {
         Optional.ofNullable(recounts.get(slot)).ifPresent(DigestRecount::resume);
@@ -419,9 +370,9 @@ public final class Rows {
 
     /** Rewrites a row that is corrupt on the disk from its intact copy in memory, if any, and returns its header. */
     Optional<RecordHeader> rewriteFromMemory(Key key) {
-        Row row = cached.get(key);
+        Row row = cached(key);
         StoredRecord record = row == null ? null : row.recordOrNull();
-        if (row != null && record != null) {
+        if (row != null && record != null && hasSpaceFor(row, record)) {
             events.accept(new RecordDamaged(row.slot().index()));
             write(row, record, null, () -> {});
         }
@@ -447,13 +398,5 @@ public final class Rows {
             recounts.put(slot, recount);
             recount.start();
         }
-    }
-
-    private void trim() {
-        cached.trim(row -> row.isWritten() && !loading.containsKey(row.key()), this::left);
-    }
-
-    private void left(Row row) {
-        row.unwritten(forgottenUpTo()).ifPresent(unwritten -> departed.add(row.key(), unwritten));
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.runtime.Disk;
@@ -26,6 +27,7 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 public final class UploadIndex {
 
     private static final byte TABLE = 'u';
+    private static final int PAGE = 512;
     /** Sorts after every hexadecimal digit. */
     private static final String AFTER_CHUNKS = "~";
 
@@ -48,15 +50,26 @@ public final class UploadIndex {
                 : ByteBuffer.allocate(Integer.BYTES).putInt(after.body().value().length()).array()));
     }
 
-    /** The first upload with an entry after the given one, or the very first if none is given. */
-    public void next(@Nullable UploadId after, Consumer<Optional<UploadId>> found) {
-        scan(after == null ? new byte[]{TABLE} : end(after), new byte[]{TABLE + 1}, 1,
-                entries -> found.accept(entries.stream().findFirst().flatMap(entry -> UploadId.of(keyOf(entry)))));
+    /** The upload that may become garbage when a row accepts a record. The row must still have its previous state. */
+    static Optional<UploadId> changedBy(Row row, StoredRecord after) {
+        if (row.key().isOfUpload()) {
+            return row.key().isChunk() ? Optional.empty() : UploadId.of(row.key());
+        }
+        StoredRecord before = row.recordOrNull();
+        return before == null || before.header().version().equals(after.header().version())
+                ? Optional.empty()
+                : Manifest.of(before.body()).map(Manifest::upload);
     }
 
-    /** Lists up to {@code limit} chunks of an upload, after a chunk or from the first. */
-    public void chunks(UploadId upload, @Nullable Key after, int limit, Consumer<List<Chunk>> listed) {
-        byte[] from = Layout.next(entry((after == null ? upload.recordKey() : after).text()));
+    /** The next few uploads after the given one, or the very first ones; empty at the end of the index. */
+    public void next(@Nullable UploadId after, Consumer<List<UploadId>> found) {
+        scan(after == null ? new byte[]{TABLE} : end(after), new byte[]{TABLE + 1}, PAGE, entries -> found
+                .accept(entries.stream().flatMap(entry -> UploadId.of(keyOf(entry)).stream()).distinct().toList()));
+    }
+
+    /** Lists up to {@code limit} chunks of an upload. */
+    public void chunks(UploadId upload, int limit, Consumer<List<Chunk>> listed) {
+        byte[] from = Layout.next(entry(upload.recordKey().text()));
         scan(from, end(upload), limit, entries -> listed.accept(entries.stream()
                 .map(entry -> new Chunk(keyOf(entry), ByteBuffer.wrap(entry.value()).getInt())).toList()));
     }

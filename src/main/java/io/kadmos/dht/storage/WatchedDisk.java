@@ -146,6 +146,16 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public long bytesUntilReserve() {
+        return disk.bytesUntilReserve();
+    }
+
+    @Override
+    public Usage usage() {
+        return disk.usage();
+    }
+
+    @Override
     public boolean isBehind() {
         return disk.isBehind();
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,11 +45,13 @@ public final class Spools {
 
     private final Path directory;
     private final long maxBytes;
+    private final LongSupplier bytesUntilReserve;
     private final AtomicLong bytes = new AtomicLong();
     private final Semaphore files = new Semaphore(MAX_FILES);
 
-    /** Spools at most {@code maxBytes} at once into files in a directory. */
-    public Spools(Path directory, long maxBytes) {
+    /** Spools at most {@code maxBytes} at once into files in a directory, and leaves the volume's reserve free. */
+    public Spools(Path directory, long maxBytes, LongSupplier bytesUntilReserve) {
+        this.bytesUntilReserve = bytesUntilReserve;
         this.directory = directory;
         this.maxBytes = maxBytes;
     }
@@ -122,6 +125,7 @@ public final class Spools {
         private @Nullable FileChannel file;
         private boolean hasPermit;
         private long limit = maxBytes;
+        private final long available = bytesUntilReserve.getAsLong();
         private long size;
         private long reserved;
 
@@ -157,6 +161,9 @@ public final class Spools {
             }
             if (total > limit) {
                 throw unavailable("other responses use the spool space");
+            }
+            if (total > available || bytesUntilReserve.getAsLong() == 0) {
+                throw unavailable("the volume is full");
             }
         }
 

@@ -34,6 +34,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
@@ -98,6 +99,8 @@ final class Examples {
                 new Request.SurveySlots(SLOT),
                 new Request.EndRound(WHERE, KEY, BALLOT),
                 new Request.VerifyRow(WHERE, KEY),
+                new Request.ReportStorage(new StorageReport(3, 2, 1)),
+                new Request.CheckUploads(List.of(KEY), List.of(NODE)),
                 new Request.AskRelease(DISK),
                 new Request.AskView(0x0102030405060708L),
                 new Request.GiveUpDisks(List.of(MEMBER)),
@@ -139,6 +142,7 @@ final class Examples {
                         Instant.ofEpochMilli(1_700_000_000_000L))))),
                 new Response.Surveyed(List.of(new SlotSurvey(SLOT, SUCCESSION, ReplicaState.SEALED, 6))),
                 new Response.RoundEnded(),
+                new Response.Storage(new StorageReport(3, 2, 1)), new Response.Downloading(List.of(KEY)),
                 new Response.Released(),
                 new Response.View(0x0102030405060708L, true, List.of(MEMBER), List.of(NODE)),
                 new Response.DisksGivenUp(),

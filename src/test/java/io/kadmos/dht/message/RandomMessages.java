@@ -36,6 +36,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
@@ -94,6 +95,8 @@ public final class RandomMessages {
                 new Request.SurveySlots(slot()),
                 new Request.EndRound(where(), key(), ballot()),
                 new Request.VerifyRow(where(), key()),
+                new Request.ReportStorage(storage()),
+                new Request.CheckUploads(list(5, this::key), list(5, this::id)),
                 new Request.AskRelease(disk()),
                 new Request.AskView(random.nextLong()),
                 new Request.GiveUpDisks(list(Request.MAX_BATCH, this::member)),
@@ -143,6 +146,7 @@ public final class RandomMessages {
                 new Response.RoutingTable(new RoutingReport(id(), list(8, this::bucket))),
                 new Response.Surveyed(list(20, this::survey)),
                 new Response.RoundEnded(),
+                new Response.Storage(storage()), new Response.Downloading(list(5, this::key)),
                 new Response.Released(),
                 new Response.View(random.nextLong(), random.nextBoolean(), maybe(() -> list(20, this::member)),
                         list(20, this::id)),
@@ -191,6 +195,10 @@ public final class RandomMessages {
 
     private FeatureSet features() {
         return random.nextBoolean() ? FeatureSet.NONE : new FeatureSet(random.nextInt(1 << 16));
+    }
+
+    private StorageReport storage() {
+        return new StorageReport(random.nextLong() >>> 1, random.nextLong() >>> 1, random.nextLong() >>> 1);
     }
 
     private Id id() {

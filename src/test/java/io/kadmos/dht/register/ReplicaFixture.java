@@ -81,7 +81,7 @@ public final class ReplicaFixture implements HandlerRegistry {
     void adopt(Formation formation) {
         formation.members().forEach(each -> context.table().trust().seen(each, 0));
         context.table().adopt(formation);
-        new ReplicaServer(replica, trio, _ -> ofMillis(10)).register(this);
+        new ReplicaServer(replica, trio, _ -> ofMillis(10), () -> 0).register(this);
         new RangeServer(replica).register(this);
         new KeyChangeServer(replica, trio, context.clock(), 1).register(this);
         new RepairServer(replica).register(this);

@@ -63,6 +63,7 @@ final class ClusterViewTest {
 
     private static NodeStatus.Peer peer(String name, NodeState state, int slots) {
         return new NodeStatus.Peer(name, Id.ofNode("kadmos", name), new DiskId(1, 2), ENDPOINT, state,
-                Optional.of(Duration.ofMillis(1)), Instant.EPOCH, slots, "test", name.equals("self"));
+                Optional.of(Duration.ofMillis(1)), Instant.EPOCH, slots, "test", name.equals("self"),
+                Optional.empty());
     }
 }

@@ -63,7 +63,7 @@ final class StopCheckTest {
         List<Peer> nodes = "abcde".chars().mapToObj(name -> new Peer(Character.toString(name), member(name).node(),
                 member(name).disk(), Endpoint.of(new byte[]{10, 0, 0, 1}, 7400),
                 down.indexOf(name) < 0 ? NodeState.ACTIVE : NodeState.SUSPECT, Optional.empty(), Instant.EPOCH, 1,
-                "0.3.0", false)).toList();
+                "0.3.0", false, Optional.empty())).toList();
         return StopCheck.of(nodes.getFirst(), nodes, slots, node -> !leaving.contains(node.name()));
     }
 

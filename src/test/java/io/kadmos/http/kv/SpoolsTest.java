@@ -28,7 +28,7 @@ final class SpoolsTest {
     void sendsTheBodyWithItsLengthAndLeavesNoFile(int size) throws IOException {
         byte[] body = new byte[size];
         new Random(1).nextBytes(body);
-        MockHttpServletResponse response = send(new Spools(directory, LIMIT), out -> {
+        MockHttpServletResponse response = send(new Spools(directory, LIMIT, () -> Long.MAX_VALUE), out -> {
             out.write(body, 0, size / 2);
             out.flush();
             out.write(body, size / 2, size - size / 2);
@@ -41,14 +41,14 @@ final class SpoolsTest {
 
     @Test
     void rejectsALongerBodyAndFreesItsSpace() throws IOException {
-        Spools spools = new Spools(directory, LIMIT);
+        Spools spools = new Spools(directory, LIMIT, () -> Long.MAX_VALUE);
         assertRejected(505, () -> nested(spools, 1, LIMIT + 1));
         assertThat(nested(spools, 1, LIMIT).getContentLengthLong()).isEqualTo(LIMIT);
     }
 
     @Test
     void limitsBytesAndFilesOfConcurrentResponses() throws IOException {
-        Spools spools = new Spools(directory, LIMIT);
+        Spools spools = new Spools(directory, LIMIT, () -> Long.MAX_VALUE);
         assertRejected(503, () -> nested(spools, 2, LIMIT / 2 + 1));
         assertRejected(503, () -> nested(spools, Spools.MAX_FILES + 1, Spools.MEMORY_BYTES + 1));
         assertThat(nested(spools, Spools.MAX_FILES, Spools.MEMORY_BYTES + 1).getStatus()).isEqualTo(200);
@@ -57,9 +57,14 @@ final class SpoolsTest {
 
     @Test
     void needsTheDiskOnlyForLongBodies() throws IOException {
-        Spools spools = new Spools(directory.resolve("absent"), LIMIT);
+        Spools spools = new Spools(directory.resolve("absent"), LIMIT, () -> Long.MAX_VALUE);
         assertThat(nested(spools, 1, 10).getContentLengthLong()).isEqualTo(10);
         assertRejected(503, () -> nested(spools, 1, LIMIT));
+    }
+
+    @Test
+    void leavesTheReserveOfTheVolumeFree() {
+        assertRejected(503, () -> nested(new Spools(directory, LIMIT, () -> LIMIT - 1), 1, LIMIT));
     }
 
     private static void assertRejected(int status, ThrowingCallable call) {

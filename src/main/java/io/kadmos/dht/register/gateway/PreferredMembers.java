@@ -38,6 +38,7 @@ public final class PreferredMembers {
     private final Predicate<Id> suspected;
     private final Predicate<Id> isInOwnZone;
     private final Predicate<Id> understandsEndRound;
+    private ClusterSpace space = ClusterSpace.UNKNOWN;
 
     /**
      * Reaches members through {@code calls}.
@@ -64,6 +65,26 @@ public final class PreferredMembers {
     List<Member> quickestFirst(Configuration configuration) {
         List<Member> ranked = new ArrayList<>(configuration.members());
         ranked.sort(quickest);
+        return ranked;
+    }
+
+    /** Sets the source of the members' disk space, which itself depends on the gateway. */
+    public void use(ClusterSpace known) {
+        space = known;
+    }
+
+    /** What this node knows about the members' disk space. */
+    public ClusterSpace space() {
+        return space;
+    }
+
+    /**
+     * Like {@link #quickestFirst}, but responsive members with a full disk come first. Their promises then reject a
+     * write that would otherwise be stored with one copy too few (protocol.md S2).
+     */
+    List<Member> fullFirst(Configuration configuration) {
+        List<Member> ranked = quickestFirst(configuration);
+        ranked.sort(Comparator.comparing(member -> !(space.isFull(member.node()) && rank(member.node()) < OVERDUE)));
         return ranked;
     }
 

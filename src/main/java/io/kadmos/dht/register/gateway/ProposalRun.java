@@ -51,6 +51,7 @@ import io.kadmos.dht.slot.DiscardedValues;
  * (protocol.md R23). Large values use exponential backoff instead. A write that has already sent an ACCEPT first reads
  * the key, since the other proposer may have completed it.
  * <li>No quorum: look up the slot, which may have moved, and retry with exponential backoff.
+ * <li>Full disk: retry after a pause while garbage is being freed (protocol.md S2).
  * <li>Newer configuration: retry immediately with the new members.
  * <li>Large body needed: acquire a memory permit, and retry with bodies included in the promises.
  * </ul>
@@ -62,6 +63,8 @@ import io.kadmos.dht.slot.DiscardedValues;
  * loop only.
  */
 final class ProposalRun {
+
+    private static final Duration SPACE_PAUSE = Duration.ofMillis(200);
 
     private final GatewayContext gateway;
     private final Key key;
@@ -172,6 +175,15 @@ final class ProposalRun {
         ((Write) operation).learn(update);
     }
 
+    /** Leaves time for the last round, so that the client gets the full disk as the cause, and no timeout. */
+    private void awaitSpace() {
+        if (gateway.members().space().isBeingFreed() && deadline.share(3).compareTo(SPACE_PAUSE) > 0) {
+            gateway.loop().schedule(SPACE_PAUSE, this::attempt);
+        } else {
+            giveUp(NotApplied.Reason.STORAGE_FULL);
+        }
+    }
+
     private void later() {
         gateway.loop().schedule(backoff.afterLargeRound(deadline.remaining()), this::attempt);
     }
@@ -209,7 +221,9 @@ final class ProposalRun {
             this.ballot = new Ballot(configuration.epoch(), gateway.tick(), gateway.proposer());
             this.proposal = new Proposal(operation, configuration, ballot);
             Prepare request = new Prepare(where, key, ballot, bodies);
-            this.members = gateway.members().quickestFirst(configuration);
+            this.members = operation instanceof Write write && write.needsFreeSpace()
+                    ? gateway.members().fullFirst(configuration)
+                    : gateway.members().quickestFirst(configuration);
             this.whereabouts = new ConfigurationPoller(gateway, where, this::moved);
             this.prepare = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
@@ -339,7 +353,7 @@ final class ProposalRun {
                 }
                 case Step.Full() -> {
                     end(RoundEnd.SUCCEEDED);
-                    giveUp(NotApplied.Reason.STORAGE_FULL);
+                    awaitSpace();
                 }
                 case Step.Untraceable() -> {
                     end(RoundEnd.SUCCEEDED);

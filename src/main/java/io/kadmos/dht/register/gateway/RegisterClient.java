@@ -64,6 +64,8 @@ public final class RegisterClient {
 
     /** A node with the same heap sends one peer a quarter of its values in flight, and at most this many. */
     private static final int MAX_CHUNK_READS = 16;
+    /** Far fewer than the values that a sweep expires at once, so that the sweep catches up. */
+    private static final int MAX_THROTTLED_WRITES = 16;
 
     private final GatewayContext gateway;
     private final AsyncSemaphore reads = new AsyncSemaphore(MAX_READS);
@@ -71,6 +73,8 @@ public final class RegisterClient {
     private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
     private final int chunkReadsPerMember;
     private final KeyQueues queues;
+    private final AsyncSemaphore throttled = new AsyncSemaphore(MAX_THROTTLED_WRITES);
+    private BooleanSupplier isExpiryBehind = () -> false;
     private final BooleanSupplier isRestored;
     /** The latest batch of updates for each key, until it ends. */
     private final Map<Key, JointUpdate> joint = new HashMap<>();
@@ -90,6 +94,11 @@ public final class RegisterClient {
                 time, slots.events());
         this.queues = new KeyQueues();
         this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
+    }
+
+    /** Limits the number of concurrent writes with a TTL while a condition holds (protocol.md S3). */
+    public void throttleExpiringWritesWhile(BooleanSupplier isBehind) {
+        isExpiryBehind = isBehind;
     }
 
     /** Reads a key as a quorum holds it. */
@@ -170,6 +179,16 @@ public final class RegisterClient {
     }
 
     private void propose(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
+        if (operation.expires() && isExpiryBehind.getAsBoolean()) {
+            Permit turn = new Permit(throttled);
+            turn.hold(deadline, () -> proposeNow(key, op, operation, deadline, outcome -> turn.end(done, outcome)),
+                    () -> done.accept(new NotApplied(Reason.OVERLOADED)));
+        } else {
+            proposeNow(key, op, operation, deadline, done);
+        }
+    }
+
+    private void proposeNow(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
         if (isRestored.getAsBoolean()) {
             operation.useTimedChain();
         }

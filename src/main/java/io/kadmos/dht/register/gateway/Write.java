@@ -99,6 +99,16 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         return sent != null;
     }
 
+    /** Whether a full disk rejects the write. A manifest is exempt, because its chunks are already stored. */
+    boolean needsFreeSpace() {
+        return mutation.needsFreeSpace() && guard == null && !isSent();
+    }
+
+    /** Whether the write sets a TTL. */
+    boolean expires() {
+        return expiresAtMillis != RecordHeader.NEVER;
+    }
+
     /** Makes the fence of the write exceed those of the cluster that this one was restored from (protocol.md R24). */
     void useTimedChain() {
         needsTimedChain = true;
@@ -212,7 +222,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
         if (!mutation.conditions().hold(there)) {
             return refuse(promises, ballot, now, new Result.Failed(there));
         }
-        if (promises.full() && mutation.needsFreeSpace() && !isSent()) {
+        if (promises.full() && needsFreeSpace()) {
             return new Decision.Full();
         }
         AppliedOp leaving = history.leaving();

@@ -1,101 +1,172 @@
 package io.kadmos.dht.register.large;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
 
 import io.kadmos.dht.record.UploadId;
-import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.large.UploadVisit.Result;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.runtime.EventLoop;
-import io.kadmos.dht.storage.UploadIndex;
 
 /**
- * Frees the space of large values that were replaced, deleted, expired or abandoned (protocol.md L5, L6). A pass visits
- * every upload of which this node holds the upload record or a chunk, one at a time, and {@link UploadVisit} takes at
- * most one step for each. A step that fails is repeated in the next pass.
+ * Frees the space of large values that were replaced, deleted, expired or abandoned (protocol.md L5 to L7). An upload
+ * is tracked from the moment at which this node accepts its record, replaces its manifest or hears that it is dead,
+ * until it turns out to be live or is gone. Each {@link UploadVisit} takes one step and says when the next one is due,
+ * so the work depends on the garbage and not on the data. {@link UploadScan} finds what a restart has forgotten.
  *
  * <p>
- * The collector measures how long an upload record has been unchanged on its own monotonic clock, so a restart only
- * delays the collection. Event loop only.
+ * Clients cannot outrun the collector, because new uploads wait while it {@link #isBehind}. Event loop only.
  */
 public final class ChunkCollector {
 
-    /** Limits a pass to 500 uploads per second. */
-    private static final Duration PACE = Duration.ofMillis(2);
+    private static final int CONCURRENT_VISITS = 32;
+    /** From this number of overdue visits on, new uploads wait. */
+    private static final int MAX_BACKLOG = 64;
+    /** Limits memory. From half of this number on, garbage is freed as if space were short. */
+    private static final int MAX_TRACKED = 16_384;
+    /** The longest pause after failed visits, in turns. */
+    private static final int MAX_RETRY_TURNS = 8;
 
-    private final UploadIndex index;
     private final UploadVisit.Shared context;
+    private final UploadScan scan;
     private final EventLoop loop;
-    private final Duration interval;
-    /** The uploads that were waiting for a step in the previous pass. */
-    private Map<UploadId, Sighting> previous = new HashMap<>();
-    private Map<UploadId, Sighting> current = new HashMap<>();
-    private long pendingBytes;
-    private long countedBytes;
+    private final Duration turn;
+    private final Map<UploadId, Entry> tracked = new LinkedHashMap<>();
+    private final SequencedSet<Entry> due = new LinkedHashSet<>();
+    private int running;
+    private long garbageBytes;
+    private boolean isUrgent;
 
-    /**
-     * @param version of the upload record; empty if there is none
-     * @param since the uptime at which this node first saw that version
-     */
-    private record Sighting(Optional<Version> version, Duration since) {}
+    /** The schedule of one upload. */
+    private static final class Entry {
+
+        private final TrackedUpload upload;
+        private EventLoop.Timer timer = () -> {};
+        private boolean isBeingVisited;
+        private boolean hasChanged;
+        private long garbageBytes;
+
+        Entry(TrackedUpload upload) {
+            this.upload = upload;
+        }
+    }
 
     /** A collector that is idle until {@link #start}. */
-    public ChunkCollector(ReplicaContext replica, RegisterClient registers, LargeValueSettings settings) {
-        this.index = replica.rows().uploads();
-        this.context = new UploadVisit.Shared(replica, registers, settings, this);
+    public ChunkCollector(ReplicaContext replica, RegisterClient registers, LargeValueSettings settings,
+            ActiveDownloads downloads) {
+        this.context = new UploadVisit.Shared(replica, registers, settings, downloads, () -> isUrgent);
+        this.scan = new UploadScan(replica.rows().uploads(), registers.gateway(), settings, this::examine);
         this.loop = registers.gateway().loop();
-        this.interval = settings.collectionInterval();
+        this.turn = settings.turn();
     }
 
     /** Starts collecting, until the loop stops. */
     public void start() {
-        loop.schedule(interval, () -> visitAfter(null));
+        context.replica().rows().onUploadChange(this::changed);
+        context.downloads().onAnnouncement(this::changed);
+        scan.start();
+        watchSpace();
     }
 
-    /** The size of this node's chunks that belong to no value and are not deleted yet, as of the latest pass. */
-    public long pendingBytes() {
-        return pendingBytes;
+    /** The size of this node's chunks that belong to no value and are not deleted yet. */
+    public long garbageBytes() {
+        return garbageBytes;
     }
 
-    private void visitAfter(@Nullable UploadId last) {
-        index.next(last, next -> next.ifPresentOrElse(
-                upload -> new UploadVisit(context, upload, () -> loop.schedule(PACE, () -> visitAfter(upload))).start(),
-                this::endPass));
+    /** Whether some upload needs a step that has failed repeatedly. */
+    public boolean isFailing() {
+        return tracked.values().stream().anyMatch(entry -> entry.upload.failures() >= MAX_RETRY_TURNS);
     }
 
-    private void endPass() {
-        previous = current;
-        current = new HashMap<>();
-        pendingBytes = countedBytes;
-        countedBytes = 0;
-        start();
+    /** Whether garbage arises faster than it is collected. */
+    boolean isBehind() {
+        return due.size() > MAX_BACKLOG;
     }
 
-    /** Records the version of an upload record, and returns for how long it has been unchanged. */
-    Duration unchangedFor(UploadId upload, Optional<Version> version) {
-        Sighting earlier = previous.get(upload);
-        Sighting sighting = earlier != null && earlier.version.equals(version)
-                ? earlier
-                : new Sighting(version, loop.uptime());
-        current.put(upload, sighting);
-        return loop.uptime().minus(sighting.since);
+    private void watchSpace() {
+        boolean wasUrgent = isUrgent;
+        isUrgent = context.registers().gateway().members().space().isShort() || tracked.size() > MAX_TRACKED / 2;
+        if (isUrgent && !wasUrgent) {
+            tracked.values().stream().filter(entry -> entry.upload.isDead()).forEach(this::enqueue);
+        }
+        loop.schedule(turn.dividedBy(4), this::watchSpace);
     }
 
-    /** Keeps what is known about an upload whose record could not be read in this pass. */
-    void skipped(UploadId upload) {
-        Sighting earlier = previous.get(upload);
-        if (earlier != null) {
-            current.put(upload, earlier);
+    private void changed(UploadId upload) {
+        if (tracked.size() < MAX_TRACKED || tracked.containsKey(upload)) {
+            enqueue(tracked.computeIfAbsent(upload, _ -> new Entry(new TrackedUpload(upload, false))));
         }
     }
 
-    /** Counts chunks that belong to no value and remain after this pass. */
-    void addPending(long bytes) {
-        countedBytes += bytes;
+    /** Visits an upload for the scan, and tracks it only if it needs another step. Reports whether that succeeded. */
+    private void examine(UploadId id, Consumer<Boolean> done) {
+        if (tracked.containsKey(id)) {
+            done.accept(true);
+            return;
+        }
+        Entry entry = new Entry(new TrackedUpload(id, !scan.hasCompletedAPass()));
+        new UploadVisit(context, entry.upload, result -> {
+            if (result instanceof Result.Again && tracked.size() < MAX_TRACKED
+                    && tracked.putIfAbsent(id, entry) == null) {
+                visited(entry, result);
+            }
+            done.accept(!(result instanceof Result.Failed));
+        }).start();
+    }
+
+    private void enqueue(Entry entry) {
+        entry.timer.cancel();
+        entry.hasChanged = true;
+        if (!entry.isBeingVisited && due.add(entry)) {
+            loop.execute(this::visitNext);
+        }
+    }
+
+    private void visitNext() {
+        if (running == CONCURRENT_VISITS || due.isEmpty()) {
+            return;
+        }
+        Entry entry = due.removeFirst();
+        running++;
+        entry.isBeingVisited = true;
+        entry.hasChanged = false;
+        new UploadVisit(context, entry.upload, result -> {
+            running--;
+            entry.isBeingVisited = false;
+            visited(entry, result);
+            loop.execute(this::visitNext);
+        }).start();
+    }
+
+    private void visited(Entry entry, Result result) {
+        entry.upload.visited(result);
+        switch (result) {
+            case Result.Failed() ->
+                visitAfter(entry, turn.multipliedBy(Math.min(entry.upload.failures(), MAX_RETRY_TURNS)));
+            case Result.Again(var pause, long bytes) -> {
+                count(entry, bytes);
+                visitAfter(entry, entry.hasChanged ? Duration.ZERO : pause);
+            }
+            case Result.Finished() when entry.hasChanged -> enqueue(entry);
+            case Result.Finished() -> {
+                count(entry, 0);
+                tracked.remove(entry.upload.id());
+            }
+        }
+    }
+
+    private void visitAfter(Entry entry, Duration pause) {
+        entry.timer = loop.schedule(pause, () -> enqueue(entry));
+    }
+
+    private void count(Entry entry, long bytes) {
+        garbageBytes += bytes - entry.garbageBytes;
+        entry.garbageBytes = bytes;
     }
 }

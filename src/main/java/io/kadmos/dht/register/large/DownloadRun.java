@@ -21,13 +21,18 @@ public final class DownloadRun {
     private final RegisterClient registers;
     private final Manifest manifest;
     private final Renewal renewal;
+    private final ActiveDownloads downloads;
+    private boolean isClosed;
 
-    /** Starts renewing the upload record. */
-    public DownloadRun(RegisterClient registers, LargeValueSettings settings, Manifest manifest) {
+    /** Registers the download, and starts renewing the upload record. */
+    public DownloadRun(RegisterClient registers, LargeValueSettings settings, ActiveDownloads downloads,
+            Manifest manifest) {
+        this.downloads = downloads;
         this.registers = registers;
         this.manifest = manifest;
         this.renewal = new Renewal(new UploadRecords(registers), manifest.upload(), registers.gateway().loop(),
                 settings.renewalInterval());
+        downloads.began(manifest.upload());
     }
 
     /** Reads a chunk from any member that has it. */
@@ -41,8 +46,12 @@ public final class DownloadRun {
         }));
     }
 
-    /** Stops renewing the upload record. */
+    /** Allows the chunks to be collected. */
     public void close() {
-        renewal.stop();
+        if (!isClosed) {
+            isClosed = true;
+            renewal.stop();
+            downloads.ended(manifest.upload());
+        }
     }
 }

@@ -43,18 +43,18 @@ final class UploadRecords {
 
     /** Gives an existing record a new version without changing its state, which restarts the grace period. */
     void renew(UploadId upload) {
-        advance(upload, State.OPEN, Conditions.NONE, () -> {});
+        advance(upload, State.OPEN, Conditions.NONE, _ -> {});
     }
 
     /** Moves an existing record to a state, unless it is already in a later one. */
-    void advance(UploadId upload, State next, Conditions conditions, Runnable done) {
+    void advance(UploadId upload, State next, Conditions conditions, Consumer<WriteOutcome> done) {
         Effect update = new Effect.Update(new Advance(next), null);
-        registers.write(upload.recordKey(), mutation(conditions, update), BACKGROUND, _ -> done.run());
+        registers.write(upload.recordKey(), mutation(conditions, update), BACKGROUND, done);
     }
 
     /** Deletes an upload record or a chunk. */
-    void delete(Key key, Conditions conditions, Runnable done) {
-        registers.write(key, mutation(conditions, new Effect.Delete()), BACKGROUND, _ -> done.run());
+    void delete(Key key, Conditions conditions, Consumer<WriteOutcome> done) {
+        registers.write(key, mutation(conditions, new Effect.Delete()), BACKGROUND, done);
     }
 
     /** The condition that nobody has renewed or changed a record. */

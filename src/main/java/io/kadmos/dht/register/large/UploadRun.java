@@ -42,6 +42,7 @@ public final class UploadRun {
     private final UploadRecords records;
     private final EventLoop loop;
     private final LargeValueSettings settings;
+    private final ChunkCollector collector;
     private final Key key;
     private @Nullable UploadId id;
     private @Nullable Renewal renewal;
@@ -52,7 +53,8 @@ public final class UploadRun {
     private boolean isClosed;
 
     /** An upload that does nothing before {@link #open}. */
-    public UploadRun(RegisterClient registers, LargeValueSettings settings, Key key) {
+    public UploadRun(RegisterClient registers, LargeValueSettings settings, ChunkCollector collector, Key key) {
+        this.collector = collector;
         this.registers = registers;
         this.records = new UploadRecords(registers);
         this.loop = registers.gateway().loop();
@@ -60,8 +62,26 @@ public final class UploadRun {
         this.key = key;
     }
 
-    /** Creates the upload record. The result is empty if that succeeded. */
+    /**
+     * Creates the upload record. The result is empty if that succeeded. Waits for up to half of the timeout while the
+     * collector is behind (protocol.md S3).
+     */
     public void open(Call call, Consumer<Optional<NotApplied>> done) {
+        open(call, loop.uptime().plus(call.timeout()), done);
+    }
+
+    private void open(Call call, Duration deadline, Consumer<Optional<NotApplied>> done) {
+        Duration left = deadline.minus(loop.uptime());
+        if (!left.isPositive()) {
+            done.accept(Optional.of(new NotApplied(Reason.OVERLOADED)));
+        } else if (collector.isBehind() && left.compareTo(call.timeout().dividedBy(2)) > 0) {
+            loop.schedule(RETRY_PAUSE, () -> open(call, deadline, done));
+        } else {
+            create(new Call(left, call.trace()), done);
+        }
+    }
+
+    private void create(Call call, Consumer<Optional<NotApplied>> done) {
         UploadId candidate = registers.gateway().newUploadId(key);
         records.create(candidate, key, call, outcome -> {
             id = candidate;
@@ -102,13 +122,18 @@ public final class UploadRun {
             if (outcome instanceof Written) {
                 stored++;
                 done.accept(Optional.empty());
-            } else if (failure(outcome).reason() != Reason.STORAGE_FULL
-                    && deadline.minus(loop.uptime()).compareTo(RETRY_PAUSE) > 0) {
+            } else if (isWorthRetrying(failure(outcome), deadline.minus(loop.uptime()))) {
                 loop.schedule(RETRY_PAUSE, () -> write(chunkKey, chunk, call, deadline, done));
             } else {
                 done.accept(Optional.of(failure(outcome)));
             }
         });
+    }
+
+    private boolean isWorthRetrying(NotApplied failure, Duration left) {
+        return failure.reason() == Reason.STORAGE_FULL
+                ? left.compareTo(SHORTEST_DIVIDED) > 0 && registers.gateway().members().space().isBeingFreed()
+                : left.compareTo(RETRY_PAUSE) > 0;
     }
 
     /** Writes the manifest as an ordinary write of the client's key, and closes the upload. */
@@ -144,7 +169,7 @@ public final class UploadRun {
         isClosed = true;
         if (renewal != null) {
             renewal.stop();
-            records.advance(Objects.requireNonNull(id), State.CLOSED, Conditions.NONE, () -> {});
+            records.advance(Objects.requireNonNull(id), State.CLOSED, Conditions.NONE, _ -> {});
         }
     }
 

@@ -4,13 +4,15 @@ import static io.kadmos.dht.register.large.UploadRecords.BACKGROUND;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Manifest;
@@ -20,6 +22,8 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.gateway.PreferredMembers;
 import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.register.large.UploadRecord.State;
@@ -27,106 +31,156 @@ import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.storage.UploadIndex;
 
 /**
- * One visit of the collector to one upload (protocol.md L5, L6).
+ * One visit of the collector to one upload (protocol.md L5 to L7).
  *
  * <ul>
  * <li>An open record that is unchanged for the grace period is closed.
  * <li>A closed record becomes dead once a round has proved that the client's key does not name the upload.
- * <li>A dead record that is unchanged for the grace period is deleted.
+ * <li>A dead record is deleted when it is unchanged for the grace period, or when space is short and no node is
+ * downloading the upload.
  * <li>Chunks without an upload record are deleted.
  * </ul>
  *
  * <p>
  * Most uploads need nothing, so a visit begins with reads of one member. These only decide whether to try a step: every
  * step is a conditional write, or rests on a linearizable read. The nearest member of a slot takes a step first, and
- * each further member two passes later. Event loop only.
+ * each further member one turn later. Event loop only.
  */
 final class UploadVisit {
 
-    /** Replicas load a chunk before they delete it, so this limits memory. */
     private static final int DELETES_AT_ONCE = 4;
-    private static final int COUNTED_AT_ONCE = 1024;
+    /** More than the chunks of the largest value. */
+    private static final int MAX_CHUNKS = 2048;
 
+    private final Shared context;
     private final ReplicaContext replica;
     private final RegisterClient registers;
     private final UploadRecords records;
     private final LargeValueSettings settings;
-    private final ChunkCollector collector;
-    private final UploadIndex index;
+    private final TrackedUpload tracked;
     private final UploadId upload;
-    private final Runnable done;
+    private final Consumer<Result> done;
+    /** For how long the record has been unchanged or absent. */
+    private Duration age = Duration.ZERO;
+    /** This node's chunks, if the upload is garbage. */
+    private List<UploadIndex.Chunk> chunks = List.of();
 
     /** What all visits of a collector share. */
     record Shared(ReplicaContext replica, RegisterClient registers, LargeValueSettings settings,
-            ChunkCollector collector) {}
+            ActiveDownloads downloads, BooleanSupplier isUrgent) {}
 
-    UploadVisit(Shared context, UploadId upload, Runnable done) {
+    /** How a visit ended. */
+    sealed interface Result {
+
+        /** The upload is live or gone, or other nodes are responsible for it. */
+        record Finished() implements Result {}
+
+        /** Another visit is due after a pause. Until then, this node holds this much garbage of the upload. */
+        record Again(Duration pause, long garbageBytes) implements Result {}
+
+        /** A read or write has failed. */
+        record Failed() implements Result {}
+    }
+
+    UploadVisit(Shared context, TrackedUpload tracked, Consumer<Result> done) {
+        this.context = context;
         this.replica = context.replica;
         this.registers = context.registers;
         this.records = new UploadRecords(registers);
         this.settings = context.settings;
-        this.collector = context.collector;
-        this.index = replica.rows().uploads();
-        this.upload = upload;
+        this.tracked = tracked;
+        this.upload = tracked.id();
         this.done = done;
     }
 
     void start() {
-        if (!hasQuorum(upload.recordKey())) {
-            skip();
+        if (isMember(upload.recordKey())) {
+            visit();
+        } else {
+            listChunks(this::visit);
+        }
+    }
+
+    private void visit() {
+        if (chunks.isEmpty() && !isMember(upload.recordKey())) {
+            finish();
             return;
         }
-        registers.readLocal(upload.recordKey(), BACKGROUND,
-                ifRead(read -> read.value().ifPresentOrElse(this::visit, this::visitOrphans)));
+        if (!hasQuorum(upload.recordKey())) {
+            fail();
+            return;
+        }
+        Consumer<ReadOutcome> found = ifRead(read -> {
+            age = tracked.saw(read, registers.gateway().loop().uptime());
+            read.value().ifPresentOrElse(this::visit, () -> listChunks(this::visitOrphans));
+        });
+        // One member may be behind, and only a member is notified when it catches up.
+        if (tracked.isInDoubt() || !isMember(upload.recordKey())) {
+            readRecord(found);
+        } else {
+            registers.readLocal(upload.recordKey(), BACKGROUND, found);
+        }
     }
 
     private void visit(Read.Value value) {
         UploadRecord record = UploadRecord.of(value.body());
         Conditions unchanged = UploadRecords.unchanged(value.version());
+        if (!isMember(upload.recordKey())) {
+            done.accept(record.state() == State.DEAD ? again(settings.grace()) : new Result.Finished());
+            return;
+        }
         switch (record.state()) {
-            case OPEN -> whenDue(value, settings.grace(),
-                    () -> records.advance(upload, State.CLOSED, unchanged, done), done);
-            case CLOSED -> visitClosed(value, record.owner());
-            case DEAD -> whenDue(value, settings.grace(),
-                    () -> records.delete(upload.recordKey(), unchanged, this::countPending), this::countPending);
+            case OPEN -> whenDue(settings.grace(), () -> records.advance(upload, State.CLOSED, unchanged, this::wrote));
+            case CLOSED -> registers.readLocal(record.owner(), BACKGROUND,
+                    ifNotNamed(() -> listChunks(() -> whenDue(Duration.ZERO, () -> proveDead(record.owner())))));
+            case DEAD -> listChunks(() -> visitDead(() -> records.delete(upload.recordKey(), unchanged, this::wrote)));
         }
     }
 
-    private void visitClosed(Read.Value value, Key owner) {
-        if (!isMember(upload.recordKey())) {
-            done.run();
+    private void visitDead(Runnable delete) {
+        if (!context.isUrgent.getAsBoolean() || age.compareTo(settings.grace()) >= 0) {
+            whenDue(settings.grace(), delete);
             return;
         }
-        registers.readLocal(owner, BACKGROUND, ifRead(read -> {
-            if (namesUpload(read)) {
-                done.run();
+        // A gateway that has just read the manifest needs a moment to register its download.
+        whenDue(settings.turn().dividedBy(2), () -> context.downloads.isUnused(upload, isUnused -> {
+            if (isUnused) {
+                delete.run();
             } else {
-                whenDue(value, Duration.ZERO, () -> proveDead(owner), done);
+                done.accept(again(settings.turn()));
             }
         }));
     }
 
-    private void whenDue(Read.Value value, Duration wait, Runnable step, Runnable otherwise) {
-        Duration age = collector.unchangedFor(upload, Optional.of(value.version()));
-        (isDue(upload.recordKey(), age.minus(wait)) ? step : otherwise).run();
+    private void whenDue(Duration wait, Runnable step) {
+        Duration left = wait.plus(delay(upload.recordKey())).minus(age);
+        if (left.isPositive()) {
+            done.accept(again(left));
+        } else {
+            step.run();
+        }
     }
 
     /** The order matters: the round on the client's key must begin after the record is known to be closed. */
     private void proveDead(Key owner) {
         readRecord(ifRead(record -> {
-            if (UploadRecord.of(record).filter(each -> each.state() != State.OPEN).isEmpty()) {
-                done.run();
+            if (UploadRecord.of(record).filter(each -> each.state() == State.CLOSED).isEmpty()) {
+                fail();
                 return;
             }
             // A plain read would be no proof, because a commit's ACCEPT may still reach a member.
-            registers.settle(owner, BACKGROUND, ifRead(read -> {
-                if (namesUpload(read)) {
-                    done.run();
-                } else {
-                    records.advance(upload, State.DEAD, Conditions.NONE, this::countPending);
-                }
-            }));
+            registers.settle(owner, BACKGROUND,
+                    ifNotNamed(() -> records.advance(upload, State.DEAD, Conditions.NONE, this::wrote)));
         }));
+    }
+
+    private void wrote(WriteOutcome outcome) {
+        if (outcome instanceof Written) {
+            context.downloads.announce(upload);
+            done.accept(again(settings.turn()));
+        } else {
+            fail();
+        }
     }
 
     private void readRecord(Consumer<ReadOutcome> read) {
@@ -134,85 +188,76 @@ final class UploadVisit {
     }
 
     private void visitOrphans() {
-        Duration age = collector.unchangedFor(upload, Optional.empty());
-        index.chunks(upload, null, 1, first -> {
-            if (first.isEmpty()) {
-                done.run();
-                return;
-            }
-            readRecord(ifRead(record -> {
-                if (record.value().isPresent()) {
-                    done.run();
-                } else {
-                    unlessNamed(null, () -> deleteChunks(null, age));
-                }
-            }));
-        });
-    }
-
-    /** Keeps the chunks of a value whose upload record was lost in a recovery or discarded as corrupt. */
-    private void unlessNamed(@Nullable Key after, Runnable delete) {
-        index.chunks(upload, after, 1, next -> {
-            if (next.isEmpty()) {
-                countPending();
-            } else if (!hasQuorum(next.getFirst().key())) {
-                unlessNamed(next.getFirst().key(), delete);
-            } else {
-                registers.readAnyCopy(next.getFirst().key(), BACKGROUND, outcome -> {
-                    if (outcome instanceof Read(var chunk) && chunk.isPresent()) {
-                        registers.read(Chunks.owner(chunk.get().body()), BACKGROUND,
-                                ifRead(read -> (namesUpload(read) ? done : delete).run()));
-                    } else {
-                        unlessNamed(next.getFirst().key(), delete);
-                    }
-                });
-            }
-        });
-    }
-
-    private void deleteChunks(@Nullable Key after, Duration age) {
-        index.chunks(upload, after, DELETES_AT_ONCE, page -> {
-            if (page.isEmpty()) {
-                countPending();
-                return;
-            }
-            List<Key> due = page.stream().map(UploadIndex.Chunk::key)
-                    .filter(key -> isDue(key, age) && hasQuorum(key)).toList();
-            deleteAll(due, () -> deleteChunks(page.getLast().key(), age));
-        });
-    }
-
-    private void deleteAll(List<Key> chunks, Runnable deleted) {
         if (chunks.isEmpty()) {
-            deleted.run();
+            finish();
             return;
         }
-        Set<Key> open = new HashSet<>(chunks);
-        chunks.forEach(key -> records.delete(key, Conditions.NONE, () -> {
-            if (open.remove(key) && open.isEmpty()) {
-                deleted.run();
+        readRecord(ifRead(record -> {
+            if (record.value().isPresent()) {
+                finish();
+            } else {
+                unlessNamed(this::deleteChunks);
             }
         }));
     }
 
-    private void countPending() {
-        countPending(null);
+    /** Keeps the chunks of a value whose upload record was lost in a recovery or discarded as corrupt. */
+    private void unlessNamed(Runnable delete) {
+        Consumer<Key> check = owner -> registers.read(owner, BACKGROUND, ifNotNamed(delete));
+        tracked.owner().ifPresentOrElse(check, () -> findOwner(reachableChunks().iterator(), check));
     }
 
-    private void countPending(@Nullable Key after) {
-        index.chunks(upload, after, COUNTED_AT_ONCE, page -> {
-            collector.addPending(page.stream().mapToLong(UploadIndex.Chunk::bytes).sum());
-            if (page.size() == COUNTED_AT_ONCE) {
-                countPending(page.getLast().key());
+    private void findOwner(Iterator<Key> candidates, Consumer<Key> found) {
+        if (!candidates.hasNext()) {
+            fail();
+            return;
+        }
+        registers.readAnyCopy(candidates.next(), BACKGROUND, outcome -> {
+            if (outcome instanceof Read(var chunk) && chunk.isPresent()) {
+                found.accept(Chunks.owner(chunk.get().body()));
             } else {
-                done.run();
+                findOwner(candidates, found);
             }
         });
     }
 
-    private boolean namesUpload(Read read) {
-        return read.value().flatMap(value -> Manifest.of(value.body()))
-                .filter(manifest -> manifest.upload().equals(upload)).isPresent();
+    private void deleteChunks() {
+        List<Key> reachable = reachableChunks();
+        List<Key> due = reachable.stream().filter(key -> delay(key).compareTo(age) <= 0).toList();
+        Set<Key> deleted = new HashSet<>();
+        Parallel.forEach(due, DELETES_AT_ONCE, (key, next) -> records.delete(key, Conditions.NONE, outcome -> {
+            if (outcome instanceof Written) {
+                deleted.add(key);
+            }
+            next.run();
+        }), () -> {
+            chunks = chunks.stream().filter(chunk -> !deleted.contains(chunk.key())).toList();
+            boolean isStuck = deleted.isEmpty() && due.size() == reachable.size();
+            done.accept(isStuck ? new Result.Failed() : again(settings.turn()));
+        });
+    }
+
+    private List<Key> reachableChunks() {
+        return chunks.stream().map(UploadIndex.Chunk::key).filter(this::hasQuorum).toList();
+    }
+
+    /** Leaves out the chunks of slots that this node has handed over or only pre-copied. */
+    private void listChunks(Runnable listed) {
+        replica.rows().uploads().chunks(upload, MAX_CHUNKS, found -> {
+            chunks = found.stream().filter(chunk -> isMember(chunk.key())).toList();
+            listed.run();
+        });
+    }
+
+    private Consumer<ReadOutcome> ifNotNamed(Runnable next) {
+        return ifRead(read -> {
+            if (read.value().flatMap(value -> Manifest.of(value.body()))
+                    .filter(manifest -> manifest.upload().equals(upload)).isPresent()) {
+                finish();
+            } else {
+                next.run();
+            }
+        });
     }
 
     private Consumer<ReadOutcome> ifRead(Consumer<Read> next) {
@@ -220,28 +265,34 @@ final class UploadVisit {
             if (outcome instanceof Read read) {
                 next.accept(read);
             } else {
-                skip();
+                fail();
             }
         };
     }
 
-    private void skip() {
-        collector.skipped(upload);
-        done.run();
+    private Result again(Duration pause) {
+        return new Result.Again(pause, chunks.stream().mapToLong(UploadIndex.Chunk::bytes).sum());
     }
 
-    /** Whether this node is a member of the key's slot, and the members before it have had their turns. */
-    private boolean isDue(Key key, Duration overdue) {
-        long before = members(key).stream().takeWhile(member -> !member.equals(replica.self()))
-                .filter(registers.gateway().members()::isTrusted).count();
-        return isMember(key) && overdue.compareTo(settings.collectionInterval().multipliedBy(2 * before)) >= 0;
+    private void finish() {
+        done.accept(new Result.Finished());
+    }
+
+    private void fail() {
+        done.accept(new Result.Failed());
+    }
+
+    /** The turns of the members of a key's slot that come before this node. */
+    private Duration delay(Key key) {
+        return settings.turn().multipliedBy(members(key).stream().takeWhile(member -> !member.equals(replica.self()))
+                .filter(registers.gateway().members()::isTrusted).count());
     }
 
     private boolean isMember(Key key) {
         return members(key).contains(replica.self());
     }
 
-    /** Without a quorum, an operation would block the pass until it times out. */
+    /** Without a quorum, an operation would block other visits until it times out. */
     private boolean hasQuorum(Key key) {
         PreferredMembers members = registers.gateway().members();
         return configuration(key).map(each -> Votes.cast(each, members::isTrusted).isWon()).orElse(false);

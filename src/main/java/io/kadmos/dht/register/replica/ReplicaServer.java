@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.message.Bodies;
@@ -41,13 +42,17 @@ public final class ReplicaServer {
     private final PromiseCeiling ceiling;
     private final ClosedTimestamps closedTimestamps;
     private final PrepareQueue turns;
+    private final LongSupplier reclaimableBytes;
 
     /**
      * The server is idle until {@link #register}.
      *
      * @param waitLimit the time within which nearly all responses from a slot's members arrive
+     * @param reclaimableBytes supplies the size of the garbage that this node is about to free
      */
-    public ReplicaServer(ReplicaContext replica, EventLoop loop, Function<Slot, Duration> waitLimit) {
+    public ReplicaServer(ReplicaContext replica, EventLoop loop, Function<Slot, Duration> waitLimit,
+            LongSupplier reclaimableBytes) {
+        this.reclaimableBytes = reclaimableBytes;
         this.table = replica.table();
         this.rows = replica.rows();
         this.ceiling = replica.ceiling();
@@ -82,6 +87,10 @@ public final class ReplicaServer {
     private void verify(VerifyRow verify, Consumer<Response> reply) {
         boolean wasCached = rows.isCached(verify.key());
         withRow(verify, reply, row -> {
+            if (wasCached && !row.isDamaged() && row.record().filter(own -> !rows.hasSpaceFor(row, own)).isPresent()) {
+                reply.accept(new Response.Busy());
+                return;
+            }
             if (wasCached) {
                 rows.rewriteSeparateValue(row);
             }
@@ -109,11 +118,20 @@ public final class ReplicaServer {
                     row.promise(prepare.ballot());
                     turns.begin(row);
                     StoredRecord record = row.record().orElse(null);
-                    row.whenDurable(() -> reply.accept(
-                            new Response.Promised(header(record), body(record, prepare.bodies()), rows.isFull())));
+                    Body body = row.isValueSkipped() ? null : body(record, prepare.bodies());
+                    row.whenDurable(() -> reply.accept(new Response.Promised(header(record), body, isFullFor(row))));
                 }
             }
         }));
+    }
+
+    /**
+     * A small write has no time to wait for garbage to be freed, so it may borrow that space from above the watermark.
+     * Uploads must wait, or they would take that space too (protocol.md S2).
+     */
+    private boolean isFullFor(Row row) {
+        return rows.isFull() && (row.key().isOfUpload() || !rows.hasSpaceForAnyRecord()
+                || rows.usage().freeBytes() + reclaimableBytes.getAsLong() <= 0);
     }
 
     void accept(Accept accept, Consumer<Response> reply) {
@@ -131,7 +149,9 @@ public final class ReplicaServer {
             switch (Acceptor.accept(row, record)) {
                 case Verdict.Refuse(var refusal) -> reply.accept(refusal);
                 case Verdict.Repeat() -> row.whenDurable(accepted);
-                case Verdict.Grant() when closedTimestamps.isTooLate(record) -> // protocol.md R22
+                case Verdict.Grant() when !rows.hasSpaceFor(row, record) -> reply.accept(new Response.Busy());
+                // protocol.md R22; nobody can watch the registers of an upload
+                case Verdict.Grant() when !row.key().isOfUpload() && closedTimestamps.isTooLate(record) ->
                     reply.accept(
                             new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
@@ -147,14 +167,28 @@ public final class ReplicaServer {
             reply.accept(new Response.NotActive());
             return;
         }
-        rows.load(request.where().slot(), request.key(), row -> {
+        Consumer<Row> loaded = row -> {
             Optional<Refusal> refusal = table.refusal(request.where());
             if (refusal.isPresent()) {
                 reply.accept(refusal.get());
             } else {
                 decide.accept(row);
             }
-        });
+        };
+        if (needsOnlyHeader(request)) {
+            rows.loadHeader(request.where().slot(), request.key(), loaded);
+        } else {
+            rows.load(request.where().slot(), request.key(), loaded);
+        }
+    }
+
+    /** Deleting a chunk must not cost a read of its value, or the collection could not keep up with uploads. */
+    private static boolean needsOnlyHeader(KeyRequest request) {
+        return request.key().isChunk() && switch (request) {
+            case Prepare prepare -> prepare.bodies() != Bodies.ALWAYS;
+            case Accept accept -> accept.record().header().tombstone();
+            default -> false;
+        };
     }
 
     private static @Nullable RecordHeader header(@Nullable StoredRecord record) {

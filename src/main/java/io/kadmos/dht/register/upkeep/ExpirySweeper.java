@@ -2,15 +2,15 @@ package io.kadmos.dht.register.upkeep;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.call.Call;
+import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.gateway.RegisterClient;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.runtime.EventLoop;
@@ -26,8 +26,12 @@ import io.kadmos.dht.storage.Rows;
  */
 public final class ExpirySweeper {
 
+    /** How many values a sweep lists at once. This node is the first member for only some of them. */
+    private static final int PAGE = 256;
     /** How many values a sweep works on at once: as many as one batch of a client. */
-    private static final int PAGE = 64;
+    private static final int CONCURRENCY = 64;
+    /** A sweep that lasts longer is not keeping up with the clients. */
+    private static final Duration LONGEST_SWEEP = Duration.ofSeconds(10);
     /** How much later a member begins than the member before it. */
     private static final Duration TURN = Duration.ofSeconds(30);
     /** The sweep interval while clients watch keys, so that they learn quickly that a value such as a lock expired. */
@@ -44,6 +48,8 @@ public final class ExpirySweeper {
     private boolean isSweeping;
     /** The number of values that the last sweep skipped for lack of a quorum. Each sweep reads them again. */
     private long stuck;
+    private boolean hasFailedInSweep;
+    private boolean isFailing;
 
     /** Sweeps every {@code interval} while this node has a trusted time. */
     public ExpirySweeper(ReplicaContext replica, RegisterClient registers, EventLoop loop, Duration interval) {
@@ -61,12 +67,23 @@ public final class ExpirySweeper {
         loop.schedule(LOOK, this::look);
     }
 
+    /** Whether values expire faster than they are swept. */
+    public boolean isBehind() {
+        return isSweeping && loop.uptime().minus(sweptAt).compareTo(LONGEST_SWEEP) > 0;
+    }
+
+    /** Whether the latest sweep had to leave expired values. */
+    public boolean isFailing() {
+        return isFailing;
+    }
+
     private void look() {
         Duration now = loop.uptime();
-        boolean isEager = rows.changes().isOpen() && stuck < PAGE;
+        boolean isEager = rows.changes().isOpen() && stuck < CONCURRENCY;
         if (!isSweeping && (isEager || now.minus(sweptAt).compareTo(interval) >= 0)) {
             sweptAt = now;
             stuck = 0;
+            hasFailedInSweep = false;
             registers.gateway().trustedTime().instant().ifPresent(time -> sweep(null, time));
         }
         loop.schedule(LOOK, this::look);
@@ -77,33 +94,25 @@ public final class ExpirySweeper {
         rows.expiries().list(after, until.toEpochMilli(), PAGE, page -> {
             List<Expiry> reachable = page.stream().filter(this::hasQuorum).toList();
             stuck += page.size() - reachable.size();
-            buryAll(reachable.stream().filter(each -> isDue(each, until)).toList(), () -> {
+            List<Expiry> due = reachable.stream().filter(each -> isDue(each, until)).toList();
+            Parallel.forEach(due, CONCURRENCY, this::bury, () -> {
                 if (page.size() == PAGE) {
                     loop.execute(() -> sweep(page.getLast(), until));
                 } else {
                     isSweeping = false;
+                    isFailing = hasFailedInSweep || stuck > 0;
                 }
             });
         });
     }
 
-    private void buryAll(List<Expiry> due, Runnable ended) {
-        if (due.isEmpty()) {
-            ended.run();
-            return;
-        }
-        Set<Expiry> open = new HashSet<>(due);
-        due.forEach(expiry -> bury(expiry, () -> {
-            if (open.remove(expiry) && open.isEmpty()) {
-                ended.run();
-            }
-        }));
-    }
-
     private void bury(Expiry expiry, Runnable ended) {
         rows.expiries().confirm(expiry, isConfirmed -> {
             if (isConfirmed && members(expiry).contains(self)) {
-                registers.repair(expiry.key(), CALL, _ -> ended.run());
+                registers.repair(expiry.key(), CALL, outcome -> {
+                    hasFailedInSweep |= outcome instanceof NotApplied;
+                    ended.run();
+                });
             } else {
                 ended.run();
             }

@@ -28,7 +28,7 @@ final class OldTombstones {
     private final SlotTable table;
     private final Rows rows;
     private final SequencedMap<Slot, SlotEpoch> waiting = new LinkedHashMap<>();
-    private boolean isCollecting;
+    private @Nullable Slot collecting;
 
     OldTombstones(SlotTable table, Rows rows) {
         this.table = table;
@@ -42,15 +42,20 @@ final class OldTombstones {
     void forgetAll(SlotEpoch where) {
         if (where.epoch() != Formation.EPOCH && rows.tombstones(where.slot()) > 0) {
             waiting.put(where.slot(), where);
-            if (!isCollecting) {
+            if (collecting == null) {
                 collectNext();
             }
         }
     }
 
+    /** Whether the old tombstones of a slot are about to be dropped. */
+    boolean isPending(Slot slot) {
+        return slot.equals(collecting) || waiting.containsKey(slot);
+    }
+
     private void collectNext() {
         Map.Entry<Slot, SlotEpoch> next = waiting.pollFirstEntry();
-        isCollecting = next != null;
+        collecting = next == null ? null : next.getKey();
         if (next != null) {
             forgetBehind(next.getValue(), null, null, key -> true, this::collectNext);
         }

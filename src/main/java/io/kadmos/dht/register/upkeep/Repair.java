@@ -5,9 +5,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -16,6 +18,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request.CompareSlots;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.SlotDigest;
+import io.kadmos.dht.quorum.Parallel;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
@@ -29,17 +32,17 @@ import io.kadmos.dht.runtime.EventLoop;
 
 /**
  * Anti-entropy repair: brings this replica up to date with the other members of its slots (protocol.md R16). It asks
- * each member in turn which of their common slots differ, with 512 digests per request. When 64 or more slots differ,
- * or all have been compared, it compares the differing slots again, since an in-flight write makes a slot differ
- * briefly. It then pulls the slots that still differ from that member. In this way, a write that two of three members
- * acknowledged reaches the third. Every member repairs itself, so pulling is enough. Event loop only.
+ * each member in turn which of their common slots differ, with 512 digests per request. It compares the differing slots
+ * again, since an in-flight write makes a slot differ briefly, and then pulls those that still differ from that member.
+ * In this way, a write that two of three members acknowledged reaches the third. A comparison covers all common slots,
+ * and only one runs per member. Every member repairs itself, so pulling is enough. Event loop only.
  */
 public final class Repair {
 
     /** Digests per request, so that the request stays small. */
     private static final int DIGESTS_PER_QUESTION = 512;
-    /** How many differing slots are enough for one comparison; the next one finds the rest. */
-    private static final int SLOTS_PER_ROUND = 64;
+    /** Each pull holds at most one value in memory. */
+    private static final int CONCURRENT_PULLS = 4;
 
     private final ReplicaContext replica;
     private final PreferredMembers members;
@@ -49,6 +52,8 @@ public final class Repair {
     private final Duration interval;
     private final MissingRows missing;
     private final Queue<Member> waiting = new ArrayDeque<>();
+    /** Never iterated. */
+    private final Set<Member> beingCompared = new HashSet<>();
 
     /**
      * A repair that pauses before each comparison for {@code interval} divided by the number of members that are still
@@ -111,28 +116,28 @@ public final class Repair {
 
     private void compare(Member member) {
         List<SlotEpoch> shared = neighbours().getOrDefault(member, List.of());
-        if (shared.size() > SLOTS_PER_ROUND) { // else busy slots at the beginning would use up every comparison
+        if (!shared.isEmpty() && beingCompared.add(member)) {
+            // Otherwise comparisons with several members would pull the same rows at the same time.
             Collections.rotate(shared, random.nextInt(shared.size()));
+            compare(member, shared);
         }
-        compare(member, shared, new ArrayList<>());
     }
 
-    private void compare(Member member, List<SlotEpoch> shared, List<SlotEpoch> differing) {
-        if (shared.isEmpty() || differing.size() >= SLOTS_PER_ROUND) {
-            whichDiffer(member, differing.subList(0, Math.min(DIGESTS_PER_QUESTION, differing.size())),
-                    still -> pullSlots(member, new ArrayDeque<>(still)));
+    private void compare(Member member, List<SlotEpoch> shared) {
+        if (shared.isEmpty()) {
+            beingCompared.remove(member);
             return;
         }
         List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_QUESTION, shared.size()));
-        whichDiffer(member, now, found -> {
-            differing.addAll(found);
-            compare(member, shared.subList(now.size(), shared.size()), differing);
-        });
+        whichDiffer(member, now, differing -> whichDiffer(member, differing,
+                still -> Parallel.forEach(still, CONCURRENT_PULLS, (where, done) -> pull(member, where, done),
+                        () -> compare(member, shared.subList(now.size(), shared.size())))));
     }
 
-    /** Does not call {@code found} if there is nothing to compare or the member does not respond. */
+    /** Ends the comparison if the member does not respond. */
     private void whichDiffer(Member member, List<SlotEpoch> among, Consumer<List<SlotEpoch>> found) {
         if (among.isEmpty()) {
+            found.accept(among);
             return;
         }
         List<SlotDigest> digests = among.stream()
@@ -140,14 +145,17 @@ public final class Repair {
         members.ask(member, new CompareSlots(digests), SlotPull.CALL, result -> {
             if (result instanceof CallResult.Answered(Response.DifferingSlots(var slots), _)) {
                 found.accept(among.stream().filter(where -> slots.contains(where.slot())).toList());
+            } else {
+                beingCompared.remove(member);
             }
         });
     }
 
-    private void pullSlots(Member member, Queue<SlotEpoch> differing) {
-        SlotEpoch where = differing.poll();
-        if (where != null) {
-            new SlotPull(replica, registers, missing, member, where).start(() -> pullSlots(member, differing));
+    private void pull(Member member, SlotEpoch where, Runnable done) {
+        if (members.isTrusted(member)) {
+            new SlotPull(replica, registers, missing, member, where).start(done);
+        } else {
+            done.run();
         }
     }
 }

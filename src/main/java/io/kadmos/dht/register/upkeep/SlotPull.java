@@ -104,7 +104,7 @@ final class SlotPull {
             proceed.run();
             return;
         }
-        replica.rows().load(where.slot(), theirs.key(), row -> {
+        replica.rows().loadHeader(where.slot(), theirs.key(), row -> {
             Ballot ours = row.isDamaged() ? null : row.record().map(StoredRecord::accepted).orElse(null);
             if (isYoung(theirs.accepted()) || (!row.isDamaged() && isUpToDate(ours, theirs.accepted()))) {
                 proceed.run();
@@ -156,10 +156,12 @@ final class SlotPull {
         });
     }
 
+    /** Without disk space, this replica still pulls tombstones, which free space. */
     private void take(Key key, Runnable proceed) {
-        members.ask(source, new Query(where, key, Bodies.ALWAYS), CALL, result -> {
+        Bodies bodies = replica.rows().hasSpaceForAnyRecord() ? Bodies.ALWAYS : Bodies.IF_SMALL;
+        members.ask(source, new Query(where, key, bodies), CALL, result -> {
             if (result instanceof CallResult.Answered(Response.Current(var header, var body), _) && header != null
-                    && header.accepted().epoch() == where.epoch()) {
+                    && header.accepted().epoch() == where.epoch() && (body != null || header.tombstone())) {
                 accept(key, new ReplicaValue(header, body).record(header.accepted()), proceed);
             } else {
                 proceed.run();

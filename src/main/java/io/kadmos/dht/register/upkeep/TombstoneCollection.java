@@ -23,6 +23,10 @@ public final class TombstoneCollection {
      * and the next read of each of its keys rewrites the record (protocol.md R9).
      */
     private static final int ROWS_PER_TOMBSTONE = 4;
+    /** The approximate disk space of a tombstone and its index entry. */
+    private static final int TOMBSTONE_BYTES = 256;
+    /** Fewer tombstones are not worth a new epoch even if space is short. */
+    private static final int FEW_TOMBSTONES = 16;
 
     private final SlotContext context;
     private final OldTombstones tombstones;
@@ -90,7 +94,8 @@ public final class TombstoneCollection {
     /**
      * Whether a slot should begin a new epoch to get rid of its tombstones: it has been active for
      * {@code forget-after}, and it has more tombstones than the limit, or they are a real share of its rows after
-     * {@code renew-after}.
+     * {@code renew-after} or while space is short. A slot that is waiting to drop tombstones keeps its epoch, because a
+     * new one would restart the waiting time.
      */
     public boolean wantsNewEpoch(Slot slot) {
         int count = context.rows().tombstones(slot);
@@ -99,6 +104,10 @@ public final class TombstoneCollection {
         Duration active = context.loop().uptime().minus(activated.uptime);
         boolean isOld = active.compareTo(context.settings().renewAfter()) > 0;
         boolean areMany = count > 0 && (long) count * ROWS_PER_TOMBSTONE >= context.rows().count(slot);
-        return isLongActive && (count > context.settings().tombstoneLimit() || (isOld && areMany));
+        // Within the reserve, the state transfer of a new epoch might not complete.
+        boolean needsSpace = count > FEW_TOMBSTONES && context.rows().hasSpaceForAnyRecord()
+                && context.rows().tombstones() * TOMBSTONE_BYTES > context.rows().usage().freeBytes() / 2;
+        return isLongActive && !tombstones.isPending(slot)
+                && (count > context.settings().tombstoneLimit() || ((isOld || needsSpace) && areMany));
     }
 }

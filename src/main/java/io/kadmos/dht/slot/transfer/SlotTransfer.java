@@ -60,6 +60,8 @@ final class SlotTransfer {
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
     private Cutoff cutoff = Cutoff.NONE;
     private boolean over;
+    /** The transfer then fails, but only at its end, because the tombstones that it stores free space. */
+    private boolean lacksSpace;
 
     /**
      * A transfer that has not started.
@@ -197,7 +199,7 @@ final class SlotTransfer {
             } else if (upTo != null) {
                 transferAfter(upTo);
             } else {
-                end(Optional.of(obsolete));
+                end(lacksSpace ? Optional.empty() : Optional.of(obsolete));
             }
         });
     }
@@ -207,7 +209,11 @@ final class SlotTransfer {
             boolean isBehind = row.isDamaged()
                     || row.record().filter(held -> !held.accepted().isBelow(record.accepted())).isEmpty();
             if (mayChangeRows() && (isBehind || !isSource())) {
-                context.rows().takeOver(row, record);
+                if (context.rows().hasSpaceFor(row, record)) {
+                    context.rows().takeOver(row, record);
+                } else {
+                    lacksSpace = true;
+                }
             }
             stored.run();
         }));

@@ -36,6 +36,8 @@ public final class Takeovers {
     private static final int MAX_RUNNING = 32;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final int MAX_PAUSES = 20;
+    /** Without disk space, each attempt fetches records in vain. */
+    private static final Duration PAUSE_WITHOUT_SPACE = Duration.ofSeconds(1);
 
     private final SlotContext context;
     private final TransferProgress progress;
@@ -131,7 +133,8 @@ public final class Takeovers {
             LOG.warn("a takeover does not end slot={}; start the nodes that are down, or if they are lost or rows are"
                     + " corrupt, preview a recovery with POST /cluster/recover", slot.index());
         }
-        context.loop().schedule(PAUSE.multipliedBy(Math.min(failed, MAX_PAUSES)), () -> again(slot));
+        Duration pause = context.rows().hasSpaceForAnyRecord() ? PAUSE : PAUSE_WITHOUT_SPACE;
+        context.loop().schedule(pause.multipliedBy(Math.min(failed, MAX_PAUSES)), () -> again(slot));
     }
 
     /** Whether a slot needs another transfer is known only when its activation is durable. */

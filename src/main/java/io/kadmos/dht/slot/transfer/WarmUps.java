@@ -198,7 +198,7 @@ public final class WarmUps {
         Member source = sources.next();
         Configuration present = new Configuration(entry.where.epoch(), entry.members);
         TransferPlan plan = new TransferPlan(List.of(source), present, present.quorum(),
-                after -> new ListRows(entry.where, after), () -> isWanted(entry));
+                after -> new ListRows(entry.where, after), () -> isWanted(entry) && !context.rows().isFull());
         new SlotTransfer(context, entry.where.slot(), plan, Pace.BELOW_CLIENTS, (rows, bytes) -> {
             answerBytes = Math.max(answerBytes, bytes);
             hasLargeRecords = bytes >= (long) rows * LARGE_RECORD_BYTES;

@@ -27,7 +27,7 @@ class ReplicaServerTest {
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final ReplicaFixture node = trio.first;
-    private final ReplicaServer server = new ReplicaServer(node.replica, trio, _ -> Duration.ZERO);
+    private final ReplicaServer server = new ReplicaServer(node.replica, trio, _ -> Duration.ZERO, () -> 0);
 
     @Test
     void aRepeatedAcceptIsConfirmedAgain() {

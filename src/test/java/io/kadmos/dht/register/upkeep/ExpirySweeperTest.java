@@ -7,17 +7,27 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.KeyPrefixes;
+import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.RegisterSettings;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.WiredGateway;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
 import io.kadmos.dht.register.gateway.RegisterClient;
 
 class ExpirySweeperTest {
@@ -83,6 +93,32 @@ class ExpirySweeperTest {
         trio.first.ask(new FollowKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));
         sweep(trio.first);
         assertThat(buriedAfter(ofMillis(2_500))).isEqualTo(71);
+    }
+
+    @Test
+    void writesWithATtlAreLimitedWhileASweepIsBehind() {
+        ThreeReplicaFixture.keys(700).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
+        List.of(trio.second, trio.third).forEach(member -> member.refused.add(Request.Prepare.class));
+        RegisterClient clients = trio.first.gateway();
+        ExpirySweeper sweeper = new ExpirySweeper(trio.first.replica, trio.first.gateway(), trio, INTERVAL);
+        clients.throttleExpiringWritesWhile(sweeper::isBehind);
+        sweeper.start();
+        trio.pass(ofSeconds(16));
+        List<WriteOutcome> outcomes = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            clients.write(Key.of("lease-" + i),
+                    new Mutation(OpId.once(i), Conditions.NONE, new Mutation.Effect.Put(Body.NONE, ofSeconds(99))),
+                    Call.within(ofSeconds(9)), outcomes::add);
+        }
+        trio.pass(ofMillis(100));
+        assertThat(trio.first.asked.stream().filter(Request.Prepare.class::isInstance)
+                .map(each -> ((Request.Prepare) each).key().text()).filter(key -> key.startsWith("lease-")).distinct())
+                .hasSize(16);
+
+        trio.members.forEach(member -> member.refused.clear());
+        assertThat(buriedAfter(ofSeconds(15))).isEqualTo(700);
+        assertThat(outcomes).hasSize(100).hasOnlyElementsOfType(Written.class);
+        assertThat(sweeper.isBehind()).isFalse();
     }
 
     private void sweep(ReplicaFixture node, ReplicaFixture... suspected) {

@@ -78,6 +78,16 @@ class RepairTest {
         assertThat(node.held(IN_UPPER_HALF)).isPresent();
     }
 
+    @Test
+    void oneComparisonRepairsAllSlots() {
+        List<Key> missed = ThreeReplicaFixture.keys(400);
+        missed.forEach(key -> trio.second.hold(key, trio.value(1)));
+        trio.pass(INTERVAL);
+        secondEnters(NodeState.ACTIVE);
+        trio.pass(INTERVAL);
+        assertThat(missed).allMatch(key -> node.held(key).isPresent());
+    }
+
     private void secondEnters(NodeState state) {
         repair.entered(trio.second.member.node(), state);
         trio.pass(ofSeconds(3));

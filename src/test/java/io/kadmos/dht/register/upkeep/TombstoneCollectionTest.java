@@ -7,6 +7,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,17 @@ class TombstoneCollectionTest {
         assertThat(collection.wantsNewEpoch(SLOT)).isFalse();
         node.hold(KEY, trio.tombstone(2));
         assertThat(collection.wantsNewEpoch(SLOT)).isTrue();
+    }
+
+    @Test
+    void aSlotKeepsItsEpochWhileItsTombstonesWaitToBeDropped() {
+        ThreeReplicaFixture.keys(3 * SlotSettings.DEFAULT.tombstoneLimit())
+                .forEach(key -> node.hold(key, trio.tombstone(1)));
+        List<Boolean> wishes = new ArrayList<>();
+        collection.start();
+        trio.schedule(FORGET_AFTER, () -> wishes.add(collection.wantsNewEpoch(SLOT)));
+        trio.pass(FORGET_AFTER.plus(WHILE));
+        assertThat(wishes).containsExactly(false);
     }
 
     private void assertDroppedAfter(Duration time) {
