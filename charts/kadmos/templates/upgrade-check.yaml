@@ -24,8 +24,10 @@ spec:
   backoffLimit: 0
   ttlSecondsAfterFinished: 3600
   template:
+    {{- /* A full disk must not block the upgrade that adds nodes. Older images ignore the variable. */}}
+    {{- $env := append (default list $client.env) (dict "name" "KADMOS_ALLOW_FULL_DISKS" "value" "true") }}
     {{- $container := include "kadmos.jobContainer" (dict "root" . "command" (list "kadmos" "status" "--retry-for=30")
-        "env" $client.env "mounts" $client.mounts) | fromYaml }}
+        "env" $env "mounts" $client.mounts) | fromYaml }}
     {{- include "kadmos.jobPod" (dict "root" . "component" "upgrade-check" "containers" (list $container)
         "volumes" $client.volumes) | nindent 4 }}
 {{- include "kadmos.rollbackGuard" (dict "root" . "statefulSet" $running) }}

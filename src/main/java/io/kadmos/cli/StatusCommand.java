@@ -5,14 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code kadmos status}. */
-@Command(description = "Show the nodes, their zones and the health of the cluster.", footer = {
+@Command(description = "Show the nodes, their zones, their disk space and the health of the cluster.", footer = {
         "%nThe exit code is 1 if there is a problem, and each problem comes with what to do about it.",
-        "Warnings do not change the exit code.", "%nExample:", "  kadmos status --url http://host-0:8080"})
+        "Warnings do not change the exit code. With KADMOS_ALLOW_FULL_DISKS=true, a full disk is only a warning.",
+        "%nExample:", "  kadmos status --url http://host-0:8080"})
 final class StatusCommand implements Action {
 
     @Mixin
@@ -23,6 +24,9 @@ final class StatusCommand implements Action {
         ClusterState state = ClusterState.read(options.connect(terminal));
         List<String> problems = problems(state);
         List<String> warnings = warnings(state);
+        boolean allowsFullDisks = terminal.variable("KADMOS_ALLOW_FULL_DISKS").filter("true"::equals).isPresent();
+        state.nodes().stream().flatMap(node -> new NodeSpace(node).problem().stream())
+                .forEach((allowsFullDisks ? warnings : problems)::add);
         if (options.isJson) {
             terminal.print(new Json().put("healthy", problems.isEmpty()).put("problems", problems)
                     .put("warnings", warnings).putAll(state.cluster()).put("nodes", state.nodes()).toString());
@@ -95,9 +99,11 @@ final class StatusCommand implements Action {
 
     private static void printTable(ClusterState state, Terminal terminal) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NODE", "STATE", "ZONE", "SLOTS", "FAIR SHARE", "VERSION", "ADDRESS"));
+        rows.add(Stream.concat(Stream.of("NODE", "STATE", "ZONE", "SLOTS", "FAIR SHARE", "VERSION", "ADDRESS"),
+                NodeSpace.COLUMNS.stream()).toList());
         state.nodes().stream().sorted(Comparator.comparing(node -> node.text("name")))
-                .forEach(node -> rows.add(row(node, state).stream().map(Terminal::escape).toList()));
+                .forEach(node -> rows.add(Stream.concat(row(node, state).stream(), new NodeSpace(node).cells())
+                        .map(Terminal::escape).toList()));
         for (List<String> row : rows) {
             terminal.print(IntStream.range(0, row.size()).mapToObj(column -> {
                 int width = rows.stream().mapToInt(each -> each.get(column).length()).max().orElseThrow();

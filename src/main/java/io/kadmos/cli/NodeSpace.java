@@ -1,0 +1,48 @@
+package io.kadmos.cli;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The disk space of a node in the response of {@code GET /cluster/nodes}. Nodes before 0.4.0 report none. */
+record NodeSpace(Json node) {
+
+    static final List<String> COLUMNS = List.of("USED", "RECLAIMABLE", "FREE");
+
+    /** Large uploads are rejected before the last byte is used, so a node with less space left counts as full. */
+    private static final long NEARLY_FULL_BYTES = 64 << 20;
+    private static final int NEARLY_FULL_FRACTION = 20;
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+    private static final int BITS_PER_UNIT = 10;
+
+    /** The values under {@link #COLUMNS}. */
+    Stream<String> cells() {
+        return Stream.of("usedBytes", "reclaimableBytes", "freeBytes")
+                .map(member -> node.has("storage") ? size(bytes(member)) : "-");
+    }
+
+    /** What to do about a node that holds slots and is full. */
+    Optional<String> problem() {
+        boolean isFull = node.object("storage").isTrue("full");
+        boolean isNearlyFull = bytes("freeBytes") + bytes("reclaimableBytes") < Math.min(NEARLY_FULL_BYTES,
+                bytes("usedBytes") / NEARLY_FULL_FRACTION);
+        if (node.number("slots") == 0 || !(isFull || isNearlyFull)) {
+            return Optional.empty();
+        }
+        return Optional.of(node.text("name") + (isFull
+                ? " has a full disk, so writes"
+                : " has a nearly full disk, so writes above " + size(bytes("freeBytes") + bytes("reclaimableBytes")))
+                + " get 507. Delete keys, enlarge its volume or add a node.");
+    }
+
+    private long bytes(String member) {
+        return node.object("storage").number(member);
+    }
+
+    private static String size(long bytes) {
+        int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / BITS_PER_UNIT;
+        return String.format(Locale.ROOT, unit == 0 ? "%.0f%s" : "%.1f%s",
+                bytes / (double) (1L << (BITS_PER_UNIT * unit)), UNITS.get(unit));
+    }
+}
