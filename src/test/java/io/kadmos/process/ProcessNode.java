@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -46,6 +48,7 @@ final class ProcessNode {
     private final List<String> settings;
     private final int httpPort = FreePorts.draw();
     private final int managementPort = FreePorts.draw();
+    private final Map<String, String> environment = new HashMap<>();
     private int peerPort;
     private volatile @Nullable Process process;
 
@@ -76,6 +79,11 @@ final class ProcessNode {
         return "127.0.0.1:" + managementPort;
     }
 
+    /** Additional environment variables for later starts. */
+    Map<String, String> environment() {
+        return environment;
+    }
+
     void start() throws IOException {
         start(AotCache.options());
     }
@@ -93,6 +101,7 @@ final class ProcessNode {
         Files.createDirectories(directory);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        builder.environment().putAll(environment);
         // No shutdown delay, unless the node's settings specify one.
         builder.environment().putIfAbsent("KADMOS_NODE_STOPDELAY", "0s");
         process = builder.start();
