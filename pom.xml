@@ -819,6 +819,12 @@
                                 </configuration>
                             </execution>
                             <execution>
+                                <id>soak</id>
+                                <configuration>
+                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.SoakBenchmark ${load}</commandlineArgs>
+                                </configuration>
+                            </execution>
+                            <execution>
                                 <id>warm-up</id>
                                 <configuration>
                                     <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.WarmUpBenchmark ${load}</commandlineArgs>

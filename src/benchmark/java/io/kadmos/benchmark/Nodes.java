@@ -1,5 +1,6 @@
 package io.kadmos.benchmark;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** A local cluster with one process per node. Closing it deletes the nodes' data and keeps their logs. */
@@ -23,8 +25,8 @@ final class Nodes implements AutoCloseable {
 
     private final Store store;
     private final Path logs;
-    private Store.Places places;
-    private final List<Process> processes = new ArrayList<>();
+    private volatile Store.Places places;
+    private final List<Process> processes = new CopyOnWriteArrayList<>();
 
     private Nodes(Store store, Store.Places places, Path logs) {
         this.logs = logs;
@@ -34,8 +36,13 @@ final class Nodes implements AutoCloseable {
 
     /** Starts {@code count} nodes concurrently, and returns when all are ready. */
     static Nodes start(Store store, int count, List<String> java) throws IOException, InterruptedException {
+        return start(store, count, java, Files.createTempDirectory("kadmos-benchmark"));
+    }
+
+    /** Like the other {@code start}, with the data directories {@code node-0} and so on in a given directory. */
+    static Nodes start(Store store, int count, List<String> java, Path directory)
+            throws IOException, InterruptedException {
         List<Integer> ports = freePorts(count * 3);
-        Path directory = Files.createTempDirectory("kadmos-benchmark");
         Path logs = Files.createDirectories(LOGS.resolve(directory.getFileName()));
         System.out.println("logs in " + logs);
         Nodes started = new Nodes(store, new Store.Places(directory, ports.subList(0, count),
@@ -67,8 +74,9 @@ final class Nodes implements AutoCloseable {
     }
 
     private void launch(List<String> command) throws IOException {
+        File log = logs.resolve("node-" + processes.size() + ".log").toFile();
         processes.add(new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(logs.resolve("node-" + processes.size() + ".log").toFile()).start());
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log)).start());
     }
 
     /** The client ports. */
@@ -90,21 +98,42 @@ final class Nodes implements AutoCloseable {
         processes.getLast().destroyForcibly();
     }
 
+    /** Starts the last node again after it was killed, and returns when it is ready. */
+    void restartLast(List<String> java) throws IOException, InterruptedException {
+        processes.removeLast().waitFor();
+        launch(store.command(places, processes.size(), java));
+        awaitReady();
+    }
+
+    /** The resident memory of a process, and its open files and sockets. */
+    record Footprint(long mebibytes, long handles) {
+
+        @Override
+        public String toString() {
+            return mebibytes + " MiB, " + handles + " handles";
+        }
+    }
+
     /** The first node's current memory use and its open files and sockets, as reported by Linux. */
-    String footprint() throws IOException {
+    Footprint footprint() throws IOException {
         Path process = Path.of("/proc", pids().getFirst().toString());
         long kibibytes = Files.readAllLines(process.resolve("status")).stream()
                 .filter(line -> line.startsWith("VmRSS")).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .sum();
         try (Stream<Path> handles = Files.list(process.resolve("fd"))) {
-            return (kibibytes >> 10) + " MiB, " + handles.count() + " handles";
+            return new Footprint(kibibytes >> 10, handles.count());
         }
+    }
+
+    /** Kills all nodes and waits until they have exited. */
+    void killAll() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
     }
 
     @Override
     public void close() throws IOException {
         places.clients().forEach(GrpcConnection::disconnect);
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        killAll();
         try (Stream<Path> files = Files.walk(places.directory())) {
             files.sorted(Comparator.reverseOrder()).forEach(file -> {
                 try {
