@@ -40,6 +40,7 @@ import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.Read;
@@ -144,7 +145,7 @@ public final class Operations implements AutoCloseable {
     public WriteOutcome write(Key key, Mutation mutation) {
         long startNanos = System.nanoTime();
         WriteOutcome outcome = await(node.write(key, mutation, call),
-                () -> Outcomes.unknown(mutation.op(), false));
+                () -> Outcomes.unknown(mutation.op(), OutcomeUnknown.Cause.TIMEOUT, false));
         ended(word(mutation.effect()), Outcomes.word(outcome), System.nanoTime() - startNanos);
         return outcome;
     }
@@ -159,7 +160,7 @@ public final class Operations implements AutoCloseable {
         Attempts attempts = new Attempts(admission);
         return new Underway<>(attempts.begin(turn, () -> node.write(key, mutation, call)),
                 outcome -> ended(word(mutation.effect()), Outcomes.word(outcome), attempts.elapsedNanos), _ -> {},
-                () -> Outcomes.unknown(mutation.op(), false));
+                () -> Outcomes.unknown(mutation.op(), OutcomeUnknown.Cause.TIMEOUT, false));
     }
 
     /** A call with this request's trace and its own timeout. */
@@ -176,7 +177,7 @@ public final class Operations implements AutoCloseable {
     WriteOutcome commit(Upload upload, Commit commit, Call within) {
         long startNanos = System.nanoTime();
         WriteOutcome outcome = await(upload.commit(commit, within), within.timeout().plus(DELIVERY_TIME),
-                () -> Outcomes.unknown(commit.op(), false));
+                () -> Outcomes.unknown(commit.op(), OutcomeUnknown.Cause.TIMEOUT, false));
         ended("put", Outcomes.word(outcome), System.nanoTime() - startNanos);
         return outcome;
     }

@@ -54,9 +54,13 @@ public final class Outcomes {
     }
 
     /** A retry is safe only with the same operation id, which a client determines by an Idempotency-Key. */
-    public static Problem unknown(OpId op, boolean retryable) {
-        return new Problem(Kind.OUTCOME_UNKNOWN, "the write was sent, but no majority confirmed it before the key's"
-                + " slot was reconfigured, other writes overtook it, or the time ran out")
+    public static Problem unknown(OpId op, OutcomeUnknown.Cause cause, boolean retryable) {
+        String detail = "the write was sent, but " + switch (cause) {
+            case TIMEOUT -> "not confirmed by a majority in time";
+            case OVERTAKEN -> "many other writes of the key overtook it before a majority confirmed it";
+            case RECONFIGURED -> "the key's slot was reconfigured before a majority confirmed it";
+        };
+        return new Problem(Kind.OUTCOME_UNKNOWN, detail)
                 .with("retryable", retryable).with("opId", op.hex());
     }
 

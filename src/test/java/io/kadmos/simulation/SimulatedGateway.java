@@ -215,7 +215,7 @@ final class SimulatedGateway {
             case NotApplied(var reason) -> notApplied(reason);
             case PreconditionFailed(var current) -> new Outcome.Failed(current);
             case Refused _ -> throw new IllegalStateException("no function refuses anything here");
-            case OutcomeUnknown(var version, _) -> new Outcome.Unknown(Optional.of(version));
+            case OutcomeUnknown(var version, _, _) -> new Outcome.Unknown(Optional.of(version));
             case Written written -> written(attempt, mutation, written);
         };
     }

@@ -13,11 +13,22 @@ import io.kadmos.dht.record.Version;
  * @param version the version that the write sets if it is applied
  * @param op the operation ID with which a client may retry the write
  */
-public record OutcomeUnknown(Version version, OpId op) implements WriteOutcome {
+public record OutcomeUnknown(Version version, OpId op, Cause cause) implements WriteOutcome {
 
-    /** Both parts are required. */
+    /** Why the gateway cannot determine the outcome. */
+    public enum Cause {
+        /** No quorum confirmed the write before the deadline. */
+        TIMEOUT,
+        /** So many other writes followed that the key's history may have dropped this one. */
+        OVERTAKEN,
+        /** The slot began a new epoch in which the key has no earlier history. */
+        RECONFIGURED
+    }
+
+    /** All parts are required. */
     public OutcomeUnknown {
         Objects.requireNonNull(version);
         Objects.requireNonNull(op);
+        Objects.requireNonNull(cause);
     }
 }

@@ -296,7 +296,7 @@ final class Import {
             case PreconditionFailed _ -> new Ending.Skipped();
             case Refused _ -> throw new IllegalStateException("an import must not apply an update function");
             case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
-            case OutcomeUnknown _ -> throw Outcomes.unknown(op, true);
+            case OutcomeUnknown unknown -> throw Outcomes.unknown(op, unknown.cause(), true);
         };
     }
 }

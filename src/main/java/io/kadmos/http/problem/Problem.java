@@ -184,7 +184,7 @@ public final class Problem extends RuntimeException {
                 because an earlier attempt may have been applied."""),
         /** {@code /problems/outcome-unknown}. */
         OUTCOME_UNKNOWN(503, "outcome-unknown", "The outcome of the write is unknown", """
-                The write was sent to the replicas, but a majority did not confirm it in time. It may have
+                The write was sent to the replicas, but a majority did not confirm it. It may have
                 been applied, may take effect later, or may never take effect.""", """
                 If the request had an `Idempotency-Key`, repeat it with the same one within 10 minutes: the
                 write is applied at most once. Otherwise a retry may apply the write twice, and a read that

@@ -91,7 +91,7 @@ final class ImportTest {
             case 1 -> new NotApplied(NotApplied.Reason.NO_QUORUM);
             case 2 -> {
                 write(key, mutation);
-                yield new OutcomeUnknown(new Version(1, 2), mutation.op());
+                yield new OutcomeUnknown(new Version(1, 2), mutation.op(), OutcomeUnknown.Cause.TIMEOUT);
             }
             default -> {
                 assertThat(mutation.op()).isEqualTo(mutation("a").op());

@@ -111,13 +111,13 @@ final class JointUpdate implements Function {
         switch (all) {
             case Written written -> completeEach(written, operation.base(written.applied().version()), operation);
             case Refused _ -> completeEach(null, operation.base(operation.version()), operation);
-            case OutcomeUnknown _ -> completeNone();
+            case OutcomeUnknown unknown -> completeNone(unknown.cause());
             default -> parts.forEach(part -> part.done.accept(all));
         }
     }
 
-    private void completeNone() {
-        parts.forEach(part -> part.done.accept(new OutcomeUnknown(part.version, part.mutation.op())));
+    private void completeNone(OutcomeUnknown.Cause cause) {
+        parts.forEach(part -> part.done.accept(new OutcomeUnknown(part.version, part.mutation.op(), cause)));
     }
 
     /** Replays the updates on the base value of the chosen round, to obtain the result of each. */

@@ -199,7 +199,7 @@ public final class RegisterClient {
             case Ending.Succeeded(Result.Refused(var refusal), _, _, _) -> new Refused(refusal);
             case Ending.Succeeded _ -> throw new IllegalStateException("a write kept the record");
             case Ending.NothingDone(var reason) -> new NotApplied(reason);
-            case Ending.Uncertain() -> new OutcomeUnknown(operation.version(), op);
+            case Ending.Uncertain() -> new OutcomeUnknown(operation.version(), op, operation.uncertainty());
         }));
     }
 

@@ -24,6 +24,7 @@ import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
+import io.kadmos.dht.register.OutcomeUnknown;
 
 /**
  * A mutation that is applied at most once, however many rounds it takes.
@@ -53,6 +54,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private final long expiresAtMillis;
     private KnownIdempotencyRecords receipts = KnownIdempotencyRecords.NONE;
     private @Nullable Sent sent;
+    private OutcomeUnknown.Cause uncertainty = OutcomeUnknown.Cause.TIMEOUT;
     private @Nullable CommitGuard guard;
     /** The ballot of the latest round in which the guard held. */
     private @Nullable Ballot guardedAt;
@@ -102,6 +104,11 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     /** Whether a full disk rejects the write. A manifest is exempt, because its chunks are already stored. */
     boolean needsFreeSpace() {
         return mutation.needsFreeSpace() && guard == null && !isSent();
+    }
+
+    /** Why the outcome is unknown, if the write ends without one. */
+    OutcomeUnknown.Cause uncertainty() {
+        return uncertainty;
     }
 
     /** Whether the write sets a TTL. */
@@ -216,6 +223,9 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
             return new Decision.FindReceipt(mutation.op());
         }
         if (isUntraceable(history)) {
+            uncertainty = Integer.compareUnsigned(history.createdEpoch(), Objects.requireNonNull(sent).epoch) > 0
+                    ? OutcomeUnknown.Cause.RECONFIGURED
+                    : OutcomeUnknown.Cause.OVERTAKEN;
             return new Decision.Untraceable();
         }
         Optional<Version> there = current.version(now);

@@ -38,6 +38,7 @@ import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
+import io.kadmos.dht.register.OutcomeUnknown;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.gateway.Decision.Propose;
 import io.kadmos.dht.register.gateway.Operation.Result;
@@ -137,6 +138,7 @@ class OperationTest {
                 .isInstanceOf(Propose.class);
         assertThat(operation.decide(promises(held(record(10, "nine later"))), ballot(201), TIME))
                 .isEqualTo(new Decision.Untraceable());
+        assertThat(operation.uncertainty()).isEqualTo(OutcomeUnknown.Cause.OVERTAKEN);
     }
 
     @Test
@@ -208,6 +210,7 @@ class OperationTest {
         Ballot later = new Ballot(EPOCH + 1, BALLOT.hlc() + 1, 7);
         assertThat(operation.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), later, TIME))
                 .isEqualTo(new Decision.Untraceable());
+        assertThat(operation.uncertainty()).isEqualTo(OutcomeUnknown.Cause.RECONFIGURED);
     }
 
     @Test
