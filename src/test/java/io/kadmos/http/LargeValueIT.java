@@ -108,12 +108,20 @@ final class LargeValueIT {
     }
 
     @Test
-    void aLengthThatExceedsTheFreeSpaceGets507() {
-        LargeValues nearlyFull = new LargeValues(gateway.bean(Node.class), gateway.bean(ValueLimit.class), 2,
-                () -> MIB);
-        nearlyFull.requireSpace(MIB, gateway.bean(Operations.class));
-        assertThatThrownBy(() -> nearlyFull.requireSpace(MIB + 1, gateway.bean(Operations.class)))
-                .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(507));
+    void aLengthThatExceedsTheFreeAndReclaimableSpaceGets507() {
+        try (RunningGateway empty = RunningGateway.start("--kadmos.http.request-deadline=20s")) {
+            Operations operations = empty.bean(Operations.class);
+            LargeValues nearlyFull = new LargeValues(empty.bean(Node.class), empty.bean(ValueLimit.class), 2,
+                    () -> MIB);
+            nearlyFull.requireSpace(MIB, operations);
+            assertThatThrownBy(() -> nearlyFull.requireSpace(MIB + 1, operations))
+                    .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(507));
+
+            empty.put("/kv/replaced", VALUE);
+            empty.put("/kv/replaced", "small");
+            await().atMost(TIMEOUT).ignoreException(Problem.class)
+                    .untilAsserted(() -> nearlyFull.requireSpace(MIB + 1, operations));
+        }
     }
 
     @Test
