@@ -98,7 +98,11 @@ final class ControlPlaneIT {
     @MethodSource("releasedCharts")
     void aReleasedChartUpgradesAndKeepsItsSecrets(String helm, Path released) throws Exception {
         HelmRelease release = HelmRelease.create(plane, kubelet, helm);
-        release.helm("install", released + " " + WEB_TOKEN);
+        // From 0.3.0 on, the check before an upgrade contacts the nodes, which this test does not start.
+        String old = released + (released.toString().matches(".*-0\\.[12]\\.0\\.tgz")
+                ? ""
+                : " --set=safeStop.checkBeforeUpgrade=false");
+        release.helm("install", old + " " + WEB_TOKEN);
         Map<String, String> keyring = release.secret("kadmos-peer");
         Map<String, String> token = release.secret("kadmos-admin-token");
         JsonNode pods = release.statefulSet().at("/spec/template");
@@ -110,7 +114,7 @@ final class ControlPlaneIT {
         if (helm.equals("helm3") && rollback.output().contains("no Secret with the name")) {
             // The README's procedure for Helm 3.19 and earlier.
             release.helm("rollback", "2");
-            release.helm("upgrade", released + " " + WEB_TOKEN);
+            release.helm("upgrade", old + " " + WEB_TOKEN);
         } else {
             ControlPlane.succeeded(rollback);
             release.awaitRollout();
@@ -122,7 +126,7 @@ final class ControlPlaneIT {
         rotate(release);
         release.helm("rollback", "2");
         expectSecrets(release, ROTATED, token);
-        release.helm("upgrade", released.toString());
+        release.helm("upgrade", old);
         expectSecrets(release, ROTATED, token);
     }
 
