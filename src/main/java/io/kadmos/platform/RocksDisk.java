@@ -98,7 +98,7 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     /** Like the other {@code open}, for a data directory, whose identity file {@link #raiseFormat} then updates. */
     public static RocksDisk open(StorageDirectory directory, Settings settings, EventLoop loop, DiskListener listener) {
-        RocksDisk disk = new RocksDisk(directory.database(), directory.ballast(), settings, loop, listener);
+        RocksDisk disk = new RocksDisk(directory.database(), directory.openBallast(), settings, loop, listener);
         disk.raiseDirectoryFormat = directory::raiseFormat;
         return disk;
     }

@@ -46,13 +46,11 @@ public final class StorageDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final @Nullable DiskIdentity stored;
-    private final Ballast ballast;
 
     private StorageDirectory(Path path, FileChannel lockFile, @Nullable DiskIdentity stored) {
         this.path = path;
         this.lockFile = lockFile;
         this.stored = stored;
-        this.ballast = Ballast.open(path);
     }
 
     /** Creates the directory if need be, locks it and reads its owner. */
@@ -136,9 +134,9 @@ public final class StorageDirectory implements AutoCloseable {
         }
     }
 
-    /** The space that the directory holds for the case of a full volume. */
-    Ballast ballast() {
-        return ballast;
+    /** Opens the ballast, and frees it if the database could not be opened otherwise. */
+    Ballast openBallast() {
+        return Ballast.open(path);
     }
 
     /** The path of the database. */
