@@ -97,6 +97,7 @@ final class DiskMaintenance implements AutoCloseable {
         }
         long beganNanos = System.nanoTime();
         try {
+            store.measure();
             if (isCompactionDue()) {
                 compactTables(beganNanos);
             } else if (isPassDue()) {

@@ -173,8 +173,8 @@ final class DiskWriter {
             }
             unmeasuredBytes += group.bytes;
             if (unmeasuredBytes >= MEASURED_BYTES) {
+                freeSpace.measureAfter(unmeasuredBytes);
                 unmeasuredBytes = 0;
-                freeSpace.measure();
             }
             loop.execute(() -> runCallbacks(group.writes));
         }

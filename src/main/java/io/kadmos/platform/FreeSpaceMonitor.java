@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * memtable flushes and compaction, and without which it could not even delete. On a small volume the first limit is
  * lowered, so that writes in flight fit between the two. The {@link Ballast} counts as space above the watermark.
  *
- * <p>Thread-safe. Only {@link #measure} and {@link #check} block.
+ * <p>Thread-safe. Only the methods that measure block.
  */
 final class FreeSpaceMonitor {
 
@@ -23,6 +23,7 @@ final class FreeSpaceMonitor {
     private final double share;
     private final RocksStore store;
     private final Ballast ballast;
+    private final SettledSpace settled = new SettledSpace();
     private volatile long freeBytes;
     private volatile long bytesUntilReserve;
     private int checksWithoutSpace;
@@ -46,6 +47,12 @@ final class FreeSpaceMonitor {
         return bytesUntilReserve;
     }
 
+    /** Measures the volume after this many more bytes were committed. */
+    synchronized void measureAfter(long writtenBytes) {
+        settled.written(writtenBytes);
+        measure();
+    }
+
     /** Measures the volume again. */
     synchronized void measure() {
         long total = volume.getTotalSpace();
@@ -54,7 +61,8 @@ final class FreeSpaceMonitor {
         long untilWatermark = usable + ballast.wantedBytes() - (long) (total * (1 - share));
         long margin = Math.min(total / MARGIN_FRACTION, MAX_MARGIN_BYTES);
         bytesUntilReserve = Math.max(0, untilReserve);
-        freeBytes = Math.min(untilWatermark, untilReserve - margin);
+        freeBytes = Math.min(untilReserve,
+                settled.estimate(Math.min(untilWatermark, untilReserve - margin), System.nanoTime()));
     }
 
     /** Measures the volume, and frees or restores the ballast. Must be called periodically, by one thread at a time. */

@@ -356,6 +356,7 @@ final class RocksStore implements AutoCloseable {
         return new Options()
                 .setCreateIfMissing(true)
                 .setParanoidChecks(true)
+                .setAllowFAllocate(false) // or the first byte of each log would take 9 MiB of the free space
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setWriteBufferSize(MEMTABLE_BYTES)
                 .setMaxWriteBufferNumber(MEMTABLES)

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +99,28 @@ final class FullVolumeIT {
             }
             again.close();
             assertThat(failures).isEmpty();
+        }
+    }
+
+    @Test
+    void aSmallWriteTakesLittleOfTheFreeSpace() throws Exception {
+        try (TestVolume mounted = TestVolume.inMemory(volume, 300); RocksDisk disk = open()) {
+            long before = mounted.freeBytes();
+            new DiskProbe(disk, loop).write(DiskProbe.put("small", "1"));
+            assertThat(before - mounted.freeBytes()).isLessThan(VALUE_BYTES);
+        }
+    }
+
+    @Test
+    void theUsedBytesIncludeTheLatestWritesWithoutAnotherWrite() throws Exception {
+        try (RocksDisk disk = open()) {
+            new DiskProbe(disk, loop).write(value("first"));
+            Thread.sleep(1_500); // lets the collector's first pass end, which measures too
+            for (int i = 0; i < 10; i++) {
+                new DiskProbe(disk, loop).write(value("later-" + i));
+            }
+            Awaitility.await().atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                    .until(() -> disk.usage().usedBytes() >= 10 * VALUE_BYTES);
         }
     }
 

@@ -71,7 +71,7 @@ final class FullDiskIT {
     private void outlastANeighbour(ProcessNode node, TestVolume volume) throws Exception {
         putUntil(node, 201);
         Path neighbour = volume.fill();
-        // The log has preallocated space, so either the node detects the full disk first or a write hits it and waits.
+        // Either the node detects the full disk first or a write hits it and waits.
         putUntil(node, 503, 507);
         readBack(node);
 
