@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -27,7 +26,8 @@ public final class Cli {
 
     private static final String COMPLETION = "completion";
     private static final int HELP_WIDTH = 100;
-    private static final String DASH_HINT = "A key or value that starts with a dash must follow the argument --";
+    private static final String DASH_HINT = "A key or value that starts with a dash must follow the argument --,"
+            + " and options must precede it";
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Print this help.")
     boolean wantsHelp;

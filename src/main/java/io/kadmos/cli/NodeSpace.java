@@ -33,7 +33,7 @@ record NodeSpace(Json node) {
         return Optional.of(node.text("name") + (isFull
                 ? " has a full disk, so writes"
                 : " has a nearly full disk, so writes above " + size(bytes("freeBytes") + bytes("reclaimableBytes")))
-                + " get 507. Delete keys, enlarge its volume or add a node.");
+                + " get 507. Delete keys or other programs' files, enlarge its volume or add a node.");
     }
 
     private long bytes(String member) {

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -67,6 +65,10 @@ final class PutCommand implements Action {
             if (value != null && body.length() == 0) {
                 throw Failure.usage("VALUE is -, but standard input is empty; to store a dash, put -- before it, and"
                         + " to store empty input, omit it");
+            }
+            if (body.length() == 0) {
+                terminal.report("Warning: storing an empty value, because VALUE is missing and standard input is"
+                        + " empty. A VALUE that starts with a dash must follow the argument --");
             }
             request.body(body);
             send(nodes, body.length() < StandardInput.IN_MEMORY_BYTES ? request : request.slow(), terminal);

@@ -228,6 +228,7 @@ final class CliIT {
 
     @Test
     void aDashMeansStandardInputUnlessItFollowsTwoDashes() {
+        assertThat(run("put", "dash", "--json").err()).contains("storing an empty value");
         Invocation.of(admin(), new byte[]{'x'}, false, "put", "dash", "-").succeeded();
         assertThat(run("get", "dash").succeeded()).isEqualTo("x");
         for (String value : List.of("-", "-hello", "-h", "--")) {

@@ -149,6 +149,7 @@ final class CliTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"put k -hello | must follow the argument --", "delete -hello | KEY",
+            "put -- k v --ttl 1h | options must precede it",
             "put k -h | nothing was stored", "put k - | standard input is empty",
             "put k --token-file /dev/stdin | both a credential and the value",
             "backup missing/ | must be an existing directory"})
