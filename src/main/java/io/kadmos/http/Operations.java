@@ -115,7 +115,7 @@ public final class Operations implements AutoCloseable {
      * Starts a read when {@code turn} completes. The value is buffered until the earlier results have been sent. If
      * that would leave too little memory for other requests, the key is read again when {@code next} completes.
      */
-    public Underway<ReadOutcome> begin(Key key, Admission admission, CompletableFuture<?> turn,
+    public PendingOperation<ReadOutcome> begin(Key key, Admission admission, CompletableFuture<?> turn,
             CompletableFuture<?> next) {
         Attempts attempts = new Attempts(admission);
         CompletableFuture<ReadOutcome> result = attempts
@@ -131,9 +131,9 @@ public final class Operations implements AutoCloseable {
                 .thenApply(outcome -> budget.tryReserve(valueBytes(outcome)) ? outcome : NO_MEMORY);
     }
 
-    private Underway<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> result,
+    private PendingOperation<ReadOutcome> underway(Attempts attempts, CompletableFuture<ReadOutcome> result,
             MemoryBudget budget) {
-        return new Underway<>(result, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
+        return new PendingOperation<>(result, outcome -> ended("get", Outcomes.word(outcome), attempts.elapsedNanos),
                 outcome -> budget.release(valueBytes(outcome)), Operations::overloaded);
     }
 
@@ -156,9 +156,9 @@ public final class Operations implements AutoCloseable {
     }
 
     /** Starts a mutation when {@code turn} completes. */
-    public Underway<WriteOutcome> begin(Key key, Mutation mutation, Admission admission, CompletableFuture<?> turn) {
+    public PendingOperation<WriteOutcome> begin(Key key, Mutation mutation, Admission admission, CompletableFuture<?> turn) {
         Attempts attempts = new Attempts(admission);
-        return new Underway<>(attempts.begin(turn, () -> node.write(key, mutation, call)),
+        return new PendingOperation<>(attempts.begin(turn, () -> node.write(key, mutation, call)),
                 outcome -> ended(word(mutation.effect()), Outcomes.word(outcome), attempts.elapsedNanos), _ -> {},
                 () -> Outcomes.unknown(mutation.op(), OutcomeUnknown.Cause.TIMEOUT, false));
     }
@@ -206,7 +206,7 @@ public final class Operations implements AutoCloseable {
     }
 
     /** A client operation that is running or waiting to start. Not thread-safe. */
-    public final class Underway<T> {
+    public final class PendingOperation<T> {
 
         private final CompletableFuture<T> result;
         private final Consumer<T> ended;
@@ -214,7 +214,7 @@ public final class Operations implements AutoCloseable {
         private final Supplier<Problem> late;
         private boolean isReleased;
 
-        private Underway(CompletableFuture<T> result, Consumer<T> ended, Consumer<T> release, Supplier<Problem> late) {
+        private PendingOperation(CompletableFuture<T> result, Consumer<T> ended, Consumer<T> release, Supplier<Problem> late) {
             this.result = result;
             this.ended = ended;
             this.release = release;
@@ -259,7 +259,7 @@ public final class Operations implements AutoCloseable {
      */
     public RangeOutcome list(KeyRanges ranges, int limit, Admission admission) {
         Attempts attempts = new Attempts(admission);
-        return new Underway<>(attempts.begin(NOW, () -> node.list(ranges, limit, call)
+        return new PendingOperation<>(attempts.begin(NOW, () -> node.list(ranges, limit, call)
                 .thenApply(outcome -> admission.single().tryReserve(pageBytes(outcome)) ? outcome : NO_MEMORY)),
                 outcome -> ended("list", outcome instanceof RangePage ? "listed" : "not-applied",
                         attempts.elapsedNanos),

@@ -13,11 +13,11 @@ import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
-import io.kadmos.dht.event.NodeEvent.ChangeReason;
 import io.kadmos.dht.event.NodeEvent.Direction;
 import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.event.NodeEvent.Phase;
+import io.kadmos.dht.event.NodeEvent.ReconfigurationReason;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
 import io.kadmos.dht.register.KeyChange;
 
@@ -35,7 +35,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     private final MeterTable<Direction, Counter> datagrams;
     private final MeterTable<DropReason, Counter> dropped;
     private final MeterGrid<Phase, RoundEnd, Counter> rounds;
-    private final MeterGrid<ChangeReason, ChangeEnd, Counter> changed;
+    private final MeterGrid<ReconfigurationReason, ChangeEnd, Counter> changed;
     private final MeterTable<Direction, Counter> transferredBytes;
     private final CallTimers calls;
     private final OperationTimers operations;
@@ -74,7 +74,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 "Dropped datagrams", "reason", Words.of(reason)));
         rounds = new MeterGrid<>(Phase.class, RoundEnd.class, (phase, end) -> counter("kadmos.paxos.rounds",
                 "Paxos rounds of key operations", "phase", Words.of(phase), "outcome", Words.of(end)));
-        changed = new MeterGrid<>(ChangeReason.class, ChangeEnd.class, (reason, end) -> counter(
+        changed = new MeterGrid<>(ReconfigurationReason.class, ChangeEnd.class, (reason, end) -> counter(
                 "kadmos.reconfigurations", "Attempted reconfigurations of slots", "reason", Words.of(reason),
                 "outcome", Words.of(end)));
         transferredBytes = new MeterTable<>(Direction.class, direction -> Counter.builder("kadmos.transfer")
@@ -141,7 +141,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 changed.of(reason, ChangeEnd.FAILED).increment(slots - decided);
             }
             case NodeEvent.SlotPaused(var elapsed) -> pauses.record(elapsed);
-            case NodeEvent.StateEntered _, NodeEvent.FormationAdopted _, NodeEvent.PeerEntered _ -> {}
+            case NodeEvent.StateEntered _, NodeEvent.BootstrapAdopted _, NodeEvent.PeerEntered _ -> {}
             case NodeEvent.SlotActivated _, NodeEvent.TracedRequestServed _ -> {}
         }
     }

@@ -58,7 +58,7 @@ public final class RequestSpan implements RequestTrace {
 
     /** A node's request to itself gets a span of kind {@code INTERNAL}, because it does not leave the node. */
     @Override
-    public Question asking(Contact to, String type) {
+    public TracedRpc asking(Contact to, String type) {
         SpanKind kind = to.id().equals(self) ? SpanKind.INTERNAL : SpanKind.CLIENT;
         return new RpcSpan(tracer.spanBuilder(type).setSpanKind(kind).setParent(Context.root().with(span))
                 .setAttribute(SpanAttributes.SYSTEM, "kadmos").setAttribute(SpanAttributes.QUESTION, type)

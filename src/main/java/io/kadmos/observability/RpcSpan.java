@@ -8,7 +8,7 @@ import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.record.TraceContext;
 
 /** The span of an RPC. The caller creates it, because a node that does not respond creates no span. */
-record RpcSpan(Span span) implements RequestTrace.Question {
+record RpcSpan(Span span) implements RequestTrace.TracedRpc {
 
     @Override
     public TraceContext context() {

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
-import io.kadmos.dht.event.NodeEvent.ChangeReason;
 import io.kadmos.dht.event.NodeEvent.Direction;
 import io.kadmos.dht.event.NodeEvent.DropReason;
 import io.kadmos.dht.event.NodeEvent.Phase;
+import io.kadmos.dht.event.NodeEvent.ReconfigurationReason;
 import io.kadmos.dht.event.NodeEvent.RoundEnd;
 
 final class NodeMetersTest {
@@ -57,7 +57,7 @@ final class NodeMetersTest {
 
     @Test
     void countsSlotsThatWereReconfiguredAndThoseThatWereNot() {
-        meters.accept(new NodeEvent.Reconfigured(ChangeReason.LOSS, 5, 3, Duration.ofSeconds(2)));
+        meters.accept(new NodeEvent.Reconfigured(ReconfigurationReason.LOSS, 5, 3, Duration.ofSeconds(2)));
 
         assertThat(lines()).contains(
                 "kadmos_reconfigurations_total{outcome=\"decided\",reason=\"loss\"} 3.0",

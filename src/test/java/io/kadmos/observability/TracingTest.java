@@ -110,7 +110,7 @@ final class TracingTest {
     }
 
     private static TraceContext ask(RequestSpan request, Contact whom, String type, CallEnd end) {
-        RequestTrace.Question question = followed(request).asking(whom, type);
+        RequestTrace.TracedRpc question = followed(request).asking(whom, type);
         question.ended(end);
         return question.context();
     }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -48,7 +48,7 @@ final class Cluster {
     private final SlotInvariants slotInvariants;
     private final PlacementInvariants placement;
     private final RandomGenerator disks;
-    private final Formation formation;
+    private final BootstrapRecord formation;
     /** How long replicas were unavailable because their slots were reconfigured. */
     private final List<Duration> pauses = new ArrayList<>();
     /** The smallest number of machines that were to remain at any time in the run. */
@@ -72,7 +72,7 @@ final class Cluster {
                         new Machine.Watch(ledger, this::written)))
                 .toList();
         machines.stream().skip(options.machines()).forEach(spare -> spare.depart());
-        this.formation = new Formation(initial().map(Machine::member).toList(), options.copies(), options.slots());
+        this.formation = new BootstrapRecord(initial().map(Machine::member).toList(), options.copies(), options.slots());
     }
 
     private void written(RowWrite write) {
@@ -135,7 +135,7 @@ final class Cluster {
     }
 
     /** The bootstrap record: all machines that are present at the start are initial members. */
-    Formation formation() {
+    BootstrapRecord formation() {
         return formation;
     }
 
@@ -284,7 +284,7 @@ final class Cluster {
         Configuration newest = configurations(slot).getFirst();
         List<Member> alive = newest.members().stream()
                 .filter(member -> present().stream().anyMatch(machine -> machine.member().equals(member))).toList();
-        return alive.equals(expected) && (newest.epoch() == Formation.EPOCH
+        return alive.equals(expected) && (newest.epoch() == BootstrapRecord.EPOCH
                 || machines(newest).stream().filter(machine -> !machine.hasDeparted())
                         .allMatch(machine -> state(machine,
                                 slot).filter(state -> state.isActiveIn(newest.epoch())).isPresent()));
@@ -359,7 +359,7 @@ final class Cluster {
                     .filter(state -> state.promised() != null).isPresent());
             return !isChanging && newest.members().size() >= 3
                     && machines(newest).size() == newest.members().size()
-                    && (newest.epoch() == Formation.EPOCH || machines(newest).stream().allMatch(machine -> state(
+                    && (newest.epoch() == BootstrapRecord.EPOCH || machines(newest).stream().allMatch(machine -> state(
                             machine, slot).filter(state -> state.isActiveIn(newest.epoch())).isPresent()));
         });
     }

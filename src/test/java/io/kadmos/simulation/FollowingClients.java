@@ -24,12 +24,12 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Followed;
-import io.kadmos.dht.register.Follower;
-import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.Subscriber;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.simulation.Attempt.Outcome;
 import io.kadmos.simulation.History.Ongoing;
 
@@ -99,7 +99,7 @@ final class FollowingClients {
          * For each key, a read that lasts from the start until a change event arrives, and returns that event's state.
          */
         private final Map<Key, Ongoing> reads = new HashMap<>();
-        private long position = Following.NOW;
+        private long position = WatchHandle.NOW;
         private boolean hasListed;
         private @Nullable Stream stream;
 
@@ -136,7 +136,7 @@ final class FollowingClients {
             Stream next = new Stream(this, through);
             stream = next;
             through.connect(next::lost);
-            through.node().ifPresent(node -> next.following = node.follow(new Followed.Many(RANGES), position, next));
+            through.node().ifPresent(node -> next.following = node.follow(new WatchedKeys.Many(RANGES), position, next));
             later(next::beat);
         }
 
@@ -155,12 +155,12 @@ final class FollowingClients {
     }
 
     /** One connection of a subscriber. */
-    private final class Stream implements Follower {
+    private final class Stream implements Subscriber {
 
         private final Client client;
         private final Machine through;
         private final Set<Key> toldSinceListing = new HashSet<>();
-        private @Nullable Following following;
+        private @Nullable WatchHandle following;
         private boolean isLive;
         private boolean isReady = true;
         private boolean isOver;
@@ -227,7 +227,7 @@ final class FollowingClients {
                     client.known.put(key, version);
                 }
             });
-            client.position = following == null ? Following.NOW : following.position();
+            client.position = following == null ? WatchHandle.NOW : following.position();
             client.hasListed = true;
         }
 
@@ -262,7 +262,7 @@ final class FollowingClients {
         public void ended(End why) {
             if (!isOver) {
                 if (why == End.TOO_OLD) {
-                    client.position = Following.NOW;
+                    client.position = WatchHandle.NOW;
                     client.hasListed = false;
                 }
                 lost();

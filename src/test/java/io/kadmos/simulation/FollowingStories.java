@@ -7,9 +7,9 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Followed;
-import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.simulation.ScriptedScenario.Writing;
 
 /** Scripted scenarios in which clients watch keys while the nodes that could report a change forget it. */
@@ -28,7 +28,7 @@ final class FollowingStories {
     static Ending acceptedLate(long seed) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
             RecordingFollower first = new RecordingFollower();
-            Following following = follow(story, 0, Following.NOW, first);
+            WatchHandle following = follow(story, 0, WatchHandle.NOW, first);
             story.slowNetwork(SLOW);
             Writing writing = story.beginPut(1, "late");
             story.pass(SLOW.dividedBy(10)); // PREPARE is in flight
@@ -58,7 +58,7 @@ final class FollowingStories {
             int alone = story.nearest().get(2);
             int through = story.nearest().get(3);
             RecordingFollower follower = new RecordingFollower();
-            follow(story, story.nearest().getLast(), Following.NOW, follower);
+            follow(story, story.nearest().getLast(), WatchHandle.NOW, follower);
             story.slowNetwork(SLOW.dividedBy(10));
             story.beginPut(through, "accepted by one");
             story.pass(Duration.ofMillis(1)); // PREPARE is in flight
@@ -76,9 +76,9 @@ final class FollowingStories {
         });
     }
 
-    private static Following follow(ScriptedScenario story, int through, long since, RecordingFollower follower) {
-        Following following = story.machine(through).node().orElseThrow().follow(
-                new Followed.Many(new KeyRanges(List.of(KeyRange.of("", "")))), since, follower);
+    private static WatchHandle follow(ScriptedScenario story, int through, long since, RecordingFollower follower) {
+        WatchHandle following = story.machine(through).node().orElseThrow().follow(
+                new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), since, follower);
         story.within(LONG, new Fact("the follower is live", _ -> follower.isLive()));
         return following;
     }
@@ -88,7 +88,7 @@ final class FollowingStories {
         return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
             int through = story.nearest().getLast();
             RecordingFollower follower = new RecordingFollower();
-            follow(story, through, Following.NOW, follower);
+            follow(story, through, WatchHandle.NOW, follower);
             Partition without = story.isolate(through);
             Version written = story.put(story.nearest().getFirst(), "new");
             for (int member : story.nearest().subList(0, 3)) {

@@ -15,16 +15,16 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.register.Followed;
-import io.kadmos.dht.register.Follower.End;
-import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.Subscriber.End;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.dht.register.Written;
 
 /** Tests that a subscriber promptly receives the latest state of each key, whatever happens to the nodes. */
 class FollowingTest {
 
-    private static final Followed USERS = new Followed.Many(KeyRanges.of(KeyRange.of("users/", ""), List.of("")));
+    private static final WatchedKeys USERS = new WatchedKeys.Many(KeyRanges.of(KeyRange.of("users/", ""), List.of("")));
     private static final Duration SOON = Duration.ofMillis(50);
 
     private final Scenario cluster = new Scenario(SimulationOptions.calm(13, 5));
@@ -38,7 +38,7 @@ class FollowingTest {
     @Test
     void hearsWhatHappensToItsKeysAndNoOthers() {
         cluster.put(1, "users/0", "old");
-        follow(0, USERS, Following.NOW);
+        follow(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.put(2, "others/1", "x");
         cluster.put(3, "users/1", "y");
@@ -49,7 +49,7 @@ class FollowingTest {
 
     @Test
     void hearsOfOneKeyWithinMilliseconds() {
-        follow(0, new Followed.One(Key.of("lock")), Following.NOW);
+        follow(0, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
         cluster.put(1, "lock2", "x");
         cluster.put(1, "lock", "x");
         long responded = cluster.world().scheduler().nowNanos();
@@ -66,7 +66,7 @@ class FollowingTest {
                 .members();
         List<Machine> holders = cluster.cluster().machines().stream().filter(each -> members.contains(each.member()))
                 .toList();
-        follow(0, USERS, Following.NOW);
+        follow(0, USERS, WatchHandle.NOW);
         cluster.put(1, key.text(), "small");
         cluster.pass(SOON);
 
@@ -87,14 +87,14 @@ class FollowingTest {
     @Test
     void hearsSoonThatAValueHasEnded() {
         cluster.write(0, "lock", cluster.mutation(new Effect.Put(Scenario.body("x"), Duration.ofSeconds(1))));
-        follow(1, new Followed.One(Key.of("lock")), Following.NOW);
+        follow(1, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
         cluster.pass(Duration.ofSeconds(1).plusMillis(500));
         assertThat(follower.told()).containsExactly("expire lock");
     }
 
     @Test
     void missesNothingWhileMachinesStartAnewOneByOne() {
-        follow(0, USERS, Following.NOW);
+        follow(0, USERS, WatchHandle.NOW);
         for (int i = 1; i < 5; i++) {
             cluster.machine(i).crash();
             cluster.put(0, "users/down-" + i, "x");
@@ -110,7 +110,7 @@ class FollowingTest {
 
     @Test
     void goesOnThroughAnotherNodeWhereItStopped() {
-        Following first = follow(0, USERS, Following.NOW);
+        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.put(1, "users/2", "x");
         cluster.pass(Duration.ofSeconds(20));
@@ -127,7 +127,7 @@ class FollowingTest {
 
     @Test
     void hearsWhatHappenedWhileItsNodeWasCutOff() {
-        follow(0, USERS, Following.NOW);
+        follow(0, USERS, WatchHandle.NOW);
         Partition partition = cluster.isolate(0);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofSeconds(30));
@@ -140,7 +140,7 @@ class FollowingTest {
 
     @Test
     void hearsWhatItWasNotReadyForWhenItIs() {
-        Following following = follow(0, USERS, Following.NOW);
+        WatchHandle following = follow(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofSeconds(20));
         follower.forget();
@@ -164,7 +164,7 @@ class FollowingTest {
 
     @Test
     void isToldWhenItWasNotReadyForTooLong() {
-        follow(0, USERS, Following.NOW);
+        follow(0, USERS, WatchHandle.NOW);
         follower.takeChanges(false);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofMinutes(30));
@@ -173,7 +173,7 @@ class FollowingTest {
 
     @Test
     void isToldThatItComesTooLate() {
-        Following first = follow(0, USERS, Following.NOW);
+        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
         long position = first.position();
         first.end();
         cluster.pass(Duration.ofMinutes(30));
@@ -188,7 +188,7 @@ class FollowingTest {
         Scenario two = new Scenario(SimulationOptions.calm(13, 2).withSpares(0, 1));
         haveClocksStandStill(two, 20);
         String key = keyOf(two, two.machine(1));
-        two.machine(0).node().orElseThrow().follow(new Followed.One(Key.of(key)), Following.NOW, follower);
+        two.machine(0).node().orElseThrow().follow(new WatchedKeys.One(Key.of(key)), WatchHandle.NOW, follower);
         two.until(follower::isLive);
         two.pass(Duration.ofSeconds(2));
         restart(two, two.machine(1));
@@ -206,7 +206,7 @@ class FollowingTest {
                 .limit(SimulatedNodes.SLOTS.tombstoneLimit() + 1).toList();
         haveClocksStandStill(cluster, 120);
         keys.forEach(key -> cluster.put(1, key, "x"));
-        Following first = follow(0, USERS, Following.NOW);
+        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
         long position = first.position();
         first.end();
         keys.forEach(key -> cluster.delete(1, key));
@@ -239,8 +239,8 @@ class FollowingTest {
         cluster.untilReady();
     }
 
-    private Following follow(int through, Followed keys, long since) {
-        Following following = cluster.machine(through).node().orElseThrow().follow(keys, since, follower);
+    private WatchHandle follow(int through, WatchedKeys keys, long since) {
+        WatchHandle following = cluster.machine(through).node().orElseThrow().follow(keys, since, follower);
         cluster.until(follower::isLive);
         return following;
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.dht.event.NodeEvent.ChangeReason;
+import io.kadmos.dht.event.NodeEvent.ReconfigurationReason;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.Configuration;
@@ -51,11 +51,11 @@ class MemberChangeTest {
         scenario.pass(UNTIL_ACQUAINTED);
         assertThat(scenario.world().changes().stream().mapToInt(change -> change.end().decided()).sum())
                 .isEqualTo(slotsOf(scenario, 3).size());
-        assertThat(told(scenario)).as("a nearer node joins").containsExactly(ChangeReason.JOIN);
+        assertThat(told(scenario)).as("a nearer node joins").containsExactly(ReconfigurationReason.JOIN);
 
         scenario.machine(3).drain(scenario.machine(3)::depart);
         scenario.until(() -> scenario.machine(3).hasDeparted() && scenario.cluster().isSettled());
-        assertThat(told(scenario)).as("a member drains").containsExactly(ChangeReason.DRAIN);
+        assertThat(told(scenario)).as("a member drains").containsExactly(ReconfigurationReason.DRAIN);
 
         scenario.cluster().boot(scenario.machine(4));
         scenario.until(scenario.cluster()::isSettled);
@@ -64,13 +64,13 @@ class MemberChangeTest {
         scenario.machine(0).crash();
         scenario.machine(0).depart();
         scenario.until(scenario.cluster()::isSettled);
-        assertThat(told(scenario)).as("a member stays away").containsExactly(ChangeReason.LOSS);
+        assertThat(told(scenario)).as("a member stays away").containsExactly(ReconfigurationReason.LOSS);
 
         scenario.put(1, "key", "hello");
         scenario.delete(1, "key");
         scenario.pass(SimulatedNodes.SLOTS.renewAfter().minusSeconds(5));
         scenario.until(() -> scenario.world().changes().stream().anyMatch(change -> change.end().decided() > 0));
-        assertThat(told(scenario)).as("a slot has a tombstone").containsExactly(ChangeReason.TOMBSTONES);
+        assertThat(told(scenario)).as("a slot has a tombstone").containsExactly(ReconfigurationReason.TOMBSTONES);
     }
 
     /** All members forget that one of them proposed a joining replica, but not that they accepted the proposal. */
@@ -85,7 +85,7 @@ class MemberChangeTest {
         scenario.world().changes().clear();
         members.forEach(scenario.cluster()::boot);
         scenario.until(scenario.cluster()::isSettled);
-        assertThat(told(scenario)).contains(ChangeReason.UNDECIDED);
+        assertThat(told(scenario)).contains(ReconfigurationReason.UNDECIDED);
     }
 
     /** The only member has a disk that is too slow for any decision. */
@@ -172,9 +172,9 @@ class MemberChangeTest {
     }
 
     /** The reasons for the reconfigurations since the last call. */
-    private static Set<ChangeReason> told(Scenario scenario) {
+    private static Set<ReconfigurationReason> told(Scenario scenario) {
         List<MemberChange> changes = scenario.world().changes();
-        Set<ChangeReason> reasons = changes.stream().filter(change -> change.end().decided() > 0)
+        Set<ReconfigurationReason> reasons = changes.stream().filter(change -> change.end().decided() > 0)
                 .map(change -> change.end().reason()).collect(Collectors.toSet());
         changes.clear();
         return reasons;

@@ -9,34 +9,34 @@ import java.util.stream.Stream;
  */
 enum Mutant {
     /** A read returns the newest record of a quorum that disagrees. */
-    READ_WITHOUT_IDENTITY_ROUND(Shape.ORDINARY, "register.gateway.ReadWithoutIdentityRoundMutant",
-            "register.gateway.QuorumRead#responded"),
+    READ_WITHOUT_IDENTITY_ROUND(Shape.ORDINARY, "register.coordinator.ReadWithoutIdentityRoundMutant",
+            "register.coordinator.QuorumRead#responded"),
     /** A replica accepts a ballot that it promised to reject. */
     PROMISE_IGNORED(Shape.ORDINARY, "register.replica.PromiseIgnoredMutant", "register.replica.Acceptor#accept"),
     /** A gateway does not recognise its own write. */
-    OP_IDS_IGNORED(Shape.ORDINARY, "register.gateway.OpIdsIgnoredMutant", "record.WriteHistory#find",
-            "register.gateway.Write#isUntraceable"),
+    OP_IDS_IGNORED(Shape.ORDINARY, "register.coordinator.OpIdsIgnoredMutant", "record.WriteHistory#find",
+            "register.coordinator.Write#isUntraceable"),
     /** A gateway applies a write again although the write may merely have left the record's write history. */
-    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.gateway.GuardOffMutant", "register.gateway.Write#isUntraceable"),
+    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.GuardOffMutant", "register.coordinator.Write#isUntraceable"),
     /** A gateway concludes too early that an ACCEPT can no longer take effect. */
-    LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.gateway.LeftBehindTooEarlyMutant",
-            "register.gateway.Write#isLeftBehindBy"),
+    LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.coordinator.LeftBehindTooEarlyMutant",
+            "register.coordinator.Write#isLeftBehindBy"),
     /** A condition is evaluated against what the key held before the write arrived. */
-    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.gateway.SeenBeforeMutant", "register.gateway.KeyQueues#hasWaited"),
+    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.SeenBeforeMutant", "register.coordinator.KeyQueues#hasWaited"),
     /** An idempotent write leaves the write history without an idempotency record. */
-    RECEIPT_SKIPPED(Shape.ORDINARY, "register.gateway.ReceiptSkippedMutant", "register.gateway.Write#needsReceipt"),
+    RECEIPT_SKIPPED(Shape.ORDINARY, "register.coordinator.ReceiptSkippedMutant", "register.coordinator.Write#needsReceipt"),
     /** A write that was never chosen gets an idempotency record. */
-    RECEIPT_TOO_EARLY(Shape.RECEIPT_OF_A_STRAGGLER, "register.gateway.ReceiptTooEarlyMutant",
-            "register.gateway.Promises#areChosen"),
+    RECEIPT_TOO_EARLY(Shape.RECEIPT_OF_A_STRAGGLER, "register.coordinator.ReceiptTooEarlyMutant",
+            "register.coordinator.Promises#areChosen"),
     /** A gateway reuses one round's lookup of idempotency records in all later rounds. */
-    RECEIPT_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.gateway.ReceiptSoughtOnceMutant",
-            "register.gateway.KnownIdempotencyRecords#isSoughtIn"),
+    RECEIPT_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.coordinator.ReceiptSoughtOnceMutant",
+            "register.coordinator.KnownIdempotencyRecords#isSoughtIn"),
     /** A gateway reports a failed condition without an identity round. */
-    FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.gateway.FailedFromPrepareAloneMutant",
-            "register.gateway.Write#decide"),
+    FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.FailedFromPrepareAloneMutant",
+            "register.coordinator.Write#decide"),
     /** A gateway that finds the key absent ignores its own outstanding ACCEPT. */
-    OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.gateway.OwnAcceptOverlookedMutant",
-            "register.gateway.Write#decide"),
+    OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.OwnAcceptOverlookedMutant",
+            "register.coordinator.Write#decide"),
     /** A replica acknowledges a write that is not durable yet. */
     ANSWER_BEFORE_DURABLE(Shape.ORDINARY, "storage.AnswerBeforeDurableMutant", "storage.Rows#store"),
     /** A restart loses promises. */
@@ -52,46 +52,46 @@ enum Mutant {
             "membership.FeatureGate#unknownMembers"),
     /** A replaced disk switches an upgraded cluster to the new format. */
     NEW_DISK_SWITCHES_FORMAT(Shape.NEW_DISKS_AFTER_UPGRADE, "membership.bootstrap.NewDiskSwitchesFormatMutant",
-            "membership.bootstrap.Forming#learn"),
+            "membership.bootstrap.Bootstrap#learn"),
     /** A corrupt row accepts any ballot, as if it had promised nothing. */
     DAMAGED_WITHOUT_PROMISE(Shape.PROMISE_LOST_WITH_A_ROW, "storage.DamagedWithoutPromiseMutant",
             "storage.Row#damaged"),
     /** An absent key counts as accepted at the lowest possible ballot, in every epoch. */
     ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
     /** An expired value is accepted again by a write whose condition failed. */
-    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.gateway.ExpiredKeptMutant",
-            "register.gateway.Write#decide"),
+    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.coordinator.ExpiredKeptMutant",
+            "register.coordinator.Write#decide"),
     /** A sealed replica serves requests in the epoch whose rows it hands over. */
     SEAL_IGNORED(Shape.ORDINARY, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
     /** A member of the next epoch transfers the state from one current member instead of a majority. */
-    TRANSFER_FROM_ONE(Shape.MOVING, "slot.transfer.TransferFromOneMutant", "slot.transfer.TakeoverMerge#add"),
+    TRANSFER_FROM_ONE(Shape.MOVING, "slot.transfer.TransferFromOneMutant", "slot.transfer.StateTransferMerge#add"),
     /** A row survives a state transfer although it is older than the absence that another member reports. */
     ABSENCE_IGNORED(Shape.STRAGGLER_HANDED_OVER, "slot.transfer.AbsenceIgnoredMutant",
-            "slot.transfer.TakeoverMerge#merged"),
+            "slot.transfer.StateTransferMerge#merged"),
     /** Pre-copied rows are kept although no state transfer confirmed them. */
     WARM_UP_ROWS_KEPT(Shape.WARM_UP_KEPT, "storage.WarmUpRowsKeptMutant", "storage.Rows#replaceState"),
     /** A read treats what a quorum accepted in an older epoch as chosen. */
-    OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.gateway.OlderEpochReadMutant",
-            "register.gateway.QuorumRead#responded"),
+    OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.coordinator.OlderEpochReadMutant",
+            "register.coordinator.QuorumRead#responded"),
     /** A gateway does not notice that a new chain began after its write was sent. */
     CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.WriteHistory#createdEpoch"),
     /** A node with a new disk responds as the member with its old disk. */
     DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers"),
     /** A listing trusts a single member about a key. */
-    LISTED_BY_ONE(Shape.ORDINARY, "register.gateway.ListedByOneMutant", "register.gateway.ListedKey#judge"),
+    LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.ListedByOneMutant", "register.coordinator.ListedKey#judge"),
     /** A subscriber receives a write that only one member has accepted. */
-    CHOSEN_BY_ONE(Shape.TOLD_BY_ONE_MEMBER, "register.following.ChosenByOneMutant",
-            "register.following.HeardChanges#isChosen"),
+    CHOSEN_BY_ONE(Shape.TOLD_BY_ONE_MEMBER, "register.watch.ChosenByOneMutant",
+            "register.watch.HeardChanges#isChosen"),
     /** A gateway does not notice that a node dropped changes before reporting them. */
-    GAP_UNNOTICED(Shape.FORGOTTEN_BY_ALL_MEMBERS, "register.following.GapUnnoticedMutant",
-            "register.following.Feed#told"),
+    GAP_UNNOTICED(Shape.FORGOTTEN_BY_ALL_MEMBERS, "register.watch.GapUnnoticedMutant",
+            "register.watch.Feed#told"),
     /** A replica accepts a ballot that is far older than its node's closed timestamp. */
     LATE_ACCEPTED(Shape.ACCEPTED_LATE, "storage.LateAcceptedMutant", "storage.ClosedTimestamps#isTooLate"),
     /** A member acknowledges a decree before it is durable. */
     DECREE_NOT_DURABLE(Shape.DECREE_LOST, "slot.DecreeNotDurableMutant", "slot.SlotTable#replace"),
     /** The proposer of a reconfiguration ignores decrees that may already be chosen. */
-    DECREES_IGNORED(Shape.TWO_WILLS, "slot.change.DecreesIgnoredMutant",
-            "slot.change.ChangeProposal#onPrepareResponse"),
+    DECREES_IGNORED(Shape.TWO_WILLS, "slot.reconfiguration.DecreesIgnoredMutant",
+            "slot.reconfiguration.ReconfigurationProposal#onPrepareResponse"),
     /** Tombstones of the current epoch are purged too. */
     PRESENT_FORGOTTEN(Shape.PRESENT_FORGOTTEN, "register.upkeep.PresentForgottenMutant",
             "register.upkeep.OldTombstones#isForgettable"),
@@ -100,21 +100,21 @@ enum Mutant {
     /** A state transfer changes rows after it has finished. */
     LATE_TRANSFER(Shape.STORED_LATE, "slot.transfer.LateTransferMutant", "slot.transfer.SlotTransfer#mayChangeRows"),
     /** An epoch begins with a member that is gone. */
-    BEGINS_WITH_THE_GONE(Shape.GONE_BEFORE_A_CHANGE, "slot.change.BeginsWithTheGoneMutant",
-            "slot.change.SlotChange#staying"),
+    BEGINS_WITH_THE_GONE(Shape.GONE_BEFORE_A_CHANGE, "slot.reconfiguration.BeginsWithTheGoneMutant",
+            "slot.reconfiguration.SlotReconfiguration#staying"),
     /** A slot cannot make progress without the joining replica of its current epoch. */
-    NEWCOMER_NEEDED(Shape.NEWCOMER_LOST, "slot.change.NewcomerNeededMutant", "slot.change.ChangeProposal#noVotes"),
+    NEWCOMER_NEEDED(Shape.NEWCOMER_LOST, "slot.reconfiguration.NewcomerNeededMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A drained node leaves without checking whether it was chosen as a member. */
     LEAVES_UNRELEASED(Shape.NEWCOMER_UNTOLD, "slot.departure.LeavesUnreleasedMutant",
             "slot.departure.Releases#awaited"),
     /** Two halves of the members choose different next configurations. */
-    ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.change.AnyHalfDecidesMutant", "slot.change.ChangeProposal#noVotes"),
+    ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.reconfiguration.AnyHalfDecidesMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A member accepts an offer from a bootstrap coordinator whose disk has since been replaced. */
     INITIATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.bootstrap.InitiatorForgottenMutant",
-            "membership.bootstrap.FormingMember#follows"),
+            "membership.bootstrap.BootstrapMember#follows"),
     /** Ballot and version numbers are reused after a restart and a clock step. */
-    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.gateway.NumbersResetMutant", "register.gateway.GatewayContext#tick",
-            "register.gateway.GatewayContext#proposer"),
+    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant", "register.coordinator.GatewayContext#tick",
+            "register.coordinator.GatewayContext#proposer"),
     /** A clock adopts any HLC timestamp that it receives. */
     ANY_READING_ADOPTED(Shape.READING_FROM_THE_FUTURE, "record.AnyReadingAdoptedMutant", "record.HybridClock#reaches"),
     /** A node does not learn from its peers that the cluster's HLC timestamps are ahead of all wall clocks. */
@@ -123,11 +123,11 @@ enum Mutant {
     OWN_TIME_BELIEVED(Shape.NODE_YEARS_AHEAD, "membership.clock.OwnTimeBelievedMutant",
             "membership.clock.ClusterTime#time"),
     /** A node expires values by its own wall clock. */
-    OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.gateway.OwnClockEndsMutant",
-            "register.gateway.GatewayContext#trustedTime"),
+    OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockEndsMutant",
+            "register.coordinator.GatewayContext#trustedTime"),
     /** A TTL starts at the node's own wall clock time. */
-    OWN_CLOCK_LEASES(Shape.LEASED_BY_A_WRONG_CLOCK, "register.gateway.OwnClockLeasesMutant",
-            "register.gateway.RegisterClient#endOf"),
+    OWN_CLOCK_LEASES(Shape.LEASED_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockLeasesMutant",
+            "register.coordinator.RegisterClient#endOf"),
     /** A node follows every step of its own wall clock. */
     STEP_BELIEVED(Shape.ALL_CLOCKS_STEP, "membership.clock.StepBelievedMutant", "membership.clock.AgreedTime#at"),
     /** A disk is trusted although other nodes saw it in a later state. */
@@ -141,14 +141,14 @@ enum Mutant {
     /** Like the previous mutant, but only with more than three members. */
     LARGE_QUORUM_TOO_SMALL(Shape.FIVE_COPIES, "quorum.LargeQuorumTooSmallMutant", "quorum.Votes#of"),
     /** An update is computed from an earlier value of the key. */
-    FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.gateway.FunctionAppliedOnceMutant",
-            "register.gateway.Write#decide"),
+    FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.coordinator.FunctionAppliedOnceMutant",
+            "register.coordinator.Write#decide"),
     /** Batched updates count as one write. */
     JOINT_COUNTS_ONCE(Shape.ORDINARY, "record.JointCountsOnceMutant", "record.AppliedOp#writes"),
     /** A proposer continues from an arbitrary promise instead of the one with the newest record. */
-    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.gateway.FirstPromiseTakenMutant", "register.gateway.Promises#newest"),
+    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.FirstPromiseTakenMutant", "register.coordinator.Promises#newest"),
     /** A gateway reports "not applied" for a write that it has sent. */
-    SENT_FORGOTTEN(Shape.ORDINARY, "register.gateway.SentForgottenMutant", "register.gateway.Write#isSent"),
+    SENT_FORGOTTEN(Shape.ORDINARY, "register.coordinator.SentForgottenMutant", "register.coordinator.Write#isSent"),
     /** A promise is lost when its row is evicted from memory. */
     DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
     /** A zone may hold any number of copies of a slot. */
@@ -158,26 +158,26 @@ enum Mutant {
     BOUND_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.BoundIgnoredMutant",
             "slot.placement.Shares#bound"),
     /** A joining replica replaces the farthest member, whatever its zone. */
-    LEAVER_OF_ANOTHER_ZONE(Shape.GROWS_IN_THREE_ZONES, "slot.change.LeaverOfAnotherZoneMutant",
-            "slot.change.TargetMoves#leaverFor"),
+    LEAVER_OF_ANOTHER_ZONE(Shape.GROWS_IN_THREE_ZONES, "slot.reconfiguration.LeaverOfAnotherZoneMutant",
+            "slot.reconfiguration.TargetMoves#leaverFor"),
     /** Targets are computed without a member that is restarting. */
-    SUSPECT_LEFT_OUT(Shape.BALANCED_RESTARTS, "slot.change.SuspectLeftOutMutant",
-            "slot.change.OwnView#suspectHolders"),
+    SUSPECT_LEFT_OUT(Shape.BALANCED_RESTARTS, "slot.reconfiguration.SuspectLeftOutMutant",
+            "slot.reconfiguration.OwnView#suspectHolders"),
     /** Balanced placement applies before every node has announced it. */
-    RULE_BEFORE_ALL_HAVE_IT(Shape.LAST_NODE_OPTS_IN, "slot.change.RuleBeforeAllHaveItMutant",
-            "slot.change.OwnView#isBalanced"),
+    RULE_BEFORE_ALL_HAVE_IT(Shape.LAST_NODE_OPTS_IN, "slot.reconfiguration.RuleBeforeAllHaveItMutant",
+            "slot.reconfiguration.OwnView#isBalanced"),
     /** Epoch 1 is computed by balanced placement. */
     FORMATION_REPLACED(Shape.FIRST_EPOCH, "record.FormationReplacedMutant",
-            "record.Formation#configuration"),
+            "record.BootstrapRecord#configuration"),
     /** A member moves a slot whatever the other members see. */
-    VIEWS_NOT_COMPARED(Shape.CUT_FROM_ITS_SLOT, "slot.change.ViewsNotComparedMutant",
-            "slot.change.PeerViews#agree"),
+    VIEWS_NOT_COMPARED(Shape.CUT_FROM_ITS_SLOT, "slot.reconfiguration.ViewsNotComparedMutant",
+            "slot.reconfiguration.PeerViews#agree"),
     /** A member is replaced although another member still reaches it. */
-    LOSS_DECIDED_ALONE(Shape.ONE_BROKEN_LINK, "slot.change.LossDecidedAloneMutant",
-            "slot.change.PeerReport#hasLostAll"),
+    LOSS_DECIDED_ALONE(Shape.ONE_BROKEN_LINK, "slot.reconfiguration.LossDecidedAloneMutant",
+            "slot.reconfiguration.PeerReport#hasLostAll"),
     /** A member votes before it has finished its state transfer. */
-    SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.change.SayOfAnyMemberMutant",
-            "slot.change.ChangeAcceptor#hasSay"),
+    SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.reconfiguration.SayOfAnyMemberMutant",
+            "slot.reconfiguration.ReconfigurationAcceptor#hasSay"),
     /** A node mistakes an older configuration transition for a newer one. */
     ANY_SUCCESSION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
     /** After a recovery, not all survivors are asked for their rows. */
@@ -187,22 +187,22 @@ enum Mutant {
     COMMIT_BEFORE_CHUNKS(Shape.CHUNK_REJECTED, "register.large.CommitBeforeChunksMutant",
             "register.large.UploadRun#isComplete"),
     /** A commit reads the upload record before its first phase. */
-    OPEN_READ_BEFORE_PREPARE(Shape.PAUSED_COMMIT, "register.gateway.OpenReadBeforePrepareMutant",
-            "register.gateway.RegisterClient#commit"),
+    OPEN_READ_BEFORE_PREPARE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadBeforePrepareMutant",
+            "register.coordinator.RegisterClient#commit"),
     /** A commit reads the upload record in its first round only. */
-    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.gateway.OpenReadOnceMutant", "register.gateway.Write#isSameRound"),
+    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadOnceMutant", "register.coordinator.Write#isSameRound"),
     /** A collector declares an upload dead after an ordinary read. */
-    DEAD_BY_PLAIN_READ(Shape.PAUSED_COMMIT, "register.gateway.DeadByPlainReadMutant",
-            "register.gateway.RegisterClient#settle"),
+    DEAD_BY_PLAIN_READ(Shape.PAUSED_COMMIT, "register.coordinator.DeadByPlainReadMutant",
+            "register.coordinator.RegisterClient#settle"),
     /** A gateway deletes the chunks of a commit whose outcome is unknown. */
-    CHUNKS_DELETED_ON_ERROR(Shape.COMMIT_TIMED_OUT, "register.gateway.ChunksDeletedOnErrorMutant",
-            "register.gateway.RegisterClient#commit"),
+    CHUNKS_DELETED_ON_ERROR(Shape.COMMIT_TIMED_OUT, "register.coordinator.ChunksDeletedOnErrorMutant",
+            "register.coordinator.RegisterClient#commit"),
     /** An upload writes chunks before its upload record exists. */
-    CHUNK_BEFORE_RECORD(Shape.SLOW_UPLOAD, "register.gateway.ChunkBeforeRecordMutant",
-            "register.gateway.RegisterClient#write"),
+    CHUNK_BEFORE_RECORD(Shape.SLOW_UPLOAD, "register.coordinator.ChunkBeforeRecordMutant",
+            "register.coordinator.RegisterClient#write"),
     /** A collector trusts one member that has no upload record. */
-    RECORD_READ_LOCALLY(Shape.SLOW_UPLOAD, "register.gateway.RecordReadLocallyMutant",
-            "register.gateway.RegisterClient#read"),
+    RECORD_READ_LOCALLY(Shape.SLOW_UPLOAD, "register.coordinator.RecordReadLocallyMutant",
+            "register.coordinator.RegisterClient#read"),
     /** A transfer does not renew its upload record. */
     RENEWAL_SKIPPED(Shape.SLOW_DOWNLOAD, "register.large.RenewalSkippedMutant", "register.large.UploadRecords#renew"),
     /** A collector deletes chunks without an upload record although a manifest names them. */
@@ -224,8 +224,8 @@ enum Mutant {
     VALUE_NOT_REFETCHED(Shape.CORRUPT_BODY_AND_LOST_MEMBER, "storage.ValueNotRefetchedMutant",
             "storage.Row#isOnlyValueCorrupt"),
     /** A member that responds twice is counted twice. */
-    MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.gateway.MemberCountedTwiceMutant",
-            "register.gateway.Proposal#onAcceptResponse",
+    MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.MemberCountedTwiceMutant",
+            "register.coordinator.Proposal#onAcceptResponse",
             "quorum.Votes#grant", "quorum.Votes#granted");
 
     private static final String CORE = "io.kadmos.dht.";

@@ -16,9 +16,9 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.rpc.Patience;
 import io.kadmos.dht.rpc.RequestHandler;
 import io.kadmos.dht.rpc.RoundTrips;
+import io.kadmos.dht.rpc.RpcTimeouts;
 
 /**
  * Simulates RPCs between thousands of nodes. Messages are never encoded or encrypted, which makes that scale possible.
@@ -89,7 +89,7 @@ final class OverlayNetwork {
             new Call(this, to, request, timeout, done).send();
         }
 
-        Patience waitLimit(Id peer) {
+        RpcTimeouts waitLimit(Id peer) {
             return roundTrips.waitLimit(peer);
         }
 

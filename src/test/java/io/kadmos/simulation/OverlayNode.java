@@ -12,7 +12,7 @@ import io.kadmos.dht.lookup.LookupResult;
 import io.kadmos.dht.lookup.LookupTrace;
 import io.kadmos.dht.membership.Listeners;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.MembershipSettings;
@@ -41,7 +41,7 @@ final class OverlayNode {
         MembershipContext around = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                 new NodeMetadata(new MemoryDisk(loop, Long.MAX_VALUE / 2)), random,
                 SimulatedNetwork.MAX_DATAGRAM_BYTES, NodeProfile.DEFAULT);
-        this.membership = new Membership(self, new FormingPlan(List.of(), 3, SlotSpace.DEFAULT), settings,
+        this.membership = new Membership(self, new BootstrapPlan(List.of(), 3, SlotSpace.DEFAULT), settings,
                 KademliaSettings.DEFAULT, around, _ -> {});
         membership.registerHandlers(plug::on);
     }

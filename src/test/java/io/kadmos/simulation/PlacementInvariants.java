@@ -96,7 +96,7 @@ final class PlacementInvariants {
     }
 
     private static boolean movesSlots(MemberChange each) {
-        return each.end().decided() > 0 && each.end().reason() != NodeEvent.ChangeReason.TOMBSTONES;
+        return each.end().decided() > 0 && each.end().reason() != NodeEvent.ReconfigurationReason.TOMBSTONES;
     }
 
     private Stream<Slot> slots() {

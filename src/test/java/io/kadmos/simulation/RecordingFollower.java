@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Follower;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.Subscriber;
 
 /** A subscriber that records the events it receives. */
-public final class RecordingFollower implements Follower {
+public final class RecordingFollower implements Subscriber {
 
     private final List<KeyChange> changes = new ArrayList<>();
     private final Map<Key, KeyChange> last = new LinkedHashMap<>();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
@@ -246,7 +246,7 @@ class RecoveryTest {
      */
     private static boolean hasBegunAnew(Scenario scenario) {
         return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new)
-                .allMatch(slot -> scenario.cluster().configurations(slot).getFirst().epoch() > Formation.EPOCH);
+                .allMatch(slot -> scenario.cluster().configurations(slot).getFirst().epoch() > BootstrapRecord.EPOCH);
     }
 
     private static String refusal(Scenario scenario, int through, RecoveryOrder order) {

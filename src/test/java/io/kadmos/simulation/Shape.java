@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
-import io.kadmos.dht.register.gateway.ReceiptCases;
-import io.kadmos.dht.register.gateway.SentCases;
+import io.kadmos.dht.register.coordinator.ReceiptCases;
+import io.kadmos.dht.register.coordinator.SentCases;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
 

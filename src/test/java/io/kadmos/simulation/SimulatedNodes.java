@@ -13,7 +13,7 @@ import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.channel.WireVersions;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Endpoint;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
@@ -100,7 +100,7 @@ final class SimulatedNodes {
 
     private NodeSettings settings(Machine machine) {
         boolean isInitial = cluster.names().contains(machine.identity().name());
-        FormingPlan forming = new FormingPlan(isInitial ? cluster.names() : List.of(), options.copies(),
+        BootstrapPlan forming = new BootstrapPlan(isInitial ? cluster.names() : List.of(), options.copies(),
                 options.slots());
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
                 VALUES_UNDER_WAY, LARGE_VALUES);

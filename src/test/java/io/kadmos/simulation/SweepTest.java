@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
-import io.kadmos.dht.register.Followed;
-import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.dht.register.Written;
 
 /** Tests that any number of expired values are removed promptly, although no client reads them (protocol.md G5). */
@@ -74,7 +74,7 @@ class SweepTest {
     void aFollowerDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
         lease(three, 1_000);
         var _ = three.machine(0).node().orElseThrow().follow(
-                new Followed.Many(new KeyRanges(List.of(KeyRange.of("", "")))), Following.NOW, new RecordingFollower());
+                new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), WatchHandle.NOW, new RecordingFollower());
         three.pass(Duration.ofSeconds(2));
         three.isolate(0);
         three.pass(TIME_TO_LIVE);

@@ -9,7 +9,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.register.coordinator.Samples;
 import io.kadmos.dht.runtime.FakeLoop;
 
 /** Measures row storage on an in-memory disk, which isolates the overhead that a node adds to its disk. */

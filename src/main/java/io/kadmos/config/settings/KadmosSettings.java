@@ -14,8 +14,8 @@ import org.springframework.util.unit.DataSize;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.Formation;
 
 /**
  * All settings under {@code kadmos}. An unknown name or an invalid value aborts startup; see {@link Setting}.
@@ -110,9 +110,9 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
             Setting.name("kadmos.cluster.name", name);
             initialMembers = List.copyOf(initialMembers);
             initialMembers.forEach(each -> Setting.name("kadmos.cluster.initial-members", each));
-            if (initialMembers.size() > Formation.MAX_MEMBERS) {
+            if (initialMembers.size() > BootstrapRecord.MAX_MEMBERS) {
                 throw new SettingException("kadmos.cluster.initial-members has " + initialMembers.size()
-                        + " names: must have at most " + Formation.MAX_MEMBERS);
+                        + " names: must have at most " + BootstrapRecord.MAX_MEMBERS);
             }
             keyringDir = Setting.optional(keyringDir);
             secret = Setting.optional(secret);

@@ -26,8 +26,6 @@ import io.kadmos.http.backup.BackupFormat;
 import io.kadmos.http.backup.Backups;
 import io.kadmos.http.backup.RetryPolicy;
 import io.kadmos.http.batch.BatchLimits;
-import io.kadmos.http.following.Follows;
-import io.kadmos.http.following.SubscriberQuota;
 import io.kadmos.http.kv.KeyHandlers;
 import io.kadmos.http.kv.KeyPath;
 import io.kadmos.http.kv.KeyValueServlet;
@@ -37,6 +35,8 @@ import io.kadmos.http.listing.Listings;
 import io.kadmos.http.listing.Pages;
 import io.kadmos.http.problem.ProblemWriter;
 import io.kadmos.http.tomcat.ShutdownDelay;
+import io.kadmos.http.watch.SubscriberQuota;
+import io.kadmos.http.watch.Watches;
 import io.kadmos.observability.NodeMeters;
 
 /** Wires the parts of the gateway that need the node and its settings. */
@@ -73,7 +73,7 @@ class GatewayConfiguration {
     }
 
     @Bean
-    Follows follows(Node node) {
+    Watches follows(Node node) {
         return node::follow;
     }
 

@@ -23,7 +23,7 @@ import io.kadmos.config.settings.OriginalValues;
 import io.kadmos.config.settings.ReloadTimer;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
@@ -47,8 +47,8 @@ import io.kadmos.http.ValueLimit;
 import io.kadmos.http.WriteWindow;
 import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
-import io.kadmos.http.following.FollowListener;
 import io.kadmos.http.tomcat.RequestListener;
+import io.kadmos.http.watch.WatchListener;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestTimers;
 import io.kadmos.platform.DnsSeeds;
@@ -111,8 +111,8 @@ class NodeConfiguration {
     }
 
     @Bean
-    FollowListener followListener(NodeMeters meters) {
-        return new FollowListener() {
+    WatchListener followListener(NodeMeters meters) {
+        return new WatchListener() {
 
             @Override
             public void sent(KeyChange.Kind kind) {
@@ -211,7 +211,7 @@ class NodeConfiguration {
             NodeProfile profile) {
         KademliaSettings paper = KademliaSettings.DEFAULT;
         return new NodeSettings(
-                new FormingPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
+                new BootstrapPlan(settings.initialMembersFor(nodeName), settings.replication().factor(),
                         SlotSpace.DEFAULT),
                 new KademliaSettings(settings.kademlia().k(), settings.kademlia().alpha(), paper.replacements(),
                         paper.bucketRefresh(), paper.callTimeout()),

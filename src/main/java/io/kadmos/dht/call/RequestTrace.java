@@ -19,10 +19,10 @@ public interface RequestTrace {
      *
      * @param type the request type, from a small fixed set
      */
-    Question asking(Contact to, String type);
+    TracedRpc asking(Contact to, String type);
 
     /** One request to a node. */
-    interface Question {
+    interface TracedRpc {
 
         /** The trace context that the request carries to the node. */
         TraceContext context();
@@ -32,10 +32,10 @@ public interface RequestTrace {
     }
 
     /** Records nothing, and only propagates the client's trace context to the nodes that are called. */
-    record Passing(TraceContext context) implements RequestTrace, Question {
+    record Passing(TraceContext context) implements RequestTrace, TracedRpc {
 
         @Override
-        public Question asking(Contact to, String type) {
+        public TracedRpc asking(Contact to, String type) {
             return this;
         }
 

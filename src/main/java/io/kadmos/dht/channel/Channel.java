@@ -223,14 +223,14 @@ public final class Channel {
             return;
         }
         switch (seal.open(from, datagram)) {
-            case Opening.Rejected(var reason) -> {
+            case DecryptionResult.Rejected(var reason) -> {
                 if (reason == DropReason.UNKNOWN_KEY || reason == DropReason.NOT_AUTHENTIC) {
                     wrongKeys.accept(WrongKey.of(from, datagram));
                     notices.noticeFor(datagram, loop.uptime()).ifPresent(notice -> transport.send(from, notice));
                 }
                 drop(reason);
             }
-            case Opening.Opened(var sender, var addressing, var frames) -> {
+            case DecryptionResult.Decrypted(var sender, var addressing, var frames) -> {
                 events.accept(new NodeEvent.DatagramReceived(datagram.length));
                 if (proofs.received(from, datagram.length)) {
                     seal.admit(sender.id(), datagram);

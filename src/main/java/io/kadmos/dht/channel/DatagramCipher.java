@@ -148,27 +148,27 @@ final class DatagramCipher {
     }
 
     /** Authenticates and decrypts a datagram. The source endpoint is unverified. */
-    Opening open(Endpoint from, byte[] datagram) {
+    DecryptionResult open(Endpoint from, byte[] datagram) {
         if (datagram.length < OVERHEAD_BYTES) {
-            return Opening.Rejected.TOO_SHORT;
+            return DecryptionResult.Rejected.TOO_SHORT;
         }
         ByteBuffer header = ByteBuffer.wrap(datagram);
         int magic = Byte.toUnsignedInt(header.get());
         if ((magic != MAGIC_ADDRESSED && magic != MAGIC_UNADDRESSED) || !versions.understand(header.get())) {
-            return Opening.Rejected.UNKNOWN_WIRE_VERSION;
+            return DecryptionResult.Rejected.UNKNOWN_WIRE_VERSION;
         }
         if (Long.compareUnsigned(header.getLong(PACKET_NUMBER_OFFSET), MAX_PACKETS) >= 0) {
-            return Opening.Rejected.MALFORMED;
+            return DecryptionResult.Rejected.MALFORMED;
         }
         ClusterKey clusterKey = keyring.find(Short.toUnsignedInt(header.getShort()));
         if (clusterKey == null) {
-            return Opening.Rejected.UNKNOWN_KEY;
+            return DecryptionResult.Rejected.UNKNOWN_KEY;
         }
         Addressing addressing = magic == MAGIC_ADDRESSED ? Addressing.ADDRESSED : Addressing.UNADDRESSED;
         return open(from, datagram, addressing, clusterKey, header.getLong());
     }
 
-    private Opening open(Endpoint from, byte[] datagram, Addressing addressing, ClusterKey clusterKey, long number) {
+    private DecryptionResult open(Endpoint from, byte[] datagram, Addressing addressing, ClusterKey clusterKey, long number) {
         long packetNumber = ByteBuffer.wrap(datagram).getLong(PACKET_NUMBER_OFFSET);
         Instance instance = new Instance(clusterKey.id(), number);
         Session admitted = sessions.get(instance);
@@ -177,7 +177,7 @@ final class DatagramCipher {
         AesGcm cipher = session == null ? first : session.cipher();
         ByteBuffer opened = decrypt(cipher, key, datagram, packetNumber, addressing);
         if (opened == null) {
-            return Opening.Rejected.NOT_AUTHENTIC;
+            return DecryptionResult.Rejected.NOT_AUTHENTIC;
         }
         Id sender = Id.from(opened);
         if (session == null) {
@@ -185,13 +185,13 @@ final class DatagramCipher {
             guests.put(instance, session);
         }
         if (!session.peer().equals(sender)) {
-            return Opening.Rejected.NOT_AUTHENTIC;
+            return DecryptionResult.Rejected.NOT_AUTHENTIC;
         }
         if (!session.isNew(packetNumber)) {
-            return Opening.Rejected.REPLAYED;
+            return DecryptionResult.Rejected.REPLAYED;
         }
         lastOpened = instance;
-        return new Opening.Opened(session.at(from), addressing, opened);
+        return new DecryptionResult.Decrypted(session.at(from), addressing, opened);
     }
 
     /** Promotes the last decrypted datagram's instance from guest to session, because its address is validated. */

@@ -21,7 +21,7 @@ public sealed interface NodeEvent {
      *
      * @param initialMembers how many nodes bootstrapped the cluster; they may differ from the current nodes
      */
-    record FormationAdopted(Id clusterId, int initialMembers) implements NodeEvent {}
+    record BootstrapAdopted(Id clusterId, int initialMembers) implements NodeEvent {}
 
     /** This node learned that another node is in a state. */
     record PeerEntered(Id peer, String name, NodeState state) implements NodeEvent {}
@@ -78,7 +78,7 @@ public sealed interface NodeEvent {
      * @param slots how many slots were to be reconfigured
      * @param decided how many of those slots were reconfigured
      */
-    record Reconfigured(ChangeReason reason, int slots, int decided, Duration elapsed) implements NodeEvent {}
+    record Reconfigured(ReconfigurationReason reason, int slots, int decided, Duration elapsed) implements NodeEvent {}
 
     /** This node received or sent rows of a slot because of a reconfiguration (protocol.md §6). */
     record RowsMoved(int slot, Direction direction, int rows, long bytes) implements NodeEvent {}
@@ -144,7 +144,7 @@ public sealed interface NodeEvent {
     }
 
     /** The reason for a reconfiguration. */
-    enum ChangeReason {
+    enum ReconfigurationReason {
         /** A node joined, or the target of the slots changed for another reason. */
         JOIN,
         /** A member drains. */

@@ -12,7 +12,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.routing.RoutingTable;
 import io.kadmos.dht.rpc.Caller;
-import io.kadmos.dht.rpc.Patience;
+import io.kadmos.dht.rpc.RpcTimeouts;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
@@ -55,18 +55,18 @@ public final class LookupDriver {
      *
      * @param waitLimit how long to wait for a node's response
      */
-    public record Context(Caller caller, Function<Id, Patience> waitLimit, EventLoop loop) {}
+    public record Context(Caller caller, Function<Id, RpcTimeouts> waitLimit, EventLoop loop) {}
 
     /** Finds the k nodes closest to a point. */
     public void closest(Id target, LookupTrace trace, Consumer<LookupResult> done) {
-        find(new NodeQuestion(target), trace, (result, _) -> done.accept(result));
+        find(new NodeQuery(target), trace, (result, _) -> done.accept(result));
     }
 
     /**
      * Runs a lookup for a value. It finishes when a node has returned the value, or when the k closest nodes have
      * responded without it.
      */
-    public <F> void find(Question<F> request, LookupTrace trace, BiConsumer<LookupResult, Optional<F>> done) {
+    public <F> void find(LookupQuery<F> request, LookupTrace trace, BiConsumer<LookupResult, Optional<F>> done) {
         if (running >= MAX_LOOKUPS) {
             LookupResult overload = new LookupResult(List.of(), 0, 0, LookupEnd.OVERLOAD);
             context.loop().execute(() -> done.accept(overload, Optional.empty()));

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.lookup.LookupQuery.Reply;
 import io.kadmos.dht.lookup.LookupTrace.Asked;
 import io.kadmos.dht.lookup.LookupTrace.Outcome;
-import io.kadmos.dht.lookup.Question.Reply;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.rpc.CallResult;
-import io.kadmos.dht.rpc.Patience;
+import io.kadmos.dht.rpc.RpcTimeouts;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /** Drives one lookup: executes the steps that {@link Lookup} returns, and reports the results back to it. */
 final class RunningLookup<F> {
 
     private final Lookup lookup;
-    private final Question<F> query;
+    private final LookupQuery<F> query;
     private final Duration callTimeout;
     private final LookupDriver.Context context;
     private final LookupDriver.Watchers watchers;
@@ -35,7 +35,7 @@ final class RunningLookup<F> {
 
     RunningLookup(
             Lookup lookup,
-            Question<F> query,
+            LookupQuery<F> query,
             Duration callTimeout,
             LookupDriver.Context context,
             LookupDriver.Watchers watchers,
@@ -143,7 +143,7 @@ final class RunningLookup<F> {
 
         private Watch(Id id) {
             this.id = id;
-            Patience waitLimit = context.waitLimit().apply(id);
+            RpcTimeouts waitLimit = context.waitLimit().apply(id);
             Duration rest = waitLimit.hopeless().minus(waitLimit.overdue());
             timer = context.loop().schedule(waitLimit.overdue(), () -> overdue(rest));
         }

@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.Features;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 
@@ -83,7 +83,7 @@ public final class FeatureGate implements Features {
 
     /** Decides again, from the newest introductions. */
     public void check() {
-        Formation formation = membership.formation().orElse(null);
+        BootstrapRecord formation = membership.formation().orElse(null);
         if (formation == null) {
             return;
         }
@@ -144,7 +144,7 @@ public final class FeatureGate implements Features {
     }
 
     private FeatureSet defaults() {
-        return membership.formation().map(Formation::features).orElse(FeatureSet.NONE);
+        return membership.formation().map(BootstrapRecord::features).orElse(FeatureSet.NONE);
     }
 
     private boolean isGoneOrLost(Peer peer) {

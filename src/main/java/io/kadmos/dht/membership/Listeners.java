@@ -3,7 +3,7 @@ package io.kadmos.dht.membership;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.membership.peer.Peer;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 
 /**
  * Callbacks for membership events. {@link Membership} calls them on the event loop.
@@ -13,7 +13,7 @@ import io.kadmos.dht.record.Formation;
  * @param contested called once, with the other process's location, if another live process has this node's disk
  * @param entered called with a node that was discovered or has changed state
  */
-public record Listeners(Consumer<Formation> formed, Consumer<String> conflict, Consumer<String> contested,
+public record Listeners(Consumer<BootstrapRecord> formed, Consumer<String> conflict, Consumer<String> contested,
         Consumer<Peer> entered) {
 
     /** The listeners of a membership that has not started: they do nothing. */

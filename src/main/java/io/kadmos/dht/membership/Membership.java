@@ -14,8 +14,8 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
 import io.kadmos.dht.lookup.LookupTrace;
-import io.kadmos.dht.membership.bootstrap.Forming;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.Bootstrap;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.clock.ClusterTime;
 import io.kadmos.dht.membership.clock.Skew;
 import io.kadmos.dht.membership.peer.AddressBook;
@@ -29,7 +29,7 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.routing.KademliaSettings;
@@ -52,7 +52,7 @@ public final class Membership {
 
     /** The other parts keep the initial value: only the advertised address changes, and this class announces it. */
     private LocalNode self;
-    private final FormingPlan plan;
+    private final BootstrapPlan plan;
     private final MembershipSettings settings;
     private final MembershipContext context;
     private final Consumer<NodeEvent> events;
@@ -65,7 +65,7 @@ public final class Membership {
     private final Liveness liveness;
     private final BucketUpkeep upkeep;
     private final Join join;
-    private final Forming forming;
+    private final Bootstrap forming;
     private final PathProbes paths;
     private final IdentityConflicts objections;
 
@@ -74,7 +74,7 @@ public final class Membership {
     private boolean isContested;
 
     /** Connects the parts. No message is sent and no timer runs before {@link #start}. */
-    public Membership(LocalNode self, FormingPlan plan, MembershipSettings settings, KademliaSettings kademlia,
+    public Membership(LocalNode self, BootstrapPlan plan, MembershipSettings settings, KademliaSettings kademlia,
             MembershipContext context, Consumer<NodeEvent> events) {
         this.self = self;
         this.plan = plan;
@@ -91,8 +91,8 @@ public final class Membership {
         upkeep = new BucketUpkeep(table, lookups, liveness, context, kademlia);
         join = new Join(self.id(), book, hello, lookups, upkeep,
                 new Join.Context(context, settings, new FromForming()));
-        forming = new Forming(self, plan, book, settings,
-                new Forming.Context(context, this::introduction, this::decided));
+        forming = new Bootstrap(self, plan, book, settings,
+                new Bootstrap.Context(context, this::introduction, this::decided));
         paths = new PathProbes(book, settings, context);
     }
 
@@ -102,9 +102,9 @@ public final class Membership {
         server.on(Request.Ping.class, this::reply);
         server.on(Request.FindNode.class, this::reply);
         server.on(Request.ProbePath.class, this::reply);
-        server.on(Request.ProposeForming.class, forming::reply);
-        server.on(Request.OfferFormation.class, forming::reply);
-        server.on(Request.AskFormation.class, forming::reply);
+        server.on(Request.ProposeBootstrap.class, forming::reply);
+        server.on(Request.OfferBootstrapRecord.class, forming::reply);
+        server.on(Request.AskBootstrapRecord.class, forming::reply);
     }
 
     /** Starts the bootstrap or the join, and the listener calls. The caller must load the node metadata first. */
@@ -220,7 +220,7 @@ public final class Membership {
     }
 
     /** The bootstrap record; empty until it is durable on this node. */
-    public Optional<Formation> formation() {
+    public Optional<BootstrapRecord> formation() {
         return forming.formation();
     }
 
@@ -266,7 +266,7 @@ public final class Membership {
 
     /** How this node introduces itself at this moment. */
     public Introduction introduction() {
-        Id clusterId = forming.formation().map(Formation::clusterId).orElse(null);
+        Id clusterId = forming.formation().map(BootstrapRecord::clusterId).orElse(null);
         Introduction own = self.introduction(clusterId, state, context.loop().wallTime());
         return (isRestored() ? own.restored() : own).announcing(context.announcement());
     }
@@ -381,17 +381,17 @@ public final class Membership {
         objections.otherCluster(explanation).ifPresent(listeners.conflict());
     }
 
-    private void decided(Forming.Decision decision) {
+    private void decided(Bootstrap.Decision decision) {
         switch (decision) {
-            case Forming.Decision.Adopted(Formation formation) -> {
+            case Bootstrap.Decision.Adopted(BootstrapRecord formation) -> {
                 LOG.info("cluster identified id={} initial-members={}", formation.clusterId(),
                         formation.members().size());
                 plan.differences(formation, self.clusterName()).forEach(LOG::warn);
-                events.accept(new NodeEvent.FormationAdopted(formation.clusterId(), formation.members().size()));
+                events.accept(new NodeEvent.BootstrapAdopted(formation.clusterId(), formation.members().size()));
                 listeners.formed().accept(formation);
                 introduceEverywhere();
             }
-            case Forming.Decision.Conflict(Id node, Formation theirs) ->
+            case Bootstrap.Decision.Conflict(Id node, BootstrapRecord theirs) ->
                 conflict(book.peer(node).map(Peer::name).orElse(node.shortHex()), theirs.clusterId());
         }
     }

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.message.Request.Hello;
 import io.kadmos.dht.message.Request.ListKeys;
-import io.kadmos.dht.message.Request.OfferFormation;
-import io.kadmos.dht.message.Response.AlreadyFormed;
+import io.kadmos.dht.message.Request.OfferBootstrapRecord;
+import io.kadmos.dht.message.Response.AlreadyBootstrapped;
 import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.message.Response.Pong;
 import io.kadmos.dht.message.Response.SlotsListed;
-import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.Response.Welcome;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.TraceContext;
 
@@ -39,7 +39,7 @@ import io.kadmos.dht.record.TraceContext;
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint rival, long since, Cutoff cutoff, boolean isRestored, Announcement announcement,
+        @Nullable Endpoint rival, long since, ClosedTimestamp cutoff, boolean isRestored, Announcement announcement,
         FeatureSet features) {
 
     private static final int MANDATORY_TAG = 0x80;
@@ -72,13 +72,13 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 }
             }
             case Blank(_, var supported) -> writeFeatures(supported, out);
-            case OfferFormation(_, var formation) -> writeFeatures(formation.features(), out);
-            case AlreadyFormed(var formation) -> writeFeatures(formation.features(), out);
+            case OfferBootstrapRecord(_, var formation) -> writeFeatures(formation.features(), out);
+            case AlreadyBootstrapped(var formation) -> writeFeatures(formation.features(), out);
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
-            case TakeoverPage page -> writeCutoff(page.cutoff(), out);
+            case StateTransferPage page -> writeCutoff(page.cutoff(), out);
             case SlotsListed(var replies) -> writeCutoff(replies.stream()
-                    .map(reply -> reply instanceof TakeoverPage page ? page.cutoff() : Cutoff.NONE)
-                    .reduce(Cutoff.NONE, Cutoff::and), out);
+                    .map(reply -> reply instanceof StateTransferPage page ? page.cutoff() : ClosedTimestamp.NONE)
+                    .reduce(ClosedTimestamp.NONE, ClosedTimestamp::and), out);
             case Message _ -> {
                 // It has no optional field of its own.
             }
@@ -108,8 +108,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         }
     }
 
-    private static void writeCutoff(Cutoff cutoff, Writer out) {
-        if (!cutoff.equals(Cutoff.NONE)) {
+    private static void writeCutoff(ClosedTimestamp cutoff, Writer out) {
+        if (!cutoff.equals(ClosedTimestamp.NONE)) {
             out.u8(TAG_CUTOFF).u16(2 * Long.BYTES).u64(cutoff.kept()).u64(cutoff.broken());
         }
     }
@@ -127,7 +127,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         long start = 0;
         Endpoint rival = null;
         long since = 0;
-        Cutoff cutoff = Cutoff.NONE;
+        ClosedTimestamp cutoff = ClosedTimestamp.NONE;
         boolean isRestored = false;
         Announcement announcement = Announcement.NONE;
         FeatureSet features = FeatureSet.NONE;
@@ -173,8 +173,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return length;
     }
 
-    private static Cutoff readCutoff(ByteBuffer bytes) {
-        Cutoff cutoff = new Cutoff(bytes.getLong(), bytes.getLong());
+    private static ClosedTimestamp readCutoff(ByteBuffer bytes) {
+        ClosedTimestamp cutoff = new ClosedTimestamp(bytes.getLong(), bytes.getLong());
         Bounds.reading(cutoff.kept());
         Bounds.reading(cutoff.broken());
         return cutoff;
@@ -188,10 +188,10 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Welcome(var who) -> new Welcome(complete(who));
             case Hello(var who, _) -> new Hello(complete(who), rival);
             case Blank(var disk, _) -> new Blank(disk, features);
-            case OfferFormation(var initiator, var formed) -> new OfferFormation(initiator, formed.with(features));
-            case AlreadyFormed(var formed) -> new AlreadyFormed(formed.with(features));
+            case OfferBootstrapRecord(var initiator, var formed) -> new OfferBootstrapRecord(initiator, formed.with(features));
+            case AlreadyBootstrapped(var formed) -> new AlreadyBootstrapped(formed.with(features));
             case ListKeys(var range, var limit, var believed, _) -> new ListKeys(range, limit, believed, since);
-            case TakeoverPage page -> withCutoff(page);
+            case StateTransferPage page -> withCutoff(page);
             case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withCutoff).toList());
             case Message other -> other;
         };
@@ -202,8 +202,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     }
 
     private Response withCutoff(Response reply) {
-        return reply instanceof TakeoverPage(var active, var rows, var damaged, var more, _)
-                ? new TakeoverPage(active, rows, damaged, more, cutoff)
+        return reply instanceof StateTransferPage(var active, var rows, var damaged, var more, _)
+                ? new StateTransferPage(active, rows, damaged, more, cutoff)
                 : reply;
     }
 

@@ -7,11 +7,11 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
@@ -45,7 +45,7 @@ public sealed interface Request extends Message {
      */
     default boolean isReexecuted() {
         return this instanceof Query || this instanceof ListKeys || this instanceof SurveySlots
-                || this instanceof AskRoutingTable || this instanceof FollowKeys || this instanceof EndRound;
+                || this instanceof AskRoutingTable || this instanceof WatchKeys || this instanceof EndRound;
     }
 
     /** A request about the rows of one slot in one epoch. */
@@ -56,7 +56,7 @@ public sealed interface Request extends Message {
     }
 
     /** A request for the rows of one slot. {@link ListSlots} batches several of them. */
-    sealed interface RowsQuestion extends Request {}
+    sealed interface RowsRequest extends Request {}
 
     /** A request about one key. Only an active replica of the key's slot executes it (protocol.md C3). */
     sealed interface KeyRequest extends SlotRequest {
@@ -117,35 +117,35 @@ public sealed interface Request extends Message {
     /**
      * Sent by the bootstrap coordinator until the cluster is bootstrapped, to check that an initial member is blank and
      * has the same settings. The member persists the coordinator's disk ID before it responds that it is blank
-     * (protocol.md F2). Response: {@link Response.Blank}, {@link Response.AlreadyFormed} or {@link Response.Disagrees}.
+     * (protocol.md F2). Response: {@link Response.Blank}, {@link Response.AlreadyBootstrapped} or {@link Response.Disagrees}.
      *
      * @param initiator the coordinator's disk
      */
-    record ProposeForming(DiskId initiator, List<String> initialMembers, int replicationFactor, int slotBits)
+    record ProposeBootstrap(DiskId initiator, List<String> initialMembers, int replicationFactor, int slotBits)
             implements
                 Request {
 
         /** Copies the names and checks their number. */
-        public ProposeForming {
-            initialMembers = Bounds.atMost(Formation.MAX_MEMBERS, initialMembers, "initial members");
+        public ProposeBootstrap {
+            initialMembers = Bounds.atMost(BootstrapRecord.MAX_MEMBERS, initialMembers, "initial members");
         }
     }
 
     /**
      * Sent by the bootstrap coordinator to offer its durable bootstrap record to an initial member, until that member
      * has it (protocol.md F3). The member persists the record before it responds. Response:
-     * {@link Response.AlreadyFormed} with the record that the member now has, or {@link Response.Disagrees} if the
+     * {@link Response.AlreadyBootstrapped} with the record that the member now has, or {@link Response.Disagrees} if the
      * member must not accept the offer (protocol.md F5).
      *
      * @param initiator the coordinator's disk
      */
-    record OfferFormation(DiskId initiator, Formation formation) implements Request {}
+    record OfferBootstrapRecord(DiskId initiator, BootstrapRecord formation) implements Request {}
 
     /**
-     * Sent by a blank node to fetch the cluster's bootstrap record. Response: {@link Response.AlreadyFormed}, or
+     * Sent by a blank node to fetch the cluster's bootstrap record. Response: {@link Response.AlreadyBootstrapped}, or
      * {@link Response.Disagrees} from a node that belongs to no cluster yet.
      */
-    record AskFormation() implements Request {}
+    record AskBootstrapRecord() implements Request {}
 
     /**
      * Reads a register at a member, for a gateway or for repair. The record is durable before it is returned
@@ -212,7 +212,7 @@ public sealed interface Request extends Message {
      *
      * @param after the list starts after this key; null for the start of the slot
      */
-    record ListRows(SlotEpoch where, @Nullable Key after) implements SlotRequest, RowsQuestion {}
+    record ListRows(SlotEpoch where, @Nullable Key after) implements SlotRequest, RowsRequest {}
 
     /**
      * Sent by a gateway to list a key range across all slots that a node serves (protocol.md R21). The returned rows
@@ -236,7 +236,7 @@ public sealed interface Request extends Message {
      * (protocol.md R22). The node responds when it has changes, or after {@link KeyChanges#HELD} at the latest.
      * Response: {@link Response.KeysChanged}.
      */
-    record FollowKeys(ChangePoint behind, KeyPrefixes followed, long believed) implements Request {}
+    record WatchKeys(ChangePoint behind, KeyPrefixes followed, long believed) implements Request {}
 
     /** Maximum number of slots, transitions or disks per message. */
     int MAX_BATCH = 256;
@@ -245,12 +245,12 @@ public sealed interface Request extends Message {
      * Phase 1 of a reconfiguration: the proposer asks a current member to promise a ballot; a recovery asks every
      * remaining node. The slots in one request have the same current members, but each slot is decided independently
      * (protocol.md C4). Every promise is durable before the response (protocol.md C5). Response:
-     * {@link Response.ChangeVerdicts}.
+     * {@link Response.ReconfigurationVerdicts}.
      */
-    record PrepareChange(List<SlotEpoch> slots, Ballot ballot) implements Request {
+    record PrepareReconfiguration(List<SlotEpoch> slots, Ballot ballot) implements Request {
 
         /** Copies the slots and checks their number. */
-        public PrepareChange {
+        public PrepareReconfiguration {
             slots = Bounds.atMost(MAX_BATCH, slots, "slots");
         }
 
@@ -263,12 +263,12 @@ public sealed interface Request extends Message {
     /**
      * Phase 2 of a reconfiguration: the proposer asks the same nodes to accept a decree for slots that will have the
      * same next members. Every accepted decree, and with it the seal (protocol.md C6), is durable before the response
-     * (protocol.md C5). Response: {@link Response.ChangeVerdicts}.
+     * (protocol.md C5). Response: {@link Response.ReconfigurationVerdicts}.
      */
-    record AcceptChange(List<SlotEpoch> slots, Decree decree) implements Request {
+    record AcceptReconfiguration(List<SlotEpoch> slots, Decree decree) implements Request {
 
         /** Copies the slots and checks their number. */
-        public AcceptChange {
+        public AcceptReconfiguration {
             slots = Bounds.atMost(MAX_BATCH, slots, "slots");
         }
 
@@ -281,19 +281,19 @@ public sealed interface Request extends Message {
     /**
      * Announces decided configuration transitions. Sent by the proposer of a reconfiguration, a retiring replica or a
      * recovery. All transitions are durable before the response (protocol.md C5). From then on, the node's replica
-     * rejects every data request for an older epoch (protocol.md C3). Response: {@link Response.Standings}.
+     * rejects every data request for an older epoch (protocol.md C3). Response: {@link Response.SlotStatuses}.
      */
-    record TellSuccessions(List<SlotTransition> transitions) implements Request {
+    record AnnounceTransitions(List<SlotTransition> transitions) implements Request {
 
         /** Copies the transitions and checks their number. */
-        public TellSuccessions {
+        public AnnounceTransitions {
             transitions = Bounds.atMost(MAX_BATCH, transitions, "successions");
         }
     }
 
     /**
      * Requests configurations newer than the caller's. Sent periodically to a random node, and to the first peers after
-     * a start. Response: {@link Response.Successions}.
+     * a start. Response: {@link Response.Transitions}.
      *
      * @param digests one digest of the caller's configurations per group of slots
      */
@@ -311,14 +311,14 @@ public sealed interface Request extends Message {
     /**
      * Asks a joining replica to pre-copy these slots before the reconfiguration is decided, so that little remains for
      * the state transfer (protocol.md T9). The proposer repeats the request until the replica has all rows. Response:
-     * {@link Response.Warm}.
+     * {@link Response.PreCopied}.
      *
      * @param members the current members of the slots
      */
-    record WarmUp(List<SlotEpoch> slots, List<Member> members) implements Request {
+    record PreCopy(List<SlotEpoch> slots, List<Member> members) implements Request {
 
         /** Copies both and checks their numbers. */
-        public WarmUp {
+        public PreCopy {
             slots = Bounds.atMost(MAX_BATCH, slots, "slots");
             members = new Configuration(0, members).members();
         }
@@ -327,17 +327,17 @@ public sealed interface Request extends Message {
     /**
      * Lists one page of rows for a state transfer. Sent by a new member to a member of the previous or the new epoch
      * (protocol.md T1). The transition in the request, and every row written before it, is durable before the response.
-     * Response: {@link Response.TakeoverPage} or a {@link Response.Refusal}.
+     * Response: {@link Response.StateTransferPage} or a {@link Response.Refusal}.
      *
      * @param after the page starts after this key; null for the start of the slot
      */
-    record ListTakeover(SlotTransition taking, @Nullable Key after) implements RowsQuestion {}
+    record ListStateTransfer(SlotTransition taking, @Nullable Key after) implements RowsRequest {}
 
     /**
      * Batches listing requests for several slots. Sent by a state transfer, a pre-copy or a draining node. The member
      * handles each subrequest as if it had arrived alone. Response: {@link Response.SlotsListed}.
      */
-    record ListSlots(List<RowsQuestion> questions) implements Request {
+    record ListSlots(List<RowsRequest> questions) implements Request {
 
         /** Maximum number of subrequests per message. */
         public static final int MAX_QUESTIONS = 64;
@@ -430,12 +430,12 @@ public sealed interface Request extends Message {
     /**
      * Sent by a recovery to notify every remaining node of force-removed disks. From then on, the node fails the
      * rollback check of each of these disks (protocol.md B7). The disks' write watermarks are durable before the
-     * response (protocol.md V5). Response: {@link Response.DisksGivenUp}.
+     * response (protocol.md V5). Response: {@link Response.DisksForceRemoved}.
      */
-    record GiveUpDisks(List<Member> lost) implements Request {
+    record ForceRemoveDisks(List<Member> lost) implements Request {
 
         /** Copies the members and checks their number. */
-        public GiveUpDisks {
+        public ForceRemoveDisks {
             lost = Bounds.atMost(MAX_BATCH, lost, "disks");
         }
     }

@@ -2,8 +2,9 @@ package io.kadmos.dht.message;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.Accept;
-import io.kadmos.dht.message.Request.AcceptChange;
-import io.kadmos.dht.message.Request.AskFormation;
+import io.kadmos.dht.message.Request.AcceptReconfiguration;
+import io.kadmos.dht.message.Request.AnnounceTransitions;
+import io.kadmos.dht.message.Request.AskBootstrapRecord;
 import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Request.AskView;
@@ -15,27 +16,26 @@ import io.kadmos.dht.message.Request.EndRound;
 import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.FindNode;
 import io.kadmos.dht.message.Request.FindSlot;
-import io.kadmos.dht.message.Request.FollowKeys;
-import io.kadmos.dht.message.Request.GiveUpDisks;
+import io.kadmos.dht.message.Request.ForceRemoveDisks;
 import io.kadmos.dht.message.Request.Hello;
 import io.kadmos.dht.message.Request.ListKeys;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Request.ListSlots;
-import io.kadmos.dht.message.Request.ListTakeover;
-import io.kadmos.dht.message.Request.OfferFormation;
+import io.kadmos.dht.message.Request.ListStateTransfer;
+import io.kadmos.dht.message.Request.OfferBootstrapRecord;
 import io.kadmos.dht.message.Request.Ping;
+import io.kadmos.dht.message.Request.PreCopy;
 import io.kadmos.dht.message.Request.Prepare;
-import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.message.Request.PrepareReconfiguration;
 import io.kadmos.dht.message.Request.ProbePath;
-import io.kadmos.dht.message.Request.ProposeForming;
+import io.kadmos.dht.message.Request.ProposeBootstrap;
 import io.kadmos.dht.message.Request.Query;
 import io.kadmos.dht.message.Request.ReportStorage;
 import io.kadmos.dht.message.Request.SurveySlots;
-import io.kadmos.dht.message.Request.TellSuccessions;
 import io.kadmos.dht.message.Request.VerifyRow;
-import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Request.WatchKeys;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
 
@@ -50,10 +50,10 @@ final class RequestCodec {
             case Ping(var wallMillis) -> out.u64(wallMillis);
             case FindNode(var target) -> out.id(target);
             case FindSlot(var slot) -> out.slot(slot);
-            case ProposeForming(var initiator, var names, var factor, var slotBits) ->
+            case ProposeBootstrap(var initiator, var names, var factor, var slotBits) ->
                 out.disk(initiator).list(names, Writer::text).u8(factor).u8(slotBits);
-            case OfferFormation(var initiator, var formation) -> out.disk(initiator).formation(formation);
-            case AskFormation(), AskRoutingTable() -> {
+            case OfferBootstrapRecord(var initiator, var formation) -> out.disk(initiator).formation(formation);
+            case AskBootstrapRecord(), AskRoutingTable() -> {
                 // These have no fields.
             }
             case Query(var where, var key, var bodies) -> out.where(where).key(key).choice(Writer.BODIES, bodies);
@@ -62,12 +62,12 @@ final class RequestCodec {
             case Accept(var where, var key, var stored) -> out.where(where).key(key).stored(stored);
             case CompareSlots(var digests) -> out.list(digests, RequestCodec::writeDigest);
             case ListRows(var where, var after) -> out.where(where).optional(after, Writer::key);
-            case PrepareChange(var slots, var ballot) -> out.list(slots, Writer::where).ballot(ballot);
-            case AcceptChange(var slots, var decree) -> out.list(slots, Writer::where).decree(decree);
-            case TellSuccessions(var transitions) -> out.list(transitions, Writer::slotTransition);
+            case PrepareReconfiguration(var slots, var ballot) -> out.list(slots, Writer::where).ballot(ballot);
+            case AcceptReconfiguration(var slots, var decree) -> out.list(slots, Writer::where).decree(decree);
+            case AnnounceTransitions(var transitions) -> out.list(transitions, Writer::slotTransition);
             case CompareConfigurations(var digests) -> out.list(digests, Writer::u64);
-            case WarmUp(var slots, var members) -> out.list(slots, Writer::where).list(members, Writer::member);
-            case ListTakeover(var taking, var after) -> out.slotTransition(taking).optional(after, Writer::key);
+            case PreCopy(var slots, var members) -> out.list(slots, Writer::where).list(members, Writer::member);
+            case ListStateTransfer(var taking, var after) -> out.slotTransition(taking).optional(after, Writer::key);
             case FetchRecords(var where, var keys) -> out.where(where).list(keys, Writer::key);
             case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
@@ -77,13 +77,13 @@ final class RequestCodec {
             case CheckUploads(var records, var silent) -> out.list(records, Writer::key).list(silent, Writer::id);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
-            case GiveUpDisks(var lost) -> out.list(lost, Writer::member);
+            case ForceRemoveDisks(var lost) -> out.list(lost, Writer::member);
             case ProbePath(var paddingBytes) -> out.padding(paddingBytes);
-            case ListSlots(var requests) -> out.list(requests, new QuestionsCodec()::write);
+            case ListSlots(var requests) -> out.list(requests, new SubrequestCodec()::write);
             case ListKeys(var range, var limit, var believed, _) ->
                 out.bytes(range.prefix()).bytes(range.from()).bytes(range.delimiter()).u16(range.foldedFrom())
                         .u16(limit).u64(believed);
-            case FollowKeys(var behind, var followed, var believed) ->
+            case WatchKeys(var behind, var followed, var believed) ->
                 out.point(behind).list(followed.prefixes(), Writer::bytes).u64(believed);
         }
     }
@@ -94,23 +94,23 @@ final class RequestCodec {
             case PING -> new Ping(in.u64());
             case FIND_NODE -> new FindNode(in.id());
             case FIND_SLOT -> new FindSlot(in.slot());
-            case PROPOSE_FORMING -> new ProposeForming(in.disk(),
-                    in.list(Formation.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES)), in.u8(), in.u8());
-            case OFFER_FORMATION -> new OfferFormation(in.disk(), in.formation());
+            case PROPOSE_FORMING -> new ProposeBootstrap(in.disk(),
+                    in.list(BootstrapRecord.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES)), in.u8(), in.u8());
+            case OFFER_FORMATION -> new OfferBootstrapRecord(in.disk(), in.formation());
             case QUERY -> new Query(in.where(), in.key(), in.choice(Writer.BODIES));
             case PREPARE -> new Prepare(in.where(), in.key(), in.ballot(), in.choice(Writer.BODIES));
             case ACCEPT -> new Accept(in.where(), in.key(), in.stored());
             case COMPARE_SLOTS -> new CompareSlots(in.list(CompareSlots.MAX_SLOTS, RequestCodec::readDigest));
             case LIST_ROWS -> new ListRows(in.where(), in.optional(Reader::key));
-            case ASK_FORMATION -> new AskFormation();
-            case PREPARE_CHANGE -> new PrepareChange(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
-            case ACCEPT_CHANGE -> new AcceptChange(in.list(Request.MAX_BATCH, Reader::where), in.decree());
-            case TELL_SUCCESSIONS -> new TellSuccessions(in.list(Request.MAX_BATCH, Reader::slotTransition));
+            case ASK_FORMATION -> new AskBootstrapRecord();
+            case PREPARE_CHANGE -> new PrepareReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
+            case ACCEPT_CHANGE -> new AcceptReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.decree());
+            case TELL_SUCCESSIONS -> new AnnounceTransitions(in.list(Request.MAX_BATCH, Reader::slotTransition));
             case COMPARE_CONFIGURATIONS ->
                 new CompareConfigurations(in.list(CompareConfigurations.MAX_GROUPS, Reader::u64));
-            case WARM_UP -> new WarmUp(in.list(Request.MAX_BATCH, Reader::where),
+            case WARM_UP -> new PreCopy(in.list(Request.MAX_BATCH, Reader::where),
                     in.list(Configuration.MAX_MEMBERS, Reader::member));
-            case LIST_TAKEOVER -> new ListTakeover(in.slotTransition(), in.optional(Reader::key));
+            case LIST_TAKEOVER -> new ListStateTransfer(in.slotTransition(), in.optional(Reader::key));
             case FETCH_RECORDS -> new FetchRecords(in.where(), in.list(Response.Rows.MAX_ROWS, Reader::key));
             case COMPARE_DISK -> new CompareDisk(in.disk(), in.disk(), in.u64());
             case ASK_ROUTING_TABLE -> new AskRoutingTable();
@@ -122,12 +122,12 @@ final class RequestCodec {
             case CHECK_UPLOADS ->
                 new CheckUploads(in.list(Request.MAX_BATCH, Reader::key), in.list(Request.MAX_BATCH, Reader::id));
             case ASK_RELEASE -> new AskRelease(in.disk());
-            case GIVE_UP_DISKS -> new GiveUpDisks(in.list(Request.MAX_BATCH, Reader::member));
+            case GIVE_UP_DISKS -> new ForceRemoveDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());
-            case LIST_SLOTS -> new ListSlots(in.list(ListSlots.MAX_QUESTIONS, new QuestionsCodec()::read));
+            case LIST_SLOTS -> new ListSlots(in.list(ListSlots.MAX_QUESTIONS, new SubrequestCodec()::read));
             case LIST_KEYS -> new ListKeys(new KeyRange(in.bytes(KeyRange.MAX_BYTES), in.bytes(KeyRange.MAX_BYTES),
                     in.bytes(KeyRange.MAX_BYTES), in.u16()), in.u16(), in.u64(), 0);
-            case FOLLOW_KEYS -> new FollowKeys(in.point(),
+            case FOLLOW_KEYS -> new WatchKeys(in.point(),
                     new KeyPrefixes(in.list(KeyPrefixes.MOST, prefix -> prefix.bytes(Key.MAX_BYTES))), in.u64());
         };
     }

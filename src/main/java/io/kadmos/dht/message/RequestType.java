@@ -73,9 +73,9 @@ public enum RequestType {
             case Request.Ping _ -> PING;
             case Request.FindNode _ -> FIND_NODE;
             case Request.FindSlot _ -> FIND_SLOT;
-            case Request.ProposeForming _ -> PROPOSE_FORMING;
-            case Request.OfferFormation _ -> OFFER_FORMATION;
-            case Request.AskFormation _ -> ASK_FORMATION;
+            case Request.ProposeBootstrap _ -> PROPOSE_FORMING;
+            case Request.OfferBootstrapRecord _ -> OFFER_FORMATION;
+            case Request.AskBootstrapRecord _ -> ASK_FORMATION;
             case Request.Query _ -> QUERY;
             case Request.Prepare _ -> PREPARE;
             case Request.EndRound _ -> END_ROUND;
@@ -85,23 +85,23 @@ public enum RequestType {
             case Request.Accept _ -> ACCEPT;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;
-            case Request.PrepareChange _ -> PREPARE_CHANGE;
-            case Request.AcceptChange _ -> ACCEPT_CHANGE;
-            case Request.TellSuccessions _ -> TELL_SUCCESSIONS;
+            case Request.PrepareReconfiguration _ -> PREPARE_CHANGE;
+            case Request.AcceptReconfiguration _ -> ACCEPT_CHANGE;
+            case Request.AnnounceTransitions _ -> TELL_SUCCESSIONS;
             case Request.CompareConfigurations _ -> COMPARE_CONFIGURATIONS;
-            case Request.WarmUp _ -> WARM_UP;
-            case Request.ListTakeover _ -> LIST_TAKEOVER;
+            case Request.PreCopy _ -> WARM_UP;
+            case Request.ListStateTransfer _ -> LIST_TAKEOVER;
             case Request.FetchRecords _ -> FETCH_RECORDS;
             case Request.CompareDisk _ -> COMPARE_DISK;
             case Request.AskRoutingTable _ -> ASK_ROUTING_TABLE;
             case Request.SurveySlots _ -> SURVEY_SLOTS;
             case Request.AskRelease _ -> ASK_RELEASE;
             case Request.AskView _ -> ASK_VIEW;
-            case Request.GiveUpDisks _ -> GIVE_UP_DISKS;
+            case Request.ForceRemoveDisks _ -> GIVE_UP_DISKS;
             case Request.ProbePath _ -> PROBE_PATH;
             case Request.ListSlots _ -> LIST_SLOTS;
             case Request.ListKeys _ -> LIST_KEYS;
-            case Request.FollowKeys _ -> FOLLOW_KEYS;
+            case Request.WatchKeys _ -> FOLLOW_KEYS;
         };
     }
 

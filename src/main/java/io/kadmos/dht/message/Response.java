@@ -9,12 +9,12 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
@@ -95,7 +95,7 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Response to {@link Request.ProposeForming}: the responder is an initial member with the same settings and belongs
+     * Response to {@link Request.ProposeBootstrap}: the responder is an initial member with the same settings and belongs
      * to no cluster yet. It has persisted the bootstrap coordinator's disk ID (protocol.md F2).
      *
      * @param disk the responder's disk
@@ -104,7 +104,7 @@ public sealed interface Response extends Message {
     record Blank(DiskId disk, FeatureSet supported) implements Response {}
 
     /** Response to bootstrap requests: the responder belongs to the cluster with this durable bootstrap record. */
-    record AlreadyFormed(Formation formation) implements Response {}
+    record AlreadyBootstrapped(BootstrapRecord formation) implements Response {}
 
     /**
      * The responder rejects a handshake, or a request about bootstrap, leaving, recovery or a disk.
@@ -225,24 +225,24 @@ public sealed interface Response extends Message {
      * Response to both phases of a reconfiguration: one verdict per requested slot. The state that each verdict reports
      * is durable (protocol.md C5).
      */
-    record ChangeVerdicts(List<ChangeVerdict> verdicts) implements Response {
+    record ReconfigurationVerdicts(List<ReconfigurationVerdict> verdicts) implements Response {
 
         /** Copies the verdicts and checks their number. */
-        public ChangeVerdicts {
+        public ReconfigurationVerdicts {
             verdicts = Bounds.atMost(Request.MAX_BATCH, verdicts, "verdicts");
         }
 
         @Override
         public long reading() {
-            return verdicts.stream().mapToLong(ChangeVerdict::reading).max().orElse(0);
+            return verdicts.stream().mapToLong(ReconfigurationVerdict::reading).max().orElse(0);
         }
     }
 
-    /** Response to {@link Request.TellSuccessions}: the responder's status for each announced slot. */
-    record Standings(List<SlotStanding> standings) implements Response {
+    /** Response to {@link Request.AnnounceTransitions}: the responder's status for each announced slot. */
+    record SlotStatuses(List<SlotStatus> standings) implements Response {
 
         /** Copies the standings and checks their number. */
-        public Standings {
+        public SlotStatuses {
             standings = Bounds.atMost(Request.MAX_BATCH, standings, "standings");
         }
     }
@@ -253,25 +253,25 @@ public sealed interface Response extends Message {
      *
      * @param more whether there are more transitions than fit into one response
      */
-    record Successions(List<SlotTransition> transitions, boolean more) implements Response {
+    record Transitions(List<SlotTransition> transitions, boolean more) implements Response {
 
         /** Copies the transitions and checks their number. */
-        public Successions {
+        public Transitions {
             transitions = Bounds.atMost(Request.MAX_BATCH, transitions, "successions");
         }
     }
 
-    /** Response to {@link Request.WarmUp}: the slots for which the joining replica has every row it could fetch. */
-    record Warm(List<Slot> slots) implements Response {
+    /** Response to {@link Request.PreCopy}: the slots for which the joining replica has every row it could fetch. */
+    record PreCopied(List<Slot> slots) implements Response {
 
         /** Copies the slots and checks their number. */
-        public Warm {
+        public PreCopied {
             slots = Bounds.atMost(Request.MAX_BATCH, slots, "slots");
         }
     }
 
     /**
-     * Response to {@link Request.ListTakeover}: the keys and ballots to transfer, in row order.
+     * Response to {@link Request.ListStateTransfer}: the keys and ballots to transfer, in row order.
      *
      * @param active whether the responder is already active in the new epoch, so that its page alone is sufficient
      *     (protocol.md T1)
@@ -279,12 +279,12 @@ public sealed interface Response extends Message {
      * @param more whether the responder has more rows after these
      * @param cutoff the responder's closed timestamp, which also binds the new members (protocol.md R22)
      */
-    record TakeoverPage(boolean active, List<RowDigest> rows, List<Key> damaged, boolean more, Cutoff cutoff)
+    record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> damaged, boolean more, ClosedTimestamp cutoff)
             implements
                 Response {
 
         /** Copies both lists and checks their numbers. */
-        public TakeoverPage {
+        public StateTransferPage {
             rows = List.copyOf(rows);
             damaged = List.copyOf(damaged);
             if (rows.size() + damaged.size() > Rows.MAX_ROWS || (more && rows.isEmpty() && damaged.isEmpty())) {
@@ -330,7 +330,7 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Response to {@link Request.FollowKeys}. All reported changes are durable. */
+    /** Response to {@link Request.WatchKeys}. All reported changes are durable. */
     record KeysChanged(KeyChanges changes) implements Response {}
 
     /**
@@ -396,8 +396,8 @@ public sealed interface Response extends Message {
         }
     }
 
-    /** Response to {@link Request.GiveUpDisks}: the disks' write watermarks are durable (protocol.md B7). */
-    record DisksGivenUp() implements Response {}
+    /** Response to {@link Request.ForceRemoveDisks}: the disks' write watermarks are durable (protocol.md B7). */
+    record DisksForceRemoved() implements Response {}
 
     /** The reason why a replica rejected a request. The request changed nothing at the replica. */
     sealed interface Refusal extends Response {}
@@ -407,7 +407,7 @@ public sealed interface Response extends Message {
      *
      * @param promised that ballot
      */
-    record Outbid(Ballot promised) implements Refusal {
+    record Preempted(Ballot promised) implements Refusal {
 
         @Override
         public long reading() {

@@ -2,25 +2,26 @@ package io.kadmos.dht.message;
 
 import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Response.Accepted;
-import io.kadmos.dht.message.Response.AlreadyFormed;
+import io.kadmos.dht.message.Response.AlreadyBootstrapped;
 import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Busy;
-import io.kadmos.dht.message.Response.ChangeVerdicts;
 import io.kadmos.dht.message.Response.Current;
 import io.kadmos.dht.message.Response.Damaged;
 import io.kadmos.dht.message.Response.DifferingSlots;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.DiskSeen;
-import io.kadmos.dht.message.Response.DisksGivenUp;
+import io.kadmos.dht.message.Response.DisksForceRemoved;
 import io.kadmos.dht.message.Response.Downloading;
 import io.kadmos.dht.message.Response.KeysChanged;
 import io.kadmos.dht.message.Response.KeysListed;
 import io.kadmos.dht.message.Response.Nodes;
 import io.kadmos.dht.message.Response.NotActive;
-import io.kadmos.dht.message.Response.Outbid;
 import io.kadmos.dht.message.Response.PathProbed;
 import io.kadmos.dht.message.Response.Pong;
+import io.kadmos.dht.message.Response.PreCopied;
+import io.kadmos.dht.message.Response.Preempted;
 import io.kadmos.dht.message.Response.Promised;
+import io.kadmos.dht.message.Response.ReconfigurationVerdicts;
 import io.kadmos.dht.message.Response.Records;
 import io.kadmos.dht.message.Response.Released;
 import io.kadmos.dht.message.Response.RoundEnded;
@@ -28,18 +29,17 @@ import io.kadmos.dht.message.Response.RoutingTable;
 import io.kadmos.dht.message.Response.Rows;
 import io.kadmos.dht.message.Response.SalvagedRows;
 import io.kadmos.dht.message.Response.SlotFound;
+import io.kadmos.dht.message.Response.SlotStatuses;
 import io.kadmos.dht.message.Response.SlotsListed;
-import io.kadmos.dht.message.Response.Standings;
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.Response.Storage;
-import io.kadmos.dht.message.Response.Successions;
 import io.kadmos.dht.message.Response.Surveyed;
-import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.message.Response.Transitions;
 import io.kadmos.dht.message.Response.Unsupported;
 import io.kadmos.dht.message.Response.View;
-import io.kadmos.dht.message.Response.Warm;
 import io.kadmos.dht.message.Response.Welcome;
 import io.kadmos.dht.message.Response.WrongEpoch;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyRange;
@@ -61,7 +61,7 @@ final class ResponseCodec {
             case SlotFound(var transition, var closest) ->
                 out.optional(transition, Writer::transition).list(closest, Writer::contact);
             case Blank(var disk, _) -> out.disk(disk);
-            case AlreadyFormed(var formation) -> out.formation(formation);
+            case AlreadyBootstrapped(var formation) -> out.formation(formation);
             case Disagrees(_, var reason) -> out.text(reason);
             case Current(var header, var body) ->
                 out.optional(header, Writer::header).optional(body, Writer::body);
@@ -70,13 +70,13 @@ final class ResponseCodec {
             case DifferingSlots(var slots) -> out.list(slots, Writer::slot);
             case Rows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);
             case SalvagedRows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);
-            case Outbid(var promised) -> out.ballot(promised);
-            case ChangeVerdicts(var verdicts) -> out.list(verdicts, VerdictCodec::write);
-            case Standings(var standings) -> out.list(standings, ResponseCodec::writeStanding);
-            case Successions(var transitions, var more) ->
+            case Preempted(var promised) -> out.ballot(promised);
+            case ReconfigurationVerdicts(var verdicts) -> out.list(verdicts, VerdictCodec::write);
+            case SlotStatuses(var standings) -> out.list(standings, ResponseCodec::writeStanding);
+            case Transitions(var transitions, var more) ->
                 out.list(transitions, Writer::slotTransition).flag(more);
-            case Warm(var slots) -> out.list(slots, Writer::slot);
-            case TakeoverPage(var active, var rows, var damaged, var more, _) ->
+            case PreCopied(var slots) -> out.list(slots, Writer::slot);
+            case StateTransferPage(var active, var rows, var damaged, var more, _) ->
                 out.flag(active).list(rows, ResponseCodec::writeRow).list(damaged, Writer::key).flag(more);
             case SlotsListed(var replies) -> out.list(replies, ResponseCodec::writeResponseBody);
             case KeysListed(var served, var rows, var until) ->
@@ -90,7 +90,7 @@ final class ResponseCodec {
             case Storage(var report) -> out.storage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
             case View view -> writeView(view, out);
-            case Accepted(), RoundEnded(), Released(), DisksGivenUp() -> {
+            case Accepted(), RoundEnded(), Released(), DisksForceRemoved() -> {
                 // These have no fields.
             }
             case NotActive(), Damaged(), Busy(), Unsupported() -> {
@@ -108,7 +108,7 @@ final class ResponseCodec {
             case SLOT_FOUND -> new SlotFound(in.optional(Reader::transition),
                     in.list(Response.MAX_CONTACTS, Reader::contact));
             case BLANK -> new Blank(in.disk(), FeatureSet.NONE);
-            case ALREADY_FORMED -> new AlreadyFormed(in.formation());
+            case ALREADY_FORMED -> new AlreadyBootstrapped(in.formation());
             case DISAGREES -> new Disagrees(in.text(MAX_REASON_BYTES));
             case CURRENT -> new Current(in.optional(Reader::header), in.optional(Reader::body));
             case PROMISED -> new Promised(in.optional(Reader::header), in.optional(Reader::body), in.flag());
@@ -117,12 +117,12 @@ final class ResponseCodec {
             case ROWS -> new Rows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
             case SALVAGED_ROWS ->
                 new SalvagedRows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
-            case CHANGE_VERDICTS -> new ChangeVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
-            case STANDINGS -> new Standings(in.list(Request.MAX_BATCH, ResponseCodec::readStanding));
-            case SUCCESSIONS -> new Successions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
-            case WARM -> new Warm(in.list(Request.MAX_BATCH, Reader::slot));
-            case TAKEOVER_PAGE -> new TakeoverPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
-                    in.list(Rows.MAX_ROWS, Reader::key), in.flag(), Cutoff.NONE);
+            case CHANGE_VERDICTS -> new ReconfigurationVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
+            case STANDINGS -> new SlotStatuses(in.list(Request.MAX_BATCH, ResponseCodec::readStanding));
+            case SUCCESSIONS -> new Transitions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
+            case WARM -> new PreCopied(in.list(Request.MAX_BATCH, Reader::slot));
+            case TAKEOVER_PAGE -> new StateTransferPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
+                    in.list(Rows.MAX_ROWS, Reader::key), in.flag(), ClosedTimestamp.NONE);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
             case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_QUESTIONS, ResponseCodec::readResponseBody));
             case KEYS_LISTED -> readKeys(in);
@@ -135,8 +135,8 @@ final class ResponseCodec {
             case DOWNLOADING -> new Downloading(in.list(Request.MAX_BATCH, Reader::key));
             case RELEASED -> new Released();
             case VIEW -> readView(in);
-            case DISKS_GIVEN_UP -> new DisksGivenUp();
-            case OUTBID -> new Outbid(in.ballot());
+            case DISKS_GIVEN_UP -> new DisksForceRemoved();
+            case OUTBID -> new Preempted(in.ballot());
             case WRONG_EPOCH -> new WrongEpoch(in.transition());
             case NOT_ACTIVE -> new NotActive();
             case DAMAGED -> new Damaged();
@@ -191,12 +191,12 @@ final class ResponseCodec {
                 in.list(KeyChanges.MAX_ROWS, ResponseCodec::readEntry));
     }
 
-    private static void writeStanding(Writer out, SlotStanding standing) {
+    private static void writeStanding(Writer out, SlotStatus standing) {
         out.where(standing.where()).flag(standing.active());
     }
 
-    private static SlotStanding readStanding(Reader in) {
-        return new SlotStanding(in.where(), in.flag());
+    private static SlotStatus readStanding(Reader in) {
+        return new SlotStatus(in.where(), in.flag());
     }
 
     private static void writeSurvey(Writer out, SlotSurvey survey) {

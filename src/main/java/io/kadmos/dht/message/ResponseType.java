@@ -80,7 +80,7 @@ public enum ResponseType {
             case Response.Nodes _ -> NODES;
             case Response.SlotFound _ -> SLOT_FOUND;
             case Response.Blank _ -> BLANK;
-            case Response.AlreadyFormed _ -> ALREADY_FORMED;
+            case Response.AlreadyBootstrapped _ -> ALREADY_FORMED;
             case Response.Disagrees _ -> DISAGREES;
             case Response.Current _ -> CURRENT;
             case Response.Promised _ -> PROMISED;
@@ -91,11 +91,11 @@ public enum ResponseType {
             case Response.SlotsListed _ -> SLOTS_LISTED;
             case Response.KeysListed _ -> KEYS_LISTED;
             case Response.KeysChanged _ -> KEYS_CHANGED;
-            case Response.ChangeVerdicts _ -> CHANGE_VERDICTS;
-            case Response.Standings _ -> STANDINGS;
-            case Response.Successions _ -> SUCCESSIONS;
-            case Response.Warm _ -> WARM;
-            case Response.TakeoverPage _ -> TAKEOVER_PAGE;
+            case Response.ReconfigurationVerdicts _ -> CHANGE_VERDICTS;
+            case Response.SlotStatuses _ -> STANDINGS;
+            case Response.Transitions _ -> SUCCESSIONS;
+            case Response.PreCopied _ -> WARM;
+            case Response.StateTransferPage _ -> TAKEOVER_PAGE;
             case Response.Records _ -> RECORDS;
             case Response.DiskSeen _ -> DISK_SEEN;
             case Response.RoutingTable _ -> ROUTING_TABLE;
@@ -105,8 +105,8 @@ public enum ResponseType {
             case Response.Downloading _ -> DOWNLOADING;
             case Response.Released _ -> RELEASED;
             case Response.View _ -> VIEW;
-            case Response.DisksGivenUp _ -> DISKS_GIVEN_UP;
-            case Response.Outbid _ -> OUTBID;
+            case Response.DisksForceRemoved _ -> DISKS_GIVEN_UP;
+            case Response.Preempted _ -> OUTBID;
             case Response.WrongEpoch _ -> WRONG_EPOCH;
             case Response.NotActive _ -> NOT_ACTIVE;
             case Response.Damaged _ -> DAMAGED;

@@ -10,24 +10,24 @@ final class VerdictCodec {
 
     private VerdictCodec() {}
 
-    static void write(Writer out, ChangeVerdict verdict) {
+    static void write(Writer out, ReconfigurationVerdict verdict) {
         out.slot(verdict.slot());
         switch (verdict) {
-            case ChangeVerdict.Granted(var _, var accepted) -> out.u8(GRANTED).optional(accepted, Writer::decree);
-            case ChangeVerdict.Outbid(var _, var promised) -> out.u8(OUTBID).ballot(promised);
-            case ChangeVerdict.Moved(var _, var newer) -> out.u8(MOVED).transition(newer);
-            case ChangeVerdict.NoSay(var _) -> out.u8(NO_SAY);
+            case ReconfigurationVerdict.Granted(var _, var accepted) -> out.u8(GRANTED).optional(accepted, Writer::decree);
+            case ReconfigurationVerdict.Preempted(var _, var promised) -> out.u8(OUTBID).ballot(promised);
+            case ReconfigurationVerdict.Moved(var _, var newer) -> out.u8(MOVED).transition(newer);
+            case ReconfigurationVerdict.NoSay(var _) -> out.u8(NO_SAY);
         }
     }
 
-    static ChangeVerdict read(Reader in) {
+    static ReconfigurationVerdict read(Reader in) {
         var slot = in.slot();
         int tag = in.u8();
         return switch (tag) {
-            case GRANTED -> new ChangeVerdict.Granted(slot, in.optional(Reader::decree));
-            case OUTBID -> new ChangeVerdict.Outbid(slot, in.ballot());
-            case MOVED -> new ChangeVerdict.Moved(slot, in.transition());
-            case NO_SAY -> new ChangeVerdict.NoSay(slot);
+            case GRANTED -> new ReconfigurationVerdict.Granted(slot, in.optional(Reader::decree));
+            case OUTBID -> new ReconfigurationVerdict.Preempted(slot, in.ballot());
+            case MOVED -> new ReconfigurationVerdict.Moved(slot, in.transition());
+            case NO_SAY -> new ReconfigurationVerdict.NoSay(slot);
             default -> throw new IllegalArgumentException("unknown verdict tag " + tag);
         };
     }

@@ -13,13 +13,13 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.ConfigurationCodec;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecordCodec;
@@ -182,7 +182,7 @@ final class Writer {
         return this;
     }
 
-    Writer formation(Formation formation) {
+    Writer formation(BootstrapRecord formation) {
         ConfigurationCodec.write(formation, ensureCapacity(ConfigurationCodec.size(formation)));
         return this;
     }

@@ -25,17 +25,17 @@ import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
-import io.kadmos.dht.register.Followed;
-import io.kadmos.dht.register.Follower;
-import io.kadmos.dht.register.Following;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.Subscriber;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
 import io.kadmos.dht.register.WriteOutcome;
-import io.kadmos.dht.register.following.Subscription;
+import io.kadmos.dht.register.watch.Subscription;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 import io.kadmos.dht.storage.NodeMetadata;
@@ -138,13 +138,13 @@ public final class Node {
     /**
      * Sends key changes to a subscriber until it unsubscribes or the node closes (protocol.md R22).
      *
-     * @param since the resume position, or {@link Following#NOW} for future changes only
+     * @param since the resume position, or {@link WatchHandle#NOW} for future changes only
      */
-    public Following follow(Followed keys, long since, Follower follower) {
+    public WatchHandle follow(WatchedKeys keys, long since, Subscriber follower) {
         Subscription subscription = new Subscription(keys, since, follower, loop);
         loop.execute(() -> {
             if (running == null || closing != null) {
-                subscription.end(Follower.End.CLOSED);
+                subscription.end(Subscriber.End.CLOSED);
             } else {
                 running.operations().follow(subscription);
             }

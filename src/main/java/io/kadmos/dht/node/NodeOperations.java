@@ -28,12 +28,12 @@ import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
-import io.kadmos.dht.register.following.Followers;
-import io.kadmos.dht.register.following.Subscription;
-import io.kadmos.dht.register.gateway.RangeClient;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RangeClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.DownloadRun;
 import io.kadmos.dht.register.large.UploadRun;
+import io.kadmos.dht.register.watch.Subscribers;
+import io.kadmos.dht.register.watch.Subscription;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.slot.SlotTable;
@@ -47,7 +47,7 @@ final class NodeOperations {
     private final SlotParts slots;
     private final RegisterClient registers;
     private final RangeClient ranges;
-    private final Followers followers;
+    private final Subscribers followers;
     private final StatusReport report;
     private final RegisterParts parts;
 

@@ -1,7 +1,7 @@
 package io.kadmos.dht.node;
 
 import io.kadmos.dht.channel.ChannelSettings;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.MembershipSettings;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.register.RegisterSettings;
@@ -13,6 +13,6 @@ import io.kadmos.dht.slot.SlotSettings;
  *
  * @param inlineBodyBytes the largest value that stays in its row when large values are on
  */
-public record NodeSettings(FormingPlan forming, KademliaSettings kademlia, MembershipSettings membership,
+public record NodeSettings(BootstrapPlan forming, KademliaSettings kademlia, MembershipSettings membership,
         ChannelSettings channel, RegisterSettings registers, SlotSettings slots, NodeProfile profile,
         int inlineBodyBytes) {}

@@ -10,7 +10,7 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.Peer;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.slot.SlotTable;
@@ -40,7 +40,7 @@ final class Participation {
     }
 
     /** The bootstrap record is known and durable. A node that is already draining does not become active. */
-    void formed(Formation formation) {
+    void formed(BootstrapRecord formation) {
         table.adopt(formation);
         if (membership.introduction().state() == NodeState.JOINING) {
             enter(NodeState.ACTIVE, Readiness.Reason.READY);

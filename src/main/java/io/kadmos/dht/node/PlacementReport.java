@@ -27,10 +27,10 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.SlotTable;
-import io.kadmos.dht.slot.change.OwnView;
-import io.kadmos.dht.slot.change.PeerViews;
 import io.kadmos.dht.slot.placement.Shares;
 import io.kadmos.dht.slot.placement.Targets;
+import io.kadmos.dht.slot.reconfiguration.OwnView;
+import io.kadmos.dht.slot.reconfiguration.PeerViews;
 
 /** Describes the placement of slots for operators, and logs when it does not survive a zone. Event loop only. */
 final class PlacementReport {

@@ -10,10 +10,9 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.RegisterSettings;
-import io.kadmos.dht.register.following.Followers;
-import io.kadmos.dht.register.gateway.PreferredMembers;
-import io.kadmos.dht.register.gateway.RangeClient;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.PreferredMembers;
+import io.kadmos.dht.register.coordinator.RangeClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.ActiveDownloads;
 import io.kadmos.dht.register.large.ChunkCollector;
 import io.kadmos.dht.register.large.DownloadRun;
@@ -27,6 +26,7 @@ import io.kadmos.dht.register.upkeep.ExpirySweeper;
 import io.kadmos.dht.register.upkeep.Repair;
 import io.kadmos.dht.register.upkeep.RepairServer;
 import io.kadmos.dht.register.upkeep.Scrub;
+import io.kadmos.dht.register.watch.Subscribers;
 import io.kadmos.dht.rpc.HandlerRegistry;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.slot.SlotContext;
@@ -41,7 +41,7 @@ final class RegisterParts {
     private final ReplicaServer server;
     private final RangeServer rangeServer;
     private final KeyChangeServer changeServer;
-    private final Followers followers;
+    private final Subscribers followers;
     private final RepairServer repairServer;
     private final Repair repair;
     private final ExpirySweeper sweeper;
@@ -68,7 +68,7 @@ final class RegisterParts {
         rangeServer = new RangeServer(replica);
         changeServer = new KeyChangeServer(replica, context.loop(), context.clock(),
                 context.random().nextLong());
-        followers = new Followers(client, ranges, context.settings().forgetAfter());
+        followers = new Subscribers(client, ranges, context.settings().forgetAfter());
         repairServer = new RepairServer(replica);
         repair = new Repair(replica, members, client, context.loop(), context.random(), settings.repairInterval());
         sweeper = new ExpirySweeper(replica, client, context.loop(), settings.sweepInterval());
@@ -153,7 +153,7 @@ final class RegisterParts {
     }
 
     /** The subscribers of this gateway. */
-    Followers followers() {
+    Subscribers followers() {
         return followers;
     }
 

@@ -18,12 +18,12 @@ import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.Features;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.register.gateway.PreferredMembers;
+import io.kadmos.dht.register.coordinator.PreferredMembers;
 import io.kadmos.dht.rpc.Rpc;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.dht.slot.DiskTrust;
@@ -144,7 +144,7 @@ final class RunningNode {
         });
     }
 
-    private void formed(Formation formation) {
+    private void formed(BootstrapRecord formation) {
         participation.formed(formation);
         features.check();
     }

@@ -15,17 +15,17 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.membership.FeatureGate;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.MembershipStatus;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.Moment;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RoutingReport;
@@ -44,7 +44,7 @@ import io.kadmos.dht.storage.WatchedDisk.Health;
 final class StatusReport {
 
     private final LocalNode self;
-    private final FormingPlan plan;
+    private final BootstrapPlan plan;
     private final Membership membership;
     private final SlotTable table;
     private final Rows rows;
@@ -55,7 +55,7 @@ final class StatusReport {
     /** Monitors of conditions that the other parts of the node do not track. */
     record Watches(WrongSecretWatch wrongSecrets, WatchedDisk disk, FeatureGate features, StorageReports storage) {}
 
-    StatusReport(LocalNode self, FormingPlan plan, Membership membership, SlotParts parts, Rpc rpc,
+    StatusReport(LocalNode self, BootstrapPlan plan, Membership membership, SlotParts parts, Rpc rpc,
             Watches watches) {
         this.self = self;
         this.plan = plan;
@@ -78,7 +78,7 @@ final class StatusReport {
         for (Configuration configuration : table.configurations()) {
             configuration.members().forEach(member -> slotsByNode.merge(member.node(), 1, Integer::sum));
         }
-        return new NodeStatus(self.clusterName(), membership.formation().map(Formation::clusterId), self(),
+        return new NodeStatus(self.clusterName(), membership.formation().map(BootstrapRecord::clusterId), self(),
                 nodes(slotsByNode), replicationFactor(), slots(),
                 new NodeStatus.Transfers(parts.incoming(), parts.outgoing()), features(), parts.placement().status());
     }
@@ -186,7 +186,7 @@ final class StatusReport {
     }
 
     private int replicationFactor() {
-        return membership.formation().map(Formation::replicationFactor).orElse(plan.replicationFactor());
+        return membership.formation().map(BootstrapRecord::replicationFactor).orElse(plan.replicationFactor());
     }
 
     private Measurements.Contacts contacts() {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.message.Request.ListSlots;
-import io.kadmos.dht.message.Request.RowsQuestion;
+import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
@@ -36,10 +36,10 @@ final class ListingCalls {
         this.loop = loop;
     }
 
-    private record Open(RowsQuestion question, Duration timeout, Consumer<CallResult> done) {}
+    private record Open(RowsRequest question, Duration timeout, Consumer<CallResult> done) {}
 
     /** Sends a request, batched with other requests for the same member within one millisecond. */
-    void ask(Member member, RowsQuestion question, Duration timeout, Consumer<CallResult> done) {
+    void ask(Member member, RowsRequest question, Duration timeout, Consumer<CallResult> done) {
         if (waiting.isEmpty()) {
             loop.schedule(GATHERED_FOR, this::send);
         }

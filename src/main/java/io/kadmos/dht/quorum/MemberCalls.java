@@ -9,7 +9,7 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.RowsQuestion;
+import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
@@ -39,7 +39,7 @@ public final class MemberCalls {
      * {@link #ask}, but within twice the timeout, because a request that does not fit into the batched response is
      * resent.
      */
-    public void list(Member member, RowsQuestion query, Duration timeout, Consumer<CallResult> done) {
+    public void list(Member member, RowsRequest query, Duration timeout, Consumer<CallResult> done) {
         listings.ask(member, query, timeout, done);
     }
 

@@ -85,21 +85,21 @@ public final class ConfigurationCodec {
     }
 
     /** The encoded size of a bootstrap record. */
-    public static int size(Formation formation) {
+    public static int size(BootstrapRecord formation) {
         return 2 + 1 + formation.members().size() * MEMBER_BYTES;
     }
 
     /** Appends a bootstrap record. */
-    public static void write(Formation formation, ByteBuffer out) {
+    public static void write(BootstrapRecord formation, ByteBuffer out) {
         out.put((byte) formation.replicationFactor()).put((byte) formation.slots().bits());
         writeMembers(formation.members(), out);
     }
 
     /** Reads a bootstrap record. */
-    public static Formation readFormation(ByteBuffer in) {
+    public static BootstrapRecord readFormation(ByteBuffer in) {
         int replicationFactor = in.get();
         SlotSpace slots = new SlotSpace(in.get());
-        return new Formation(readMembers(in), replicationFactor, slots);
+        return new BootstrapRecord(readMembers(in), replicationFactor, slots);
     }
 
     /** Appends a member. */

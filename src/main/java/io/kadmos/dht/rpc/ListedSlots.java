@@ -58,7 +58,7 @@ final class ListedSlots {
         return switch (reply) {
             case Response.Rows(var rows, _) -> bytes(rows);
             case Response.SalvagedRows(var rows, _) -> bytes(rows);
-            case Response.TakeoverPage(_, var rows, var damaged, _, _) ->
+            case Response.StateTransferPage(_, var rows, var damaged, _, _) ->
                 bytes(rows) + damaged.stream().mapToInt(Key::length).sum() + Short.BYTES * damaged.size();
             case Response _ -> OTHER_BYTES;
         };

@@ -115,7 +115,7 @@ final class OpenCall implements Comparable<OpenCall> {
 
     /** How long the peer may hold the request until it has something to report. */
     private long heldNanos() {
-        return request() instanceof Request.FollowKeys ? KeyChanges.HELD.toNanos() : 0;
+        return request() instanceof Request.WatchKeys ? KeyChanges.HELD.toNanos() : 0;
     }
 
     /** Whether the latest transmission was a single datagram, whose loss the channel does not detect. */

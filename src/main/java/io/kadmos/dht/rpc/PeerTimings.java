@@ -62,10 +62,10 @@ final class PeerTimings {
      * How long to wait for the response to a small request. This is shorter than the hedge delay of a read, because
      * querying another node costs less. Timeout backoff from earlier silence is ignored.
      */
-    Patience waitLimit(Id id) {
+    RpcTimeouts waitLimit(Id id) {
         long overdueNanos = Math.max(MIN_OVERDUE_NANOS, roundTrip(id).overdueNanos());
         long secondCopyNanos = Math.max(RoundTripEstimator.FLOOR_NANOS, overdueNanos);
-        return new Patience(Duration.ofNanos(overdueNanos), Duration.ofNanos(secondCopyNanos + overdueNanos));
+        return new RpcTimeouts(Duration.ofNanos(overdueNanos), Duration.ofNanos(secondCopyNanos + overdueNanos));
     }
 
     int count() {

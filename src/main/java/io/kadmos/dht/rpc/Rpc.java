@@ -131,7 +131,7 @@ public final class Rpc implements Caller, HandlerRegistry {
     }
 
     /** How long to wait for a peer's response to a small request. */
-    public Patience waitLimit(Id peer) {
+    public RpcTimeouts waitLimit(Id peer) {
         return client.waitLimit(peer);
     }
 

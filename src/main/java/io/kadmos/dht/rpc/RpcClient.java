@@ -105,7 +105,7 @@ final class RpcClient {
         if (trace == null) {
             call(to, request, call, null, done);
         } else {
-            RequestTrace.Question query = trace.asking(to, request.typeName());
+            RequestTrace.TracedRpc query = trace.asking(to, request.typeName());
             call(to, request, call, query.context(), result -> {
                 query.ended(kind(result));
                 done.accept(result);
@@ -144,7 +144,7 @@ final class RpcClient {
     }
 
     /** How long to wait for a peer's response to a small request. */
-    Patience waitLimit(Id peer) {
+    RpcTimeouts waitLimit(Id peer) {
         return peers.waitLimit(peer);
     }
 

@@ -19,7 +19,7 @@ import io.kadmos.dht.message.Envelope;
 import io.kadmos.dht.message.MessageCodec;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.ListSlots;
-import io.kadmos.dht.message.Request.RowsQuestion;
+import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.Bytes;
@@ -129,7 +129,7 @@ final class RpcServer {
     }
 
     private void list(ListSlots request, Contact caller, Consumer<Response> responder) {
-        List<RowsQuestion> questions = request.questions();
+        List<RowsRequest> questions = request.questions();
         ListedSlots replies = new ListedSlots(questions.size(), responder);
         for (int i = 0; i < questions.size(); i++) {
             int query = i;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.kadmos.dht.id.Contact;
-import io.kadmos.dht.lookup.ConfigurationQuestion;
+import io.kadmos.dht.lookup.ConfigurationQuery;
 import io.kadmos.dht.lookup.LookupTrace;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.message.Request.FindSlot;
@@ -40,7 +40,7 @@ public final class SlotLocator {
     /** Starts a lookup of a slot unless one is running. A newer configuration goes into the slot table. */
     public void locate(Slot slot) {
         if (underWay.add(slot)) {
-            ConfigurationQuestion query = new ConfigurationQuestion(slot, table.space().point(slot));
+            ConfigurationQuery query = new ConfigurationQuery(slot, table.space().point(slot));
             membership.lookups().find(query, LookupTrace.NONE, (result, found) -> {
                 underWay.remove(slot);
                 found.ifPresent(transition -> table.learn(slot, transition));

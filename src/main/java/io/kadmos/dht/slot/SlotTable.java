@@ -19,9 +19,9 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.Refusal;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -102,7 +102,7 @@ public final class SlotTable {
     }
 
     /** Uses the configurations of epoch 1 for all slots that have no newer durable state (protocol.md F8). */
-    public void adopt(Formation formation) {
+    public void adopt(BootstrapRecord formation) {
         space = formation.slots();
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
                 SlotState.first(formation.configuration(slot), self))).toArray(SlotState[]::new);

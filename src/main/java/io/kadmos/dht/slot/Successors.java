@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-import io.kadmos.dht.message.Request.TellSuccessions;
+import io.kadmos.dht.message.Request.AnnounceTransitions;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.message.SlotStanding;
+import io.kadmos.dht.message.SlotStatus;
 import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.quorum.Votes;
 import io.kadmos.dht.record.Member;
@@ -40,7 +40,7 @@ public final class Successors {
     public static void ask(SlotContext context, List<Member> members, List<SlotTransition> decided,
             Consumer<Successors> responded) {
         Successors successors = new Successors(decided);
-        TellSuccessions request = new TellSuccessions(decided);
+        AnnounceTransitions request = new AnnounceTransitions(decided);
         new Gather<CallResult>(members, (member, done) -> context.calls().ask(member, request, CALL_TIMEOUT, done),
                 successors::heard, () -> responded.accept(successors)).start();
     }
@@ -54,12 +54,12 @@ public final class Successors {
     }
 
     private void heard(Member member, CallResult result) {
-        if (result instanceof CallResult.Answered(Response.Standings(var standings), _)) {
-            standings.stream().filter(SlotStanding::active).forEach(standing -> grant(member, standing));
+        if (result instanceof CallResult.Answered(Response.SlotStatuses(var standings), _)) {
+            standings.stream().filter(SlotStatus::active).forEach(standing -> grant(member, standing));
         }
     }
 
-    private void grant(Member member, SlotStanding standing) {
+    private void grant(Member member, SlotStatus standing) {
         Votes votes = active.get(standing.where().slot());
         if (votes != null) {
             votes.grant(member);

@@ -3,13 +3,13 @@ package io.kadmos.dht.storage;
 import java.time.Duration;
 
 import io.kadmos.dht.record.ChangePoint;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Maintains this node's closed timestamp ({@link Cutoff}). Once a gateway has received all changes up to an HLC
+ * Maintains this node's closed timestamp ({@link ClosedTimestamp}). Once a gateway has received all changes up to an HLC
  * timestamp, every later write must have a ballot near or above it, so that a subscriber can find the write by its
  * ballot (protocol.md R22). The next members of a slot inherit this obligation.
  *
@@ -54,15 +54,15 @@ public final class ClosedTimestamps {
     }
 
     /** What the next members of a slot inherit from this node. */
-    public Cutoff handOver() {
-        return new Cutoff(Math.max(kept, beforeStart), metadata.brokenCutoff());
+    public ClosedTimestamp handOver() {
+        return new ClosedTimestamp(Math.max(kept, beforeStart), metadata.brokenCutoff());
     }
 
     /**
      * Inherits another node's closed timestamp, limited to this node's clock. A write that starts after {@code durable}
      * has run cannot become durable before the timestamp, because the disk writes in order.
      */
-    public void takeOver(Cutoff inherited, Runnable durable) {
+    public void takeOver(ClosedTimestamp inherited, Runnable durable) {
         if (inherited.kept() > clock.latest()) {
             noteBroken(inherited.kept());
         }

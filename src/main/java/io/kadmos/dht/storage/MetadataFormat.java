@@ -9,9 +9,9 @@ import java.util.Set;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
@@ -36,7 +36,7 @@ final class MetadataFormat {
         return new DiskId(buffer.getLong(), buffer.getLong());
     }
 
-    static byte[] formation(Formation formation) {
+    static byte[] formation(BootstrapRecord formation) {
         ByteBuffer buffer = ByteBuffer.allocate(3 + formation.members().size() * (Id.BYTES + DISK_BYTES));
         buffer.put((byte) formation.replicationFactor()).put((byte) formation.slots().bits());
         buffer.put((byte) formation.members().size());
@@ -47,7 +47,7 @@ final class MetadataFormat {
         return buffer.array();
     }
 
-    static Formation readFormation(ByteBuffer buffer) {
+    static BootstrapRecord readFormation(ByteBuffer buffer) {
         int replicationFactor = buffer.get();
         SlotSpace slots = new SlotSpace(buffer.get());
         int count = buffer.get() & 0xff;
@@ -55,7 +55,7 @@ final class MetadataFormat {
         for (int i = 0; i < count; i++) {
             members.add(new Member(Id.from(buffer), readDisk(buffer)));
         }
-        return new Formation(members, replicationFactor, slots);
+        return new BootstrapRecord(members, replicationFactor, slots);
     }
 
     static byte[] features(FeatureSet features) {

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Bounds;
@@ -57,7 +57,7 @@ public final class NodeMetadata {
     private final Disk disk;
     private long incarnation;
     private @Nullable DiskId initiator;
-    private @Nullable Formation formation;
+    private @Nullable BootstrapRecord formation;
     private boolean formationConfirmed;
     private boolean restored;
     private FeatureSet permanentFeatures = FeatureSet.NONE;
@@ -108,12 +108,12 @@ public final class NodeMetadata {
     }
 
     /** The bootstrap record, if this node has it. */
-    public Optional<Formation> formation() {
+    public Optional<BootstrapRecord> formation() {
         return Optional.ofNullable(formation);
     }
 
     /** Stores the bootstrap record permanently. The same batch turns on its permanent features (protocol.md U2). */
-    public void rememberFormation(Formation formed, Runnable durable) {
+    public void rememberFormation(BootstrapRecord formed, Runnable durable) {
         formation = formed;
         Edit record = fact(FORMATION, MetadataFormat.formation(formed));
         if (formed.features().isEmpty()) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
@@ -38,7 +38,7 @@ public final class StoredMembers {
         });
     }
 
-    private static List<Formation> formation(Scanned scanned) {
+    private static List<BootstrapRecord> formation(Scanned scanned) {
         return scanned instanceof Scanned.Entries(var entries, _)
                 ? entries.stream().flatMap(entry -> Checksum.verify(entry.value()).stream())
                         .map(MetadataFormat::readFormation).toList()

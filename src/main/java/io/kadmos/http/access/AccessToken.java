@@ -17,22 +17,22 @@ record AccessToken(String name, Bytes sha256, List<AccessRule> rules) {
         rules = List.copyOf(rules);
     }
 
-    boolean allows(Right right, Key key) {
+    boolean allows(Permission right, Key key) {
         return rules.stream().anyMatch(rule -> rule.allows(right, key));
     }
 
     /** Whether a rule with this permission has a prefix that starts with the folder's name. */
-    boolean allowsInside(Right right, String folder) {
+    boolean allowsInside(Permission right, String folder) {
         return rules.stream().anyMatch(rule -> rule.allowed().contains(right) && rule.prefix().startsWith(folder));
     }
 
     /** The prefixes of all keys that may be read. */
     List<String> readable() {
-        return rules.stream().filter(rule -> rule.allowed().contains(Right.READ)).map(AccessRule::prefix).toList();
+        return rules.stream().filter(rule -> rule.allowed().contains(Permission.READ)).map(AccessRule::prefix).toList();
     }
 
     /** Whether the token has a permission that applies to the whole cluster. */
-    boolean has(Right right) {
+    boolean has(Permission right) {
         return rules.stream().anyMatch(rule -> rule.allowed().contains(right));
     }
 

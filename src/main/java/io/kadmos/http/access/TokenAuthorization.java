@@ -17,7 +17,7 @@ import io.kadmos.http.problem.Problem.Kind;
 
 /**
  * Authenticates and authorizes requests by the token in their {@link Credentials}. A path that is neither public nor a
- * key requires {@link Right#ADMIN}, so new paths are protected by default. A rejection reveals nothing about keys. A
+ * key requires {@link Permission#ADMIN}, so new paths are protected by default. A rejection reveals nothing about keys. A
  * write-only token learns from a write whether the key existed, and its ETag. Thread-safe.
  */
 public final class TokenAuthorization {
@@ -29,7 +29,7 @@ public final class TokenAuthorization {
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
     /** The methods of a path that names no key: a listing and a batch. */
     private static final Set<String> MANY_KEYS = Set.of("GET", "HEAD", "POST");
-    private static final Map<String, Right> FOLDER_METHODS = Map.of("PROPFIND", Right.READ, "MKCOL", Right.WRITE);
+    private static final Map<String, Permission> FOLDER_METHODS = Map.of("PROPFIND", Permission.READ, "MKCOL", Permission.WRITE);
 
     private final KeyPath keys;
     private volatile AccessTokens tokens;
@@ -58,22 +58,22 @@ public final class TokenAuthorization {
         }
         AccessToken token = find(Credentials.token(request));
         if (path.equals("/cluster/export")) {
-            require(token.has(Right.BACKUP) || token.has(Right.ADMIN),
+            require(token.has(Permission.BACKUP) || token.has(Permission.ADMIN),
                     "an export requires a token with the backup or admin permission");
             return;
         }
         if (!path.startsWith(KeyPath.PREFIX)) {
-            require(token.has(Right.ADMIN), "this path requires a token with the admin permission");
+            require(token.has(Permission.ADMIN), "this path requires a token with the admin permission");
             return;
         }
-        Right ofFolder = FOLDER_METHODS.get(request.getMethod());
+        Permission ofFolder = FOLDER_METHODS.get(request.getMethod());
         if (ofFolder != null) {
             checkFolder(token, ofFolder, path);
             return;
         }
         boolean isPlainPost = request.getMethod().equals("POST") && !path.equals(KeyPath.PREFIX)
                 && !new Query(request.getQueryString()).hasFunction();
-        Set<Right> needed = rights(isPlainPost ? "PUT" : request.getMethod());
+        Set<Permission> needed = rights(isPlainPost ? "PUT" : request.getMethod());
         boolean isOfManyKeys = path.equals(KeyPath.PREFIX) && MANY_KEYS.contains(request.getMethod());
         if (!needed.isEmpty() && !isOfManyKeys) {
             require(token, needed, keys.parse(path));
@@ -81,7 +81,7 @@ public final class TokenAuthorization {
     }
 
     /** A WebDAV client also visits the parents of its folder, so a permission anywhere inside a folder suffices. */
-    private void checkFolder(AccessToken token, Right needed, String path) {
+    private void checkFolder(AccessToken token, Permission needed, String path) {
         if (!path.equals(KeyPath.PREFIX)) {
             Key key = keys.parse(path);
             String folder = key.text().endsWith("/") ? key.text() : key.text() + "/";
@@ -95,7 +95,7 @@ public final class TokenAuthorization {
         require(find(bearer), rights(method), key);
     }
 
-    private static void require(AccessToken token, Set<Right> needed, Key key) {
+    private static void require(AccessToken token, Set<Permission> needed, Key key) {
         if (!needed.stream().allMatch(right -> token.allows(right, key))) {
             throw forbidden("the token does not allow this method for this key; missing permission: "
                     + needed.stream().filter(right -> !token.allows(right, key)).sorted()
@@ -116,12 +116,12 @@ public final class TokenAuthorization {
     }
 
     /** The permissions that a method requires. Updates require read, because they reveal the value. */
-    private static Set<Right> rights(String method) {
+    private static Set<Permission> rights(String method) {
         return switch (method) {
-            case "GET", "HEAD" -> Set.of(Right.READ);
-            case "PUT" -> Set.of(Right.WRITE);
-            case "POST", "PATCH", "LOCK", "UNLOCK" -> Set.of(Right.READ, Right.WRITE);
-            case "DELETE" -> Set.of(Right.DELETE);
+            case "GET", "HEAD" -> Set.of(Permission.READ);
+            case "PUT" -> Set.of(Permission.WRITE);
+            case "POST", "PATCH", "LOCK", "UNLOCK" -> Set.of(Permission.READ, Permission.WRITE);
+            case "DELETE" -> Set.of(Permission.DELETE);
             default -> Set.of();
         };
     }

@@ -84,9 +84,9 @@ final class TokensFormat {
     private AccessRule rule(Node node) {
         requireOnly(node, "a rule", List.of("prefix", "allow"));
         String prefix = prefix(node);
-        Set<Right> allowed = new HashSet<>();
-        for (Node each : list(node, "allow", Right.values().length)) {
-            allowed.add(Stream.of(Right.values())
+        Set<Permission> allowed = new HashSet<>();
+        for (Node each : list(node, "allow", Permission.values().length)) {
+            allowed.add(Stream.of(Permission.values())
                     .filter(right -> asText(each).equals(Optional.of(right.name().toLowerCase(Locale.ROOT))))
                     .findFirst()
                     .orElseThrow(() -> invalid(each,

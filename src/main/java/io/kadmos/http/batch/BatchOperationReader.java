@@ -15,7 +15,7 @@ import io.kadmos.http.Admission;
 import io.kadmos.http.LineReader;
 import io.kadmos.http.MemoryBudget;
 import io.kadmos.http.Operations;
-import io.kadmos.http.Operations.Underway;
+import io.kadmos.http.Operations.PendingOperation;
 import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
@@ -151,14 +151,14 @@ final class BatchOperationReader {
 
     private Reply read(BatchOperation.Get order, CompletableFuture<?> turn) {
         CompletableFuture<?> next = taken[(count + MAX_BEGUN - 1) % MAX_BEGUN];
-        Underway<ReadOutcome> reading = operations.begin(order.key(), parts.admission(), turn, next);
+        PendingOperation<ReadOutcome> reading = operations.begin(order.key(), parts.admission(), turn, next);
         long line = lines.number();
         BatchResultFormat format = parts.format();
         return Reply.to(reading, out -> format.write(line, order, () -> format.members(reading.await()), out));
     }
 
     private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
-        Underway<WriteOutcome> writing = operations.begin(order.key(), order.mutation(), parts.admission(), turn);
+        PendingOperation<WriteOutcome> writing = operations.begin(order.key(), order.mutation(), parts.admission(), turn);
         long line = lines.number();
         BatchResultFormat format = parts.format();
         return Reply.to(writing, out -> format.write(line, order, () -> format.members(order, writing.await()), out));

@@ -65,7 +65,7 @@ public final class EventFeed implements Consumer<NodeEvent> {
     /** Whether an event is so rare that an operator can follow it. */
     private static boolean isRare(NodeEvent event) {
         return switch (event) {
-            case NodeEvent.StateEntered _, NodeEvent.FormationAdopted _, NodeEvent.PeerEntered _ -> true;
+            case NodeEvent.StateEntered _, NodeEvent.BootstrapAdopted _, NodeEvent.PeerEntered _ -> true;
             case NodeEvent.Reconfigured _, NodeEvent.SlotActivated _, NodeEvent.RowsMoved _ -> true;
             case NodeEvent.RecordDamaged _, NodeEvent.DiskRolledBack _, NodeEvent.BugCaught _ -> true;
             case NodeEvent.SlotPaused _ -> false;

@@ -65,7 +65,7 @@ record EventMessage(String name, Object content) {
         return switch (event) {
             case NodeEvent.StateEntered(var state, var reason) ->
                 new EventMessage("self", new Self(word(state), reason));
-            case NodeEvent.FormationAdopted(var cluster, var initialMembers) ->
+            case NodeEvent.BootstrapAdopted(var cluster, var initialMembers) ->
                 new EventMessage("formation", new Formation(cluster.hex(), initialMembers));
             case NodeEvent.PeerEntered(var peer, var name, var state) ->
                 new EventMessage("node", new Node(peer.hex(), name, word(state)));

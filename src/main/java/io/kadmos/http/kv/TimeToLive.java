@@ -5,7 +5,7 @@ import java.time.Duration;
 import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.Problem.Kind;
 
-/** Parses how long a value lives, as a {@link LengthOfTime}: 1 ms to 10 years. */
+/** Parses how long a value lives, as a {@link Durations}: 1 ms to 10 years. */
 public final class TimeToLive {
 
     /** Ten years, leap days included. */
@@ -17,7 +17,7 @@ public final class TimeToLive {
 
     /** Parses a TTL. @throws Problem if it is malformed or out of range */
     public static Duration parse(String text) {
-        Duration duration = LengthOfTime.parse(text).orElseThrow(() -> Problem.invalid(Kind.BAD_TTL, "ttl", text,
+        Duration duration = Durations.parse(text).orElseThrow(() -> Problem.invalid(Kind.BAD_TTL, "ttl", text,
                 "a duration such as 500ms, 30s, 5m, 24h, 7d or PT30S, or a number of seconds"));
         if (duration.compareTo(MIN) < 0 || duration.compareTo(MAX) > 0) {
             throw Problem.invalid(Kind.BAD_TTL, "ttl", text, "between 1 ms and 10 years");

@@ -37,7 +37,7 @@ class DatagramCipherTest {
     void opensWhatWasSealedForIt() {
         byte[] datagram = sealedForBob();
         assertThat(datagram).hasSize(DatagramCipher.OVERHEAD_BYTES + FRAMES.length);
-        assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(Opening.Opened.class, opened -> {
+        assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(DecryptionResult.Decrypted.class, opened -> {
             assertThat(opened.from().id()).isEqualTo(ALICE);
             assertThat(opened.from().endpoint()).isEqualTo(HERE);
             assertThat(opened.addressing()).isEqualTo(Addressing.ADDRESSED);
@@ -50,7 +50,7 @@ class DatagramCipherTest {
         for (long number : new long[]{1L << 36, 1L << 62, Long.MAX_VALUE, Long.MIN_VALUE, -1}) {
             byte[] datagram = sealedForBob();
             ByteBuffer.wrap(datagram).putLong(12, number);
-            assertThat(bob.open(HERE, datagram)).isEqualTo(Opening.Rejected.MALFORMED);
+            assertThat(bob.open(HERE, datagram)).isEqualTo(DecryptionResult.Rejected.MALFORMED);
         }
     }
 
@@ -70,7 +70,7 @@ class DatagramCipherTest {
     @Test
     void opensWhatIsUnaddressed() {
         byte[] datagram = alice.seal(Id.ZERO, ByteBuffer.wrap(FRAMES), Duration.ZERO);
-        assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(Opening.Opened.class,
+        assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(DecryptionResult.Decrypted.class,
                 opened -> assertThat(opened.addressing()).isEqualTo(Addressing.UNADDRESSED));
     }
 
@@ -97,19 +97,19 @@ class DatagramCipherTest {
     @Test
     void opensWithADecryptOnlyKey() {
         DatagramCipher rotated = seal(CLUSTER, BOB, Keyring.of("the next secret!", List.of("sixteen letters!")));
-        assertThat(rotated.open(HERE, sealedForBob())).isInstanceOf(Opening.Opened.class);
+        assertThat(rotated.open(HERE, sealedForBob())).isInstanceOf(DecryptionResult.Decrypted.class);
     }
 
     @Test
     void changesItsKeysInThreeSteps() {
         Keyring both = Keyring.of("sixteen letters!", List.of("the next secret!"));
         Keyring next = Keyring.of("the next secret!", List.of("sixteen letters!"));
-        assertThat(bob.open(HERE, sealedForBob())).isInstanceOf(Opening.Opened.class);
+        assertThat(bob.open(HERE, sealedForBob())).isInstanceOf(DecryptionResult.Decrypted.class);
         for (Keyring ring : List.of(both, next, Keyring.of("the next secret!"))) {
             alice.replace(ring);
-            assertThat(bob.open(HERE, sealedForBob())).as("ahead, %s", ring).isInstanceOf(Opening.Opened.class);
+            assertThat(bob.open(HERE, sealedForBob())).as("ahead, %s", ring).isInstanceOf(DecryptionResult.Decrypted.class);
             bob.replace(ring);
-            assertThat(bob.open(HERE, sealedForBob())).as("both, %s", ring).isInstanceOf(Opening.Opened.class);
+            assertThat(bob.open(HERE, sealedForBob())).as("both, %s", ring).isInstanceOf(DecryptionResult.Decrypted.class);
         }
         assertThat(keyId(sealedForBob())).isEqualTo(next.primary().id());
     }
@@ -127,7 +127,7 @@ class DatagramCipherTest {
     void opensNothingUnderAKeyThatWasRemoved() {
         byte[] first = sealedForBob();
         byte[] second = sealedForBob();
-        assertThat(bob.open(HERE, first)).isInstanceOf(Opening.Opened.class);
+        assertThat(bob.open(HERE, first)).isInstanceOf(DecryptionResult.Decrypted.class);
         bob.replace(Keyring.of("the next secret!"));
         assertThat(reason(bob, second)).isEqualTo(DropReason.UNKNOWN_KEY);
         assertThat(bob.sessions()).isZero();
@@ -137,7 +137,7 @@ class DatagramCipherTest {
     void opensNothingUnderAnotherSecretOfTheSameId() {
         byte[] first = sealedForBob();
         byte[] second = sealedForBob();
-        assertThat(bob.open(HERE, first)).isInstanceOf(Opening.Opened.class);
+        assertThat(bob.open(HERE, first)).isInstanceOf(DecryptionResult.Decrypted.class);
         Keyring twin = Stream.iterate(0, i -> i + 1).map(i -> Keyring.of("a secret like many " + i))
                 .filter(ring -> ring.primary().id() == KEYRING.primary().id()).findFirst().orElseThrow();
         bob.replace(twin);
@@ -157,9 +157,9 @@ class DatagramCipherTest {
         for (int bit = 0; bit < datagram.length * 8; bit++) {
             byte[] flipped = datagram.clone();
             flipped[bit / 8] ^= (byte) (1 << bit % 8);
-            assertThat(bob.open(HERE, flipped)).as("bit %d", bit).isInstanceOf(Opening.Rejected.class);
+            assertThat(bob.open(HERE, flipped)).as("bit %d", bit).isInstanceOf(DecryptionResult.Rejected.class);
         }
-        assertThat(bob.open(HERE, datagram)).isInstanceOf(Opening.Opened.class);
+        assertThat(bob.open(HERE, datagram)).isInstanceOf(DecryptionResult.Decrypted.class);
     }
 
     @Test
@@ -194,14 +194,14 @@ class DatagramCipherTest {
         byte[] next = alice.seal(BOB, ByteBuffer.wrap(FRAMES), DatagramCipher.MAX_AGE);
         assertThat(same).isEqualTo(first);
         assertThat(instance(next)).isNotEqualTo(first);
-        assertThat(bob.open(HERE, next)).isInstanceOf(Opening.Opened.class);
+        assertThat(bob.open(HERE, next)).isInstanceOf(DecryptionResult.Decrypted.class);
     }
 
     @Test
     void remembersABoundedNumberOfInstances() {
         for (int i = 0; i < DatagramCipher.MAX_SESSIONS + 10; i++) {
             byte[] datagram = seal(CLUSTER, ALICE, KEYRING).seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
-            assertThat(bob.open(HERE, datagram)).isInstanceOf(Opening.Opened.class);
+            assertThat(bob.open(HERE, datagram)).isInstanceOf(DecryptionResult.Decrypted.class);
             bob.admit(ALICE, datagram);
         }
         assertThat(bob.sessions()).isEqualTo(DatagramCipher.MAX_SESSIONS);
@@ -210,13 +210,13 @@ class DatagramCipherTest {
     @Test
     void noNumberOfInstancesOfStrangersDisplacesThatOfAPeer() {
         byte[] first = sealedForBob();
-        assertThat(bob.open(HERE, first)).isInstanceOf(Opening.Opened.class);
+        assertThat(bob.open(HERE, first)).isInstanceOf(DecryptionResult.Decrypted.class);
         bob.admit(ALICE, first);
         for (int i = 0; i < DatagramCipher.MAX_GUESTS + 10; i++) {
             bob.open(HERE, seal(CLUSTER, ALICE, KEYRING).seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO));
         }
         assertThat(bob.sessions()).isEqualTo(1 + DatagramCipher.MAX_GUESTS);
-        assertThat(bob.open(HERE, first)).isEqualTo(Opening.Rejected.REPLAYED);
+        assertThat(bob.open(HERE, first)).isEqualTo(DecryptionResult.Rejected.REPLAYED);
     }
 
     private byte[] sealedForBob() {
@@ -237,8 +237,8 @@ class DatagramCipherTest {
 
     private static DropReason reason(DatagramCipher seal, byte[] datagram) {
         return switch (seal.open(HERE, datagram)) {
-            case Opening.Rejected(var reason) -> reason;
-            case Opening.Opened opened -> throw new AssertionError("opened: " + opened);
+            case DecryptionResult.Rejected(var reason) -> reason;
+            case DecryptionResult.Decrypted opened -> throw new AssertionError("opened: " + opened);
         };
     }
 }

@@ -90,7 +90,7 @@ final class WireVersionsTest {
         assertOpens(alice, send(seal(BOB, SECOND), ALICE));
         assertThat(send(alice, BOB)[1]).isEqualTo((byte) 0x02);
         DatagramCipher older = seal(BOB, FIRST);
-        assertThat(older.open(HERE, send(alice, BOB))).isEqualTo(Opening.Rejected.UNKNOWN_WIRE_VERSION);
+        assertThat(older.open(HERE, send(alice, BOB))).isEqualTo(DecryptionResult.Rejected.UNKNOWN_WIRE_VERSION);
         assertOpens(alice, send(older, ALICE));
         assertOpens(older, send(alice, BOB));
     }
@@ -98,9 +98,9 @@ final class WireVersionsTest {
     @Test
     void understandsNoPeerTwoVersionsAway() {
         assertThat(seal(BOB, FIRST).open(HERE, send(seal(ALICE, THIRD), BOB)))
-                .isEqualTo(Opening.Rejected.UNKNOWN_WIRE_VERSION);
+                .isEqualTo(DecryptionResult.Rejected.UNKNOWN_WIRE_VERSION);
         assertThat(seal(BOB, THIRD).open(HERE, send(seal(ALICE, FIRST), BOB)))
-                .isEqualTo(Opening.Rejected.UNKNOWN_WIRE_VERSION);
+                .isEqualTo(DecryptionResult.Rejected.UNKNOWN_WIRE_VERSION);
     }
 
     @Test
@@ -108,7 +108,7 @@ final class WireVersionsTest {
         DatagramCipher alice = seal(ALICE, SECOND);
         byte[] forged = send(seal(BOB, SECOND), ALICE);
         forged[1] = 0x01;
-        assertThat(alice.open(HERE, forged)).isEqualTo(new Opening.Rejected(DropReason.NOT_AUTHENTIC));
+        assertThat(alice.open(HERE, forged)).isEqualTo(new DecryptionResult.Rejected(DropReason.NOT_AUTHENTIC));
         byte[] authentic = send(seal(BOB, SECOND), ALICE);
         assertOpens(alice, authentic);
         byte[] replayed = authentic.clone();
@@ -125,7 +125,7 @@ final class WireVersionsTest {
     }
 
     private static void assertOpens(DatagramCipher at, byte[] datagram) {
-        if (at.open(HERE, datagram) instanceof Opening.Opened opened) {
+        if (at.open(HERE, datagram) instanceof DecryptionResult.Decrypted opened) {
             at.admit(opened.from().id(), datagram);
         } else {
             throw new AssertionError("it does not open");

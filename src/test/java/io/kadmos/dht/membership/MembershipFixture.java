@@ -12,18 +12,18 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.lookup.LookupDriver;
-import io.kadmos.dht.membership.bootstrap.FormingPlan;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
 import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.membership.peer.MembershipContext;
 import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.rpc.HandlerRegistry;
-import io.kadmos.dht.rpc.Patience;
+import io.kadmos.dht.rpc.RpcTimeouts;
 import io.kadmos.dht.runtime.FakeLoop;
 import io.kadmos.dht.storage.NodeMetadata;
 
@@ -48,17 +48,17 @@ public final class MembershipFixture {
 
     /** Creates a node with an empty disk and the given initial members and seed addresses. */
     Resident settle(String name, int house, List<String> initialMembers, List<Endpoint> seeds) {
-        return new Resident(name, house, new FormingPlan(initialMembers, 3, SlotSpace.DEFAULT), seeds);
+        return new Resident(name, house, new BootstrapPlan(initialMembers, 3, SlotSpace.DEFAULT), seeds);
     }
 
     /** One node, across all its restarts. */
     final class Resident {
         final String name;
-        final List<Formation> formed = new ArrayList<>();
+        final List<BootstrapRecord> formed = new ArrayList<>();
         final List<String> conflicts = new ArrayList<>();
         final List<String> contests = new ArrayList<>();
         final List<NodeEvent> events = new ArrayList<>();
-        private final FormingPlan plan;
+        private final BootstrapPlan plan;
         private final List<Endpoint> seeds;
         private Endpoint home;
         private DiskId disk;
@@ -69,7 +69,7 @@ public final class MembershipFixture {
         private long incarnation;
         private long start;
 
-        private Resident(String name, int house, FormingPlan plan, List<Endpoint> seeds) {
+        private Resident(String name, int house, BootstrapPlan plan, List<Endpoint> seeds) {
             this.name = name;
             this.plan = plan;
             this.seeds = seeds;
@@ -150,7 +150,7 @@ public final class MembershipFixture {
 
         private Membership build(NodeMetadata metadata) {
             LookupDriver.Context calls = new LookupDriver.Context((to, request, call, done) -> plug.call(to, request,
-                    call.timeout(), done), _ -> new Patience(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
+                    call.timeout(), done), _ -> new RpcTimeouts(Duration.ofMillis(50), Duration.ofMillis(100)), loop);
             MembershipContext context = new MembershipContext(calls, found -> loop.execute(() -> found.accept(seeds)),
                     metadata,
                     random, LossyNetwork.LONGEST_MESSAGE_BYTES, profile);

@@ -12,9 +12,9 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.HybridClock;
@@ -42,17 +42,17 @@ class BoundsTest {
                 accept(new Ballot(1, reading, 1), VERSION, 0, 0),
                 accept(BALLOT, new Version(reading, 1), 0, 0),
                 accept(BALLOT, VERSION, Long.MAX_VALUE, 0),
-                new Request.PrepareChange(List.of(WHERE), new Ballot(0, reading, 1)),
-                new Request.AcceptChange(List.of(WHERE), new Decree(new Ballot(0, reading, 1), MEMBERS)),
-                new Response.Outbid(new Ballot(1, reading, 1)),
-                page(new Cutoff(reading, 0)),
-                page(new Cutoff(0, reading)),
+                new Request.PrepareReconfiguration(List.of(WHERE), new Ballot(0, reading, 1)),
+                new Request.AcceptReconfiguration(List.of(WHERE), new Decree(new Ballot(0, reading, 1), MEMBERS)),
+                new Response.Preempted(new Ballot(1, reading, 1)),
+                page(new ClosedTimestamp(reading, 0)),
+                page(new ClosedTimestamp(0, reading)),
                 new Response.Rows(List.of(new RowDigest(Key.of("k"), new Ballot(1, reading, 1))), false)));
     }
 
     static Stream<Message> endless() {
         return Stream.concat(Stream.of((1L << 62) + 1, Long.MAX_VALUE).map(count -> accept(BALLOT, VERSION, 0, count)),
-                Stream.of(-1, -2, Bounds.MAX_EPOCH + 1).map(epoch -> new Request.TellSuccessions(List.of(
+                Stream.of(-1, -2, Bounds.MAX_EPOCH + 1).map(epoch -> new Request.AnnounceTransitions(List.of(
                         new SlotTransition(new Slot(1),
                                 new ConfigurationTransition(null, new Configuration(epoch, MEMBERS)))))));
     }
@@ -78,8 +78,8 @@ class BoundsTest {
         return MessageCodec.decode(ByteBuffer.wrap(new MessageCodec().encode(new Envelope(1, 1, 1, message))));
     }
 
-    private static Message page(Cutoff cutoff) {
-        return new Response.TakeoverPage(true, List.of(), List.of(), false, cutoff);
+    private static Message page(ClosedTimestamp cutoff) {
+        return new Response.StateTransferPage(true, List.of(), List.of(), false, cutoff);
     }
 
     private static Message accept(Ballot ballot, Version version, long expiresAtMillis, long chainCount) {

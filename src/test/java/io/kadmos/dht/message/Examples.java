@@ -12,15 +12,15 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
 import io.kadmos.dht.record.KeyRange;
@@ -60,7 +60,7 @@ final class Examples {
     private static final ConfigurationTransition SUCCESSION = new ConfigurationTransition(
             new Configuration(6, List.of(MEMBER)), CONFIGURATION);
     private static final Decree DECREE = new Decree(Decree.ballot(0x0190_0000_0000_0001L, 5), List.of(MEMBER));
-    private static final Formation FORMATION = new Formation(List.of(MEMBER), 3, SlotSpace.DEFAULT);
+    private static final BootstrapRecord FORMATION = new BootstrapRecord(List.of(MEMBER), 3, SlotSpace.DEFAULT);
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);
     private static final Introduction INTRODUCTION = new Introduction("node-1", DISK, 3, ENDPOINT, NODE,
             NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0, false, Announcement.NONE);
@@ -79,20 +79,20 @@ final class Examples {
                 new Request.Ping(1_700_000_000_000L),
                 new Request.FindNode(NODE),
                 new Request.FindSlot(SLOT),
-                new Request.ProposeForming(DISK, List.of("node-1", "node-2"), 3, 12),
-                new Request.OfferFormation(DISK, FORMATION),
-                new Request.AskFormation(),
+                new Request.ProposeBootstrap(DISK, List.of("node-1", "node-2"), 3, 12),
+                new Request.OfferBootstrapRecord(DISK, FORMATION),
+                new Request.AskBootstrapRecord(),
                 new Request.Query(WHERE, KEY, Bodies.IF_SMALL),
                 new Request.Prepare(WHERE, KEY, BALLOT, Bodies.ALWAYS),
                 new Request.Accept(WHERE, KEY, new StoredRecord(OUTLINE, BODY)),
                 new Request.CompareSlots(List.of(new SlotDigest(WHERE, 0x0102030405060708L))),
                 new Request.ListRows(WHERE, KEY),
-                new Request.PrepareChange(List.of(WHERE), Decree.ballot(0x0190_0000_0000_0001L, 5)),
-                new Request.AcceptChange(List.of(WHERE), DECREE),
-                new Request.TellSuccessions(List.of(new SlotTransition(SLOT, SUCCESSION))),
+                new Request.PrepareReconfiguration(List.of(WHERE), Decree.ballot(0x0190_0000_0000_0001L, 5)),
+                new Request.AcceptReconfiguration(List.of(WHERE), DECREE),
+                new Request.AnnounceTransitions(List.of(new SlotTransition(SLOT, SUCCESSION))),
                 new Request.CompareConfigurations(List.of(0x0102030405060708L)),
-                new Request.WarmUp(List.of(WHERE), List.of(MEMBER)),
-                new Request.ListTakeover(new SlotTransition(SLOT, SUCCESSION), KEY),
+                new Request.PreCopy(List.of(WHERE), List.of(MEMBER)),
+                new Request.ListStateTransfer(new SlotTransition(SLOT, SUCCESSION), KEY),
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(DISK, new DiskId(1, 2), 0x0102030405060708L),
                 new Request.AskRoutingTable(),
@@ -103,11 +103,11 @@ final class Examples {
                 new Request.CheckUploads(List.of(KEY), List.of(NODE)),
                 new Request.AskRelease(DISK),
                 new Request.AskView(0x0102030405060708L),
-                new Request.GiveUpDisks(List.of(MEMBER)),
+                new Request.ForceRemoveDisks(List.of(MEMBER)),
                 new Request.ProbePath(5),
                 new Request.ListSlots(List.of(new Request.ListRows(WHERE, KEY))),
                 new Request.ListKeys(KeyRange.of("users/", "/").after("users/4"), 1_000, 0x0102030405060708L, 0),
-                new Request.FollowKeys(new ChangePoint(1, 2),
+                new Request.WatchKeys(new ChangePoint(1, 2),
                         new KeyPrefixes(List.of(Bytes.wrap(new byte[]{'a', '/'}))), 0x0102030405060708L));
     }
 
@@ -118,7 +118,7 @@ final class Examples {
                 new Response.Nodes(List.of(CONTACT)),
                 new Response.SlotFound(SUCCESSION, List.of(CONTACT)),
                 new Response.Blank(DISK, FeatureSet.NONE),
-                new Response.AlreadyFormed(FORMATION),
+                new Response.AlreadyBootstrapped(FORMATION),
                 new Response.Disagrees("another list of initial members"),
                 new Response.Current(OUTLINE, BODY),
                 new Response.Promised(OUTLINE, null, true),
@@ -126,15 +126,15 @@ final class Examples {
                 new Response.DifferingSlots(List.of(SLOT)),
                 new Response.Rows(List.of(new RowDigest(KEY, BALLOT)), true),
                 new Response.SalvagedRows(List.of(new RowDigest(KEY, BALLOT)), true),
-                new Response.ChangeVerdicts(List.of(
-                        new ChangeVerdict.Granted(SLOT, DECREE),
-                        new ChangeVerdict.Outbid(SLOT, DECREE.ballot()),
-                        new ChangeVerdict.Moved(SLOT, SUCCESSION),
-                        new ChangeVerdict.NoSay(SLOT))),
-                new Response.Standings(List.of(new SlotStanding(WHERE, true))),
-                new Response.Successions(List.of(new SlotTransition(SLOT, SUCCESSION)), true),
-                new Response.Warm(List.of(SLOT)),
-                new Response.TakeoverPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true, Cutoff.NONE),
+                new Response.ReconfigurationVerdicts(List.of(
+                        new ReconfigurationVerdict.Granted(SLOT, DECREE),
+                        new ReconfigurationVerdict.Preempted(SLOT, DECREE.ballot()),
+                        new ReconfigurationVerdict.Moved(SLOT, SUCCESSION),
+                        new ReconfigurationVerdict.NoSay(SLOT))),
+                new Response.SlotStatuses(List.of(new SlotStatus(WHERE, true))),
+                new Response.Transitions(List.of(new SlotTransition(SLOT, SUCCESSION)), true),
+                new Response.PreCopied(List.of(SLOT)),
+                new Response.StateTransferPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true, ClosedTimestamp.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, new StoredRecord(OUTLINE, BODY)))),
                 new Response.DiskSeen(0x0102030405060708L),
                 new Response.RoutingTable(new RoutingReport(NODE, List.of(new RoutingReport.Bucket("0110",
@@ -145,7 +145,7 @@ final class Examples {
                 new Response.Storage(new StorageReport(3, 2, 1)), new Response.Downloading(List.of(KEY)),
                 new Response.Released(),
                 new Response.View(0x0102030405060708L, true, List.of(MEMBER), List.of(NODE)),
-                new Response.DisksGivenUp(),
+                new Response.DisksForceRemoved(),
                 new Response.PathProbed(5),
                 new Response.SlotsListed(List.of(new Response.Busy())),
                 new Response.KeysListed(List.of(WHERE),
@@ -154,7 +154,7 @@ final class Examples {
                         KeyRange.behind(KEY)),
                 new Response.KeysChanged(new KeyChanges(new ChangePoint(1, 2), true, 0x1111111111111111L,
                         List.of(WHERE), List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(OUTLINE, BODY)))))),
-                new Response.Outbid(BALLOT),
+                new Response.Preempted(BALLOT),
                 new Response.WrongEpoch(SUCCESSION),
                 new Response.NotActive(),
                 new Response.Damaged(),

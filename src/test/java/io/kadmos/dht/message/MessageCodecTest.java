@@ -23,7 +23,7 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.TraceContext;
 
@@ -80,13 +80,13 @@ class MessageCodecTest {
     /** An older version skips the closed timestamp, and still transfers the rows. */
     @Test
     void writesTheCutoffOfAPageBehindWhatAnOlderVersionReads() throws IOException {
-        Response.TakeoverPage plain = Examples.all().stream().filter(Response.TakeoverPage.class::isInstance)
-                .map(Response.TakeoverPage.class::cast).findFirst().orElseThrow();
-        Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L, new Response.TakeoverPage(
-                plain.active(), plain.rows(), plain.damaged(), plain.more(), new Cutoff(0x0190_0000_0000_0001L, 3)));
-        assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("TakeoverPage-cutoff")))
-                .startsWith(hex(golden("TakeoverPage")));
-        assertThat(decode(golden("TakeoverPage-cutoff"))).isEqualTo(new Decoded.Valid(envelope));
+        Response.StateTransferPage plain = Examples.all().stream().filter(Response.StateTransferPage.class::isInstance)
+                .map(Response.StateTransferPage.class::cast).findFirst().orElseThrow();
+        Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L, new Response.StateTransferPage(
+                plain.active(), plain.rows(), plain.damaged(), plain.more(), new ClosedTimestamp(0x0190_0000_0000_0001L, 3)));
+        assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("StateTransferPage-closed")))
+                .startsWith(hex(golden("StateTransferPage")));
+        assertThat(decode(golden("StateTransferPage-closed"))).isEqualTo(new Decoded.Valid(envelope));
     }
 
     @Test

@@ -14,15 +14,15 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.ChangePoint;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.FeatureSet;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.KeyPrefixes;
@@ -74,21 +74,21 @@ public final class RandomMessages {
                 new Request.Ping(random.nextLong()),
                 new Request.FindNode(id()),
                 new Request.FindSlot(slot()),
-                new Request.ProposeForming(disk(), list(Formation.MAX_MEMBERS, () -> text(253)), random.nextInt(256),
+                new Request.ProposeBootstrap(disk(), list(BootstrapRecord.MAX_MEMBERS, () -> text(253)), random.nextInt(256),
                         random.nextInt(256)),
-                new Request.OfferFormation(disk(), formation()),
-                new Request.AskFormation(),
+                new Request.OfferBootstrapRecord(disk(), formation()),
+                new Request.AskBootstrapRecord(),
                 new Request.Query(where(), key(), bodies()),
                 new Request.Prepare(where(), key(), ballot(), bodies()),
                 new Request.Accept(where(), key(), stored()),
                 new Request.CompareSlots(list(500, () -> new SlotDigest(where(), random.nextLong()))),
                 new Request.ListRows(where(), maybe(this::key)),
-                new Request.PrepareChange(list(Request.MAX_BATCH, this::where), ballot()),
-                new Request.AcceptChange(list(Request.MAX_BATCH, this::where), decree()),
-                new Request.TellSuccessions(list(20, this::slotTransition)),
+                new Request.PrepareReconfiguration(list(Request.MAX_BATCH, this::where), ballot()),
+                new Request.AcceptReconfiguration(list(Request.MAX_BATCH, this::where), decree()),
+                new Request.AnnounceTransitions(list(20, this::slotTransition)),
                 new Request.CompareConfigurations(list(Request.CompareConfigurations.MAX_GROUPS, random::nextLong)),
-                new Request.WarmUp(list(Request.MAX_BATCH, this::where), members(Configuration.MAX_MEMBERS)),
-                new Request.ListTakeover(slotTransition(), maybe(this::key)),
+                new Request.PreCopy(list(Request.MAX_BATCH, this::where), members(Configuration.MAX_MEMBERS)),
+                new Request.ListStateTransfer(slotTransition(), maybe(this::key)),
                 new Request.FetchRecords(where(), list(20, this::key)),
                 new Request.CompareDisk(disk(), disk(), random.nextLong(Long.MAX_VALUE)),
                 new Request.AskRoutingTable(),
@@ -99,23 +99,23 @@ public final class RandomMessages {
                 new Request.CheckUploads(list(5, this::key), list(5, this::id)),
                 new Request.AskRelease(disk()),
                 new Request.AskView(random.nextLong()),
-                new Request.GiveUpDisks(list(Request.MAX_BATCH, this::member)),
+                new Request.ForceRemoveDisks(list(Request.MAX_BATCH, this::member)),
                 new Request.ProbePath(random.nextInt(1 << 16)),
                 new Request.ListSlots(questions()),
                 new Request.ListKeys(KeyRange.of(text(9), text(9)).from(bytes(size(KeyRange.MAX_BYTES))),
                         1 + random.nextInt(Response.KeysListed.MAX_VALUES), random.nextLong(), reading()),
-                new Request.FollowKeys(new ChangePoint(random.nextLong(), random.nextLong()),
+                new Request.WatchKeys(new ChangePoint(random.nextLong(), random.nextLong()),
                         new KeyPrefixes(list(KeyPrefixes.MOST, () -> bytes(size(9)))), random.nextLong()));
     }
 
     /** Includes adjacent requests with the same members. */
-    private List<Request.RowsQuestion> questions() {
+    private List<Request.RowsRequest> questions() {
         SlotTransition taking = slotTransition();
         return List.of(new Request.ListRows(where(), maybe(this::key)),
-                new Request.ListTakeover(slotTransition(), maybe(this::key)),
-                new Request.ListTakeover(taking, maybe(this::key)),
-                new Request.ListTakeover(new SlotTransition(slot(), taking.transition()), maybe(this::key)),
-                new Request.ListRows(where(), null), new Request.ListTakeover(taking, null));
+                new Request.ListStateTransfer(slotTransition(), maybe(this::key)),
+                new Request.ListStateTransfer(taking, maybe(this::key)),
+                new Request.ListStateTransfer(new SlotTransition(slot(), taking.transition()), maybe(this::key)),
+                new Request.ListRows(where(), null), new Request.ListStateTransfer(taking, null));
     }
 
     private List<Message> responses() {
@@ -125,7 +125,7 @@ public final class RandomMessages {
                 new Response.Nodes(list(Response.MAX_CONTACTS, this::contact)),
                 new Response.SlotFound(maybe(this::transition), list(Response.MAX_CONTACTS, this::contact)),
                 new Response.Blank(disk(), features()),
-                new Response.AlreadyFormed(formation()),
+                new Response.AlreadyBootstrapped(formation()),
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
                 new Response.Current(maybe(this::header), maybe(this::body)),
@@ -136,10 +136,10 @@ public final class RandomMessages {
                         random.nextBoolean()),
                 new Response.SalvagedRows(list(Response.Rows.MAX_ROWS, () -> new RowDigest(key(), ballot())),
                         random.nextBoolean()),
-                new Response.ChangeVerdicts(list(20, this::verdict)),
-                new Response.Standings(list(20, () -> new SlotStanding(where(), random.nextBoolean()))),
-                new Response.Successions(list(20, this::slotTransition), random.nextBoolean()),
-                new Response.Warm(list(Request.MAX_BATCH, this::slot)),
+                new Response.ReconfigurationVerdicts(list(20, this::verdict)),
+                new Response.SlotStatuses(list(20, () -> new SlotStatus(where(), random.nextBoolean()))),
+                new Response.Transitions(list(20, this::slotTransition), random.nextBoolean()),
+                new Response.PreCopied(list(Request.MAX_BATCH, this::slot)),
                 handover(),
                 new Response.Records(list(4, () -> new KeyedRecord(key(), stored()))),
                 new Response.DiskSeen(random.nextLong(Long.MAX_VALUE)),
@@ -150,7 +150,7 @@ public final class RandomMessages {
                 new Response.Released(),
                 new Response.View(random.nextLong(), random.nextBoolean(), maybe(() -> list(20, this::member)),
                         list(20, this::id)),
-                new Response.DisksGivenUp(),
+                new Response.DisksForceRemoved(),
                 new Response.PathProbed(random.nextInt(1 << 16)),
                 new Response.KeysListed(maybe(() -> list(500, this::where)),
                         list(20, () -> new KeyEntry(key(), maybe(() -> Summary.of(stored())))),
@@ -159,7 +159,7 @@ public final class RandomMessages {
                         random.nextBoolean(), reading(), maybe(() -> list(500, this::where)),
                         list(20, () -> new KeyEntry(key(), maybe(() -> Summary.of(stored())))))),
                 new Response.SlotsListed(List.of(handover(), new Response.WrongEpoch(transition()))),
-                new Response.Outbid(ballot()),
+                new Response.Preempted(ballot()),
                 new Response.WrongEpoch(transition()),
                 new Response.NotActive(),
                 new Response.Damaged(),
@@ -269,18 +269,18 @@ public final class RandomMessages {
         return new StoredRecord(header, header.tombstone() ? Body.NONE : body());
     }
 
-    private Response.TakeoverPage handover() {
+    private Response.StateTransferPage handover() {
         List<RowDigest> rows = list(20, () -> new RowDigest(key(), ballot()));
-        return new Response.TakeoverPage(random.nextBoolean(), rows, list(20, this::key),
-                !rows.isEmpty() && random.nextBoolean(), new Cutoff(ballot().hlc(), ballot().hlc()));
+        return new Response.StateTransferPage(random.nextBoolean(), rows, list(20, this::key),
+                !rows.isEmpty() && random.nextBoolean(), new ClosedTimestamp(ballot().hlc(), ballot().hlc()));
     }
 
-    private ChangeVerdict verdict() {
+    private ReconfigurationVerdict verdict() {
         return switch (random.nextInt(4)) {
-            case 0 -> new ChangeVerdict.Granted(slot(), maybe(this::decree));
-            case 1 -> new ChangeVerdict.Outbid(slot(), ballot());
-            case 2 -> new ChangeVerdict.Moved(slot(), transition());
-            default -> new ChangeVerdict.NoSay(slot());
+            case 0 -> new ReconfigurationVerdict.Granted(slot(), maybe(this::decree));
+            case 1 -> new ReconfigurationVerdict.Preempted(slot(), ballot());
+            case 2 -> new ReconfigurationVerdict.Moved(slot(), transition());
+            default -> new ReconfigurationVerdict.NoSay(slot());
         };
     }
 
@@ -299,8 +299,8 @@ public final class RandomMessages {
                 new Configuration(epoch, members(Configuration.MAX_MEMBERS)));
     }
 
-    private Formation formation() {
-        return new Formation(members(Formation.MAX_MEMBERS), 1 + random.nextInt(Configuration.MAX_MEMBERS),
+    private BootstrapRecord formation() {
+        return new BootstrapRecord(members(BootstrapRecord.MAX_MEMBERS), 1 + random.nextInt(Configuration.MAX_MEMBERS),
                 new SlotSpace(1 + random.nextInt(16)));
     }
 

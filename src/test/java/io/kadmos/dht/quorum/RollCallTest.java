@@ -28,8 +28,8 @@ class RollCallTest {
     private static final Member A = member("a");
     private static final Member B = member("b");
     private static final Member UNKNOWN = member("unknown");
-    private static final Request QUESTION = new Request.GiveUpDisks(List.of());
-    private static final CallResult YES = new CallResult.Answered(new Response.DisksGivenUp(), Duration.ZERO);
+    private static final Request QUESTION = new Request.ForceRemoveDisks(List.of());
+    private static final CallResult YES = new CallResult.Answered(new Response.DisksForceRemoved(), Duration.ZERO);
 
     private final FakeLoop loop = new FakeLoop();
     private final Map<Id, Consumer<CallResult>> asked = new LinkedHashMap<>();
@@ -44,7 +44,7 @@ class RollCallTest {
         assertThat(heard).isEmpty();
         end(A, new CallResult.Answered(new Response.Busy(), Duration.ZERO));
         assertThat(heard).containsExactly(
-                new Heard.All(Map.of(A, new Response.Busy(), B, new Response.DisksGivenUp())));
+                new Heard.All(Map.of(A, new Response.Busy(), B, new Response.DisksForceRemoved())));
     }
 
     @Test

@@ -10,9 +10,9 @@ final class FormationReplacedMutant {
 
     private FormationReplacedMutant() {}
 
-    static Configuration configuration(Formation formation, Slot slot) {
+    static Configuration configuration(BootstrapRecord formation, Slot slot) {
         Shares shares = new Shares(formation.members().stream().collect(Collectors.toMap(member -> member, _ -> "")),
                 formation.replicationFactor(), formation.slots());
-        return new Configuration(Formation.EPOCH, new Targets(shares).of(slot));
+        return new Configuration(BootstrapRecord.EPOCH, new Targets(shares).of(slot));
     }
 }

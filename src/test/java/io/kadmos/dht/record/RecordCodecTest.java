@@ -72,7 +72,7 @@ class RecordCodecTest {
         assertThat(buffer.hasRemaining()).isFalse();
         assertThat(ConfigurationCodec.readConfiguration(buffer.flip())).isEqualTo(configuration);
 
-        Formation formation = new Formation(members, 3, SlotSpace.DEFAULT);
+        BootstrapRecord formation = new BootstrapRecord(members, 3, SlotSpace.DEFAULT);
         buffer = ByteBuffer.allocate(ConfigurationCodec.size(formation));
         ConfigurationCodec.write(formation, buffer);
         assertThat(buffer.hasRemaining()).isFalse();

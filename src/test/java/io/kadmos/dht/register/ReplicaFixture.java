@@ -21,13 +21,13 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TrustedTime;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
@@ -78,7 +78,7 @@ public final class ReplicaFixture implements HandlerRegistry {
         replica = new ReplicaContext(member, table, rows, ceiling, closedTimestamps);
     }
 
-    void adopt(Formation formation) {
+    void adopt(BootstrapRecord formation) {
         formation.members().forEach(each -> context.table().trust().seen(each, 0));
         context.table().adopt(formation);
         new ReplicaServer(replica, trio, _ -> ofMillis(10), () -> 0).register(this);

@@ -18,9 +18,9 @@ import io.kadmos.dht.message.Request;
 import io.kadmos.dht.quorum.MemberCalls;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -63,7 +63,7 @@ public final class ThreeReplicaFixture extends FakeLoop {
         second = new ReplicaFixture(2, this, calls);
         third = new ReplicaFixture(3, this, calls);
         members = List.of(first, second, third);
-        Formation formation = new Formation(members.stream().map(each -> each.member).toList(), 3, slots);
+        BootstrapRecord formation = new BootstrapRecord(members.stream().map(each -> each.member).toList(), 3, slots);
         members.forEach(each -> each.adopt(formation));
     }
 

@@ -52,7 +52,7 @@ class ClockReadingTest {
     @Test
     void anAnswerCountsForNothingAtABallotTooFarAhead() {
         bob.rpc().on(Request.Prepare.class,
-                (prepare, caller, reply) -> reply.accept(new Response.Outbid(new Ballot(1, FAR, 1))));
+                (prepare, caller, reply) -> reply.accept(new Response.Preempted(new Ballot(1, FAR, 1))));
         List<CallResult> results = prepare(new Ballot(1, 1, 1));
         stage.run(SECOND);
         assertThat(results).containsExactly(new CallResult.Refused("busy"));

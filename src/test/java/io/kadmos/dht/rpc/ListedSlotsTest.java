@@ -11,7 +11,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 
 class ListedSlotsTest {
 
@@ -34,7 +34,7 @@ class ListedSlotsTest {
     void leavesOutWhatDoesNotFitButNeverTheFirst() {
         List<RowDigest> rows = IntStream.range(0, Response.Rows.MAX_ROWS)
                 .mapToObj(i -> new RowDigest(Key.of("k".repeat(500) + i), BALLOT)).toList();
-        Response page = new Response.TakeoverPage(true, rows, List.of(), true, Cutoff.NONE);
+        Response page = new Response.StateTransferPage(true, rows, List.of(), true, ClosedTimestamp.NONE);
         ListedSlots slots = new ListedSlots(5, told::add);
         IntStream.range(0, 5).forEach(question -> slots.responded(question, page));
         assertThat(told).containsExactly(new Response.SlotsListed(List.of(page)));

@@ -52,13 +52,13 @@ class PeerTimingsTest {
     @Test
     void losesPatienceOnceASecondCopyIsOverdueToo() {
         peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
-        assertThat(peers.waitLimit(id(1))).isEqualTo(new Patience(Duration.ofMillis(120), Duration.ofMillis(240)));
+        assertThat(peers.waitLimit(id(1))).isEqualTo(new RpcTimeouts(Duration.ofMillis(120), Duration.ofMillis(240)));
     }
 
     @Test
     void isPatientWithANeighbourUntilTheSecondCopyIsSent() {
         peers.responded(peers.of(id(1)), Duration.ofMillis(1).toNanos());
-        assertThat(peers.waitLimit(id(1))).isEqualTo(new Patience(Duration.ofMillis(4), Duration.ofMillis(24)));
+        assertThat(peers.waitLimit(id(1))).isEqualTo(new RpcTimeouts(Duration.ofMillis(4), Duration.ofMillis(24)));
     }
 
     private static Id id(int number) {

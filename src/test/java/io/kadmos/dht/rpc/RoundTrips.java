@@ -19,7 +19,7 @@ public final class RoundTrips {
     }
 
     /** How long a caller waits for a response from a peer. */
-    public Patience waitLimit(Id peer) {
+    public RpcTimeouts waitLimit(Id peer) {
         return peers.waitLimit(peer);
     }
 }

@@ -67,7 +67,7 @@ class RpcTest {
     @Test
     void tellsWhoFollowsARequestOfItsQuestionsAndTheOtherNodeWhatTheyArePartOf() {
         answerPings();
-        FollowedRequest request = new FollowedRequest();
+        TracedRequest request = new TracedRequest();
         List<CallResult> results = new ArrayList<>();
         alice.rpc().call(bob.contact(), PING, new Call(TIMEOUT, request), results::add);
         stage.run(SECOND);
@@ -78,7 +78,7 @@ class RpcTest {
         assertThat(request.told()).containsExactly("ping 1 to " + bob.contact(), "1 ANSWERED",
                 "ping 2 to " + bob.contact(), "2 TIMED_OUT");
         assertThat(bob.events(NodeEvent.TracedRequestServed.class)).singleElement().satisfies(told -> {
-            assertThat(told.trace()).isEqualTo(FollowedRequest.contextOf(1));
+            assertThat(told.trace()).isEqualTo(TracedRequest.contextOf(1));
             assertThat(told.caller()).isEqualTo(alice.contact());
             assertThat(told.type()).isEqualTo("ping");
             assertThat(told.reply()).isEqualTo("pong");

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.CompareConfigurations;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
@@ -33,7 +33,7 @@ class ConfigurationGossipTest {
 
     private final LoneReplica asker = new LoneReplica(_ -> new Response.Busy());
     private final LoneReplica other = new LoneReplica(_ -> new Response.Busy());
-    private final List<Response.Successions> answers = new ArrayList<>();
+    private final List<Response.Transitions> answers = new ArrayList<>();
     private final AtomicInteger compared = new AtomicInteger();
     private final ConfigurationGossip gossip = new ConfigurationGossip(asker.context,
             () -> List.of(LoneReplica.OTHER_CONTACT), (_, request, _, done) -> askOther(request, done));
@@ -44,7 +44,7 @@ class ConfigurationGossipTest {
     }
 
     private void form(SlotSpace space) {
-        Formation formation = new Formation(List.of(LoneReplica.SELF), 1, space);
+        BootstrapRecord formation = new BootstrapRecord(List.of(LoneReplica.SELF), 1, space);
         asker.context.table().adopt(formation);
         other.context.table().adopt(formation);
     }
@@ -64,7 +64,7 @@ class ConfigurationGossipTest {
         move(other, 31, 48);
         compare();
         assertThat(answers)
-                .containsExactly(new Response.Successions(List.of(new SlotTransition(new Slot(31), MOVED)), false));
+                .containsExactly(new Response.Transitions(List.of(new SlotTransition(new Slot(31), MOVED)), false));
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class ConfigurationGossipTest {
         form(new SlotSpace(1));
         move(other, 0, 1);
         askOther(new CompareConfigurations(List.of(2L, 1L)), _ -> {});
-        assertThat(answers).containsExactly(new Response.Successions(List.of(), false));
+        assertThat(answers).containsExactly(new Response.Transitions(List.of(), false));
     }
 
     @Test
@@ -114,7 +114,7 @@ class ConfigurationGossipTest {
 
     private void askOther(Request request, Consumer<CallResult> done) {
         other.ask(new ConfigurationGossip(other.context, List::of, (_, _, _, _) -> {})::register, request, reply -> {
-            answers.add((Response.Successions) reply);
+            answers.add((Response.Transitions) reply);
             asker.context.loop().schedule(ofMillis(1), () -> done.accept(new CallResult.Answered(reply, ofMillis(1))));
         });
     }

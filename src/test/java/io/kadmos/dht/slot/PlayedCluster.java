@@ -19,23 +19,23 @@ import java.util.stream.IntStream;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.membership.FormedClusterFixture;
+import io.kadmos.dht.membership.BootstrappedClusterFixture;
 import io.kadmos.dht.membership.Membership;
-import io.kadmos.dht.message.ChangeVerdict;
+import io.kadmos.dht.message.ReconfigurationVerdict;
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.AcceptChange;
+import io.kadmos.dht.message.Request.AcceptReconfiguration;
+import io.kadmos.dht.message.Request.AnnounceTransitions;
 import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Request.ListRows;
 import io.kadmos.dht.message.Request.ListSlots;
-import io.kadmos.dht.message.Request.PrepareChange;
-import io.kadmos.dht.message.Request.TellSuccessions;
-import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Request.PreCopy;
+import io.kadmos.dht.message.Request.PrepareReconfiguration;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.message.SlotStanding;
+import io.kadmos.dht.message.SlotStatus;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
@@ -54,7 +54,7 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 /**
- * The slots and rows of one node of a {@link FormedClusterFixture}, in virtual time. All responses about slots are
+ * The slots and rows of one node of a {@link BootstrappedClusterFixture}, in virtual time. All responses about slots are
  * faked, including the node's own. By default, every node has finished its pre-copy, grants every request, is active
  * and has no rows.
  */
@@ -70,7 +70,7 @@ public final class PlayedCluster {
     public static final Slot SLOT = new Slot(0);
     private static final Duration SYNC = ofMillis(5);
 
-    public final FormedClusterFixture village = new FormedClusterFixture("self", "second", "third", "newcomer");
+    public final BootstrappedClusterFixture village = new BootstrappedClusterFixture("self", "second", "third", "newcomer");
     public final Member self = village.member("self");
     public final Member second = village.member("second");
     public final Member third = village.member("third");
@@ -98,7 +98,7 @@ public final class PlayedCluster {
         ClosedTimestamps closedTimestamps = new ClosedTimestamps(metadata, ceiling, clock, loop, TICK);
         Rows rows = new Rows(disk, ceiling, 1 << 20, _ -> {});
         SlotTable table = new SlotTable(self, new SlotStates(disk), rows, new DiskTrust(self, 0));
-        table.adopt(new Formation(List.of(second), 1, new SlotSpace(8)));
+        table.adopt(new BootstrapRecord(List.of(second), 1, new SlotSpace(8)));
         MemberCalls calls = new MemberCalls((to, request, call, done) -> ask(to.id(), request, call.timeout(), done),
                 loop, membership::contactOrOwn);
         context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1), clock,
@@ -188,11 +188,11 @@ public final class PlayedCluster {
 
     private static Response agree(Request request) {
         return switch (request) {
-            case WarmUp(var slots, _) -> new Response.Warm(slots.stream().map(SlotEpoch::slot).toList());
-            case PrepareChange(var slots, _) -> grant(slots);
-            case AcceptChange(var slots, _) -> grant(slots);
-            case TellSuccessions(var told) -> new Response.Standings(told.stream()
-                    .map(each -> new SlotStanding(new SlotEpoch(each.slot(), each.transition().epoch()), true))
+            case PreCopy(var slots, _) -> new Response.PreCopied(slots.stream().map(SlotEpoch::slot).toList());
+            case PrepareReconfiguration(var slots, _) -> grant(slots);
+            case AcceptReconfiguration(var slots, _) -> grant(slots);
+            case AnnounceTransitions(var told) -> new Response.SlotStatuses(told.stream()
+                    .map(each -> new SlotStatus(new SlotEpoch(each.slot(), each.transition().epoch()), true))
                     .toList());
             case AskRelease _ -> new Response.Released();
             case ListRows _ -> new Response.Rows(List.of(), false);
@@ -203,7 +203,7 @@ public final class PlayedCluster {
     }
 
     private static Response grant(List<SlotEpoch> slots) {
-        return new Response.ChangeVerdicts(
-                slots.stream().<ChangeVerdict>map(where -> new ChangeVerdict.Granted(where.slot(), null)).toList());
+        return new Response.ReconfigurationVerdicts(
+                slots.stream().<ReconfigurationVerdict>map(where -> new ReconfigurationVerdict.Granted(where.slot(), null)).toList());
     }
 }

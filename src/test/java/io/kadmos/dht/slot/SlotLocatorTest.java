@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.message.Request.FindSlot;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.slot.transfer.LoneReplica;
@@ -26,7 +26,7 @@ class SlotLocatorTest {
 
     @BeforeEach
     void form() {
-        others.context.table().adopt(new Formation(List.of(cluster.second), 1, cluster.context.table().space()));
+        others.context.table().adopt(new BootstrapRecord(List.of(cluster.second), 1, cluster.context.table().space()));
     }
 
     @Test

@@ -17,11 +17,11 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -54,14 +54,14 @@ class SlotTableTest {
 
     @Test
     void servesTheSlotsOfWhichItIsAMember() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         assertThat(table.served()).hasSize(SlotSpace.DEFAULT.count());
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).isEmpty();
     }
 
     @Test
     void servesNothingThatItsDiskIsNotTrustedWith() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         table.trust().seen(OTHER, 1);
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.NotActive());
     }
@@ -69,7 +69,7 @@ class SlotTableTest {
     @Test
     void theOpenSlotsFollowEveryChangeOfAState() {
         assertThat(table.open().epochs()).isEmpty();
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         OpenSlots first = table.open();
         assertThat(first.contains(SLOT)).isTrue();
         assertThat(table.stillOpen(first)).isSameAs(first);
@@ -86,7 +86,7 @@ class SlotTableTest {
 
     @Test
     void noSlotStaysOpenWhenTheDiskProvesToBePutBack() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         OpenSlots before = table.open();
         table.trust().seen(OTHER, 1);
         assertThat(table.stillOpen(before).epochs()).isEmpty();
@@ -94,7 +94,7 @@ class SlotTableTest {
 
     @Test
     void noSlotStaysOpenWhenAnotherProcessHasTheDisk() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         OpenSlots before = table.open();
         table.trust().contested("10.0.0.9:7400");
         assertThat(table.stillOpen(before).epochs()).isEmpty();
@@ -103,14 +103,14 @@ class SlotTableTest {
     @Test
     void theSameNodeWithAnotherDiskServesNothing() {
         Member initiatorSelf = new Member(SELF.node(), new DiskId(9, 9));
-        table.adopt(new Formation(List.of(initiatorSelf, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(initiatorSelf, OTHER), 2, SlotSpace.DEFAULT));
         assertThat(table.served()).isEmpty();
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.NotActive());
     }
 
     @Test
     void refusesOlderEpochsWithWhatItKnowsAndNewerOnesWithout() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.WrongEpoch(third));
@@ -120,7 +120,7 @@ class SlotTableTest {
 
     @Test
     void neverGoesBackToAnOlderConfiguration() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
         table.learn(SLOT, transition(2, SELF));
@@ -129,7 +129,7 @@ class SlotTableTest {
 
     @Test
     void aSlotBeyondTheSpaceIsNotServed() {
-        table.adopt(new Formation(List.of(SELF), 1, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF), 1, SlotSpace.DEFAULT));
         Slot beyond = new Slot(SlotSpace.DEFAULT.count());
         table.learn(beyond, transition(2, SELF));
         assertThat(table.refusal(new SlotEpoch(beyond, 1))).contains(new Response.NotActive());
@@ -137,7 +137,7 @@ class SlotTableTest {
 
     @Test
     void anEpochThatNamesItIsServedOnlyOnceItsRowsAreCompleteAndThatIsDurable() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         assertThat(table.refusal(new SlotEpoch(SLOT, 2))).contains(new Response.NotActive());
@@ -149,7 +149,7 @@ class SlotTableTest {
 
     @Test
     void doesNotActivateAnEpochThatEndedMeanwhile() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         table.activate(SLOT, second, Set.of(), () -> {});
@@ -161,7 +161,7 @@ class SlotTableTest {
 
     @Test
     void anActivationDoesNotOverwriteAnEpochLearnedWhileItsRowsWereLoading() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         disk.keepNextAnswer();
@@ -179,7 +179,7 @@ class SlotTableTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anActivationDoesNotOverwriteAConcurrentRecoveryDecree(boolean whileRowsAreLoading) {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         Runnable recover = () -> table.replace(Map.of(SLOT, table.state(SLOT).orElseThrow()
@@ -194,7 +194,7 @@ class SlotTableTest {
 
     @Test
     void whatItLearnedSealsTheOldEpochAlsoAfterAStart() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         table.learn(SLOT, transition(2, SELF, OTHER));
         disk.sync();
         SlotState state = reloaded().state(SLOT).orElseThrow();
@@ -207,7 +207,7 @@ class SlotTableTest {
     void tellsWhichSlotsChange() {
         List<Slot> changed = new ArrayList<>();
         table.onChange(changed::add);
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         assertThat(changed).hasSize(SlotSpace.DEFAULT.count()).contains(SLOT);
         changed.clear();
         ConfigurationTransition second = transition(2, SELF);
@@ -220,7 +220,7 @@ class SlotTableTest {
 
     @Test
     void activatesAnEpochOnce() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
         AtomicInteger active = new AtomicInteger();
@@ -235,13 +235,13 @@ class SlotTableTest {
     @Test
     void doesNotTakeItselfForAloneBeforeTheClusterHasFormed() {
         assertThat(table.otherMembers()).isEmpty();
-        table.adopt(new Formation(List.of(SELF), 1, new SlotSpace(3)));
+        table.adopt(new BootstrapRecord(List.of(SELF), 1, new SlotSpace(3)));
         assertThat(table.otherMembers()).hasValue(0);
     }
 
     @Test
     void aSlotThatItHandsOverIsForeignAndMoving() {
-        table.adopt(new Formation(List.of(SELF, OTHER), 2, new SlotSpace(3)));
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, new SlotSpace(3)));
         table.learn(SLOT, transition(2, OTHER));
         assertThat(table.foreign()).containsExactly(SLOT);
         assertThat(table.moving()).containsExactly(SLOT);
@@ -250,20 +250,20 @@ class SlotTableTest {
 
     @Test
     void aSlotThatItTakesOverIsMoving() {
-        table.adopt(new Formation(List.of(OTHER), 1, new SlotSpace(3)));
+        table.adopt(new BootstrapRecord(List.of(OTHER), 1, new SlotSpace(3)));
         table.learn(SLOT, transition(3, SELF));
         assertThat(table.moving()).containsExactly(SLOT);
     }
 
     @Test
     void theOpenSlotsHaveTheDigestThatTheRosterExpects() {
-        table.adopt(new Formation(List.of(SELF), 1, new SlotSpace(3)));
+        table.adopt(new BootstrapRecord(List.of(SELF), 1, new SlotSpace(3)));
         assertThat(table.roster().duties()).extracting(Roster.Duty::digest).containsExactly(table.open().digest());
     }
 
     @Test
     void aNodeWithTwoDisksInTheRosterStandsForTheOneWithMoreSlots() {
-        table.adopt(new Formation(List.of(OTHER), 1, new SlotSpace(3)));
+        table.adopt(new BootstrapRecord(List.of(OTHER), 1, new SlotSpace(3)));
         table.learn(SLOT, transition(2, new Member(OTHER.node(), new DiskId(9, 9))));
         assertThat(table.roster().ofNodes().values()).extracting(Roster.Duty::member).containsExactly(OTHER);
     }
@@ -274,7 +274,7 @@ class SlotTableTest {
                 trust -> trust.seen(OTHER, 0));
         assertThat(changes).allSatisfy(change -> {
             SlotTable fresh = tableOn(disk);
-            fresh.adopt(new Formation(List.of(SELF, OTHER), 2, new SlotSpace(3)));
+            fresh.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, new SlotSpace(3)));
             OpenSlots before = fresh.open();
             change.accept(fresh.trust());
             fresh.trust().contested("10.0.0.9:7400");
@@ -287,7 +287,7 @@ class SlotTableTest {
         List<Optional<StorageException>> ended = new ArrayList<>();
         again.load(ended::add);
         assertThat(ended).containsExactly(Optional.empty());
-        again.adopt(new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        again.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         return again;
     }
 

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.channel.FakeNetwork;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.ChangePoint;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.register.coordinator.Samples;
 import io.kadmos.dht.runtime.FakeLoop;
 
 class ClosedTimestampsTest {
@@ -41,28 +41,28 @@ class ClosedTimestampsTest {
 
     @Test
     void whatWasKeptBeforeAStartIsHandedOverToo() {
-        assertThat(closedTimestamps.handOver()).isEqualTo(Cutoff.NONE);
+        assertThat(closedTimestamps.handOver()).isEqualTo(ClosedTimestamp.NONE);
         closedTimestamps.keep(NOW, () -> {});
-        assertThat(closedTimestamps.handOver()).isEqualTo(new Cutoff(NOW, 0));
+        assertThat(closedTimestamps.handOver()).isEqualTo(new ClosedTimestamp(NOW, 0));
         assertThat(start().handOver().kept()).isGreaterThanOrEqualTo(NOW);
     }
 
     @Test
     void aTakeoverGoesOnWhenTheInheritedCutoffIsDurable() {
-        closedTimestamps.takeOver(new Cutoff(NOW, 0), () -> durable.add("cutoff"));
+        closedTimestamps.takeOver(new ClosedTimestamp(NOW, 0), () -> durable.add("cutoff"));
         loop.run(Duration.ZERO);
         assertThat(durable).isEmpty();
         disk.sync();
         loop.run(Duration.ZERO);
         assertThat(durable).containsExactly("cutoff");
-        assertThat(closedTimestamps.handOver()).isEqualTo(new Cutoff(NOW, 0));
+        assertThat(closedTimestamps.handOver()).isEqualTo(new ClosedTimestamp(NOW, 0));
     }
 
     @Test
     void aCutoffBeyondTheClockIsBrokenAndStopsNoWrite() {
-        closedTimestamps.takeOver(new Cutoff(FAR_AHEAD, 0), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
         assertThat(closedTimestamps.isTooLate(record(NOW))).isFalse();
-        assertThat(closedTimestamps.handOver()).isEqualTo(new Cutoff(NOW, FAR_AHEAD));
+        assertThat(closedTimestamps.handOver()).isEqualTo(new ClosedTimestamp(NOW, FAR_AHEAD));
         clock.resume(FAR_AHEAD + 1);
         assertThat(closedTimestamps.isBrokenAt(FAR_AHEAD)).isTrue();
         assertThat(closedTimestamps.isBrokenAt(FAR_AHEAD + 1)).isFalse();
@@ -76,8 +76,8 @@ class ClosedTimestampsTest {
 
     @Test
     void aBrokenCutoffIsInheritedAndOutlastsAStart() {
-        closedTimestamps.takeOver(new Cutoff(0, FAR_AHEAD), () -> {});
-        closedTimestamps.takeOver(new Cutoff(0, NOW), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(0, NOW), () -> {});
         loop.run(FORGET_AFTER);
         closedTimestamps = start();
         assertThat(closedTimestamps.handOver().broken()).isEqualTo(FAR_AHEAD);
@@ -89,7 +89,7 @@ class ClosedTimestampsTest {
      */
     @Test
     void inTheLongRunOnlyPositionsNearABrokenCutoffCountAsBroken() {
-        closedTimestamps.takeOver(new Cutoff(FAR_AHEAD, 0), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
         clock.resume(FAR_AHEAD);
         loop.run(FORGET_AFTER.minusMillis(1));
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
@@ -101,12 +101,12 @@ class ClosedTimestampsTest {
     @Test
     void aCutoffThatBreaksIsNewsAndOneThatComesBackIsNot() {
         loop.run(FORGET_AFTER);
-        closedTimestamps.takeOver(new Cutoff(0, FAR_AHEAD), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
         loop.run(FORGET_AFTER);
-        closedTimestamps.takeOver(new Cutoff(0, FAR_AHEAD), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isFalse();
-        closedTimestamps.takeOver(new Cutoff(NOW + 1, 0), () -> {});
+        closedTimestamps.takeOver(new ClosedTimestamp(NOW + 1, 0), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();
         assertThat(closedTimestamps.handOver().broken()).isEqualTo(FAR_AHEAD);
     }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
@@ -20,7 +20,7 @@ import io.kadmos.dht.runtime.Disk.Edit;
 
 class NodeMetadataTest {
 
-    private static final Formation FORMATION = new Formation(
+    private static final BootstrapRecord FORMATION = new BootstrapRecord(
             List.of(new Member(Id.ofNode("c", "a"), new DiskId(1, 2)),
                     new Member(Id.ofNode("c", "b"), new DiskId(3, 4))),
             2, SlotSpace.DEFAULT);

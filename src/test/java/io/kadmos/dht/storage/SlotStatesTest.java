@@ -8,9 +8,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
@@ -23,7 +23,7 @@ class SlotStatesTest {
     private static final Member SELF = new Member(Id.ofNode("c", "a"), new DiskId(1, 2));
     private static final Slot SLOT = new Slot(7);
     private static final SlotState STATE = SlotState
-            .first(new Formation(List.of(SELF), 1, SlotSpace.DEFAULT).configuration(SLOT), SELF);
+            .first(new BootstrapRecord(List.of(SELF), 1, SlotSpace.DEFAULT).configuration(SLOT), SELF);
 
     private final ManualDisk disk = new ManualDisk();
     private final SlotStates states = new SlotStates(disk);

@@ -47,13 +47,13 @@ final class TokensFormatTest {
     @Test
     void addsUpTheRulesWhosePrefixAKeyHas() {
         AccessToken shop = AccessTokens.parse(FILE).find("let me in").orElseThrow();
-        assertThat(shop.allows(Right.READ, Key.of("carts/1"))).isTrue();
-        assertThat(shop.allows(Right.DELETE, Key.of("carts/1"))).isFalse();
-        assertThat(shop.allows(Right.DELETE, Key.of("carts/old/1"))).isTrue();
-        assertThat(shop.allows(Right.WRITE, Key.of("carts/old/1"))).isTrue();
-        assertThat(shop.allows(Right.READ, Key.of("carts"))).isFalse();
-        assertThat(shop.allows(Right.READ, Key.of("Carts/1"))).isFalse();
-        assertThat(shop.has(Right.ADMIN)).isFalse();
+        assertThat(shop.allows(Permission.READ, Key.of("carts/1"))).isTrue();
+        assertThat(shop.allows(Permission.DELETE, Key.of("carts/1"))).isFalse();
+        assertThat(shop.allows(Permission.DELETE, Key.of("carts/old/1"))).isTrue();
+        assertThat(shop.allows(Permission.WRITE, Key.of("carts/old/1"))).isTrue();
+        assertThat(shop.allows(Permission.READ, Key.of("carts"))).isFalse();
+        assertThat(shop.allows(Permission.READ, Key.of("Carts/1"))).isFalse();
+        assertThat(shop.has(Permission.ADMIN)).isFalse();
     }
 
     /** Each row replaces a part of a valid file. */

@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.dht.event.NodeEvent.ChangeReason;
 import io.kadmos.dht.event.NodeEvent.Direction;
+import io.kadmos.dht.event.NodeEvent.ReconfigurationReason;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.NodeState;
 
@@ -29,7 +29,7 @@ final class EventMessageTest {
     void tellsEverythingElseOneByOneInItsOrder() {
         List<EventMessage> messages = EventMessage.of(List.of(
                 new NodeEvent.PeerEntered(Id.ZERO, "bob", NodeState.SUSPECT),
-                new NodeEvent.Reconfigured(ChangeReason.LOSS, 12, 11, Duration.ofMillis(40)),
+                new NodeEvent.Reconfigured(ReconfigurationReason.LOSS, 12, 11, Duration.ofMillis(40)),
                 new NodeEvent.StateEntered(NodeState.ACTIVE, "ready")));
 
         assertThat(messages).containsExactly(
@@ -43,9 +43,9 @@ final class EventMessageTest {
     void keepsTheNameOfEveryEventAndTheKindOfEveryTrouble() {
         List<EventMessage> messages = EventMessage.of(List.of(
                 new NodeEvent.StateEntered(NodeState.JOINING, "rolled-back"),
-                new NodeEvent.FormationAdopted(Id.ZERO, 3),
+                new NodeEvent.BootstrapAdopted(Id.ZERO, 3),
                 new NodeEvent.PeerEntered(Id.ZERO, "bob", NodeState.GONE),
-                new NodeEvent.Reconfigured(ChangeReason.TOMBSTONES, 1, 1, Duration.ZERO),
+                new NodeEvent.Reconfigured(ReconfigurationReason.TOMBSTONES, 1, 1, Duration.ZERO),
                 new NodeEvent.RecordDamaged(7), new NodeEvent.DiskRolledBack(), new NodeEvent.BugCaught("here"),
                 new NodeEvent.RowsMoved(7, Direction.SENT, 1, 1), new NodeEvent.SlotActivated(7)));
 

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 import io.kadmos.dht.record.UploadId;
 import io.kadmos.dht.register.LargeValueSettings;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.UploadVisit.Result;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.runtime.EventLoop;

@@ -9,7 +9,7 @@ import io.kadmos.dht.register.ChunkOutcome;
 import io.kadmos.dht.register.LargeValueSettings;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 
 /**
  * One download of a large value (protocol.md L4). It reads only the chunks of one manifest, so it never mixes versions.

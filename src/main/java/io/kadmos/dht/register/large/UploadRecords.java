@@ -17,7 +17,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.dht.register.Refused;
 import io.kadmos.dht.register.WriteOutcome;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.UploadRecord.State;
 
 /**

@@ -55,6 +55,6 @@ final class Acceptor {
     }
 
     private static Verdict outbid(Row row, Ballot ballot) {
-        return new Verdict.Refuse(new Response.Outbid(row.promised(ballot.epoch())));
+        return new Verdict.Refuse(new Response.Preempted(row.promised(ballot.epoch())));
     }
 }

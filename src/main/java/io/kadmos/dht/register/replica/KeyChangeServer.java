@@ -12,7 +12,7 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyChanges;
-import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.message.Request.WatchKeys;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.KeyPrefixes;
@@ -65,10 +65,10 @@ public final class KeyChangeServer {
 
     /** Registers the handler. */
     public void register(HandlerRegistry server) {
-        server.on(FollowKeys.class, this::follow);
+        server.on(WatchKeys.class, this::follow);
     }
 
-    private void follow(FollowKeys request, Contact caller, Consumer<Response> reply) {
+    private void follow(WatchKeys request, Contact caller, Consumer<Response> reply) {
         if (!log.isOpen()) {
             log.open(clock, random, this::changed);
             loop.schedule(FORGOTTEN_AFTER, this::forgetGateways);
@@ -105,7 +105,7 @@ public final class KeyChangeServer {
         private Duration statedAt = Duration.ZERO;
         private Optional<Question> open = Optional.empty();
 
-        private void ask(FollowKeys request, Consumer<Response> reply) {
+        private void ask(WatchKeys request, Consumer<Response> reply) {
             open.ifPresent(Question::reply);
             boolean isNew = !followed.equals(request.followed()) || request.behind().log() != log.end().log();
             followed = request.followed();
@@ -130,12 +130,12 @@ public final class KeyChangeServer {
     private final class Question {
 
         private final Gateway gateway;
-        private final FollowKeys request;
+        private final WatchKeys request;
         private final Consumer<Response> reply;
         private Timer timer = () -> {};
         private boolean isGathering;
 
-        private Question(Gateway gateway, FollowKeys request, Consumer<Response> reply) {
+        private Question(Gateway gateway, WatchKeys request, Consumer<Response> reply) {
             this.gateway = gateway;
             this.request = request;
             this.reply = reply;

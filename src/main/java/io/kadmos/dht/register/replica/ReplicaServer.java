@@ -153,7 +153,7 @@ public final class ReplicaServer {
                 // protocol.md R22; nobody can watch the registers of an upload
                 case Verdict.Grant() when !row.key().isOfUpload() && closedTimestamps.isTooLate(record) ->
                     reply.accept(
-                            new Response.Outbid(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
+                            new Response.Preempted(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
                     rows.store(row, record, accepted);
                     turns.end(row.key());

@@ -13,13 +13,13 @@ import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.gateway.GatewayContext;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.GatewayContext;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.storage.Row;
@@ -94,7 +94,7 @@ public final class DamageRepair {
             gateway.loop().schedule(PAUSE, () -> identityRound(row.key()));
             return;
         }
-        FetchRecords request = new FetchRecords(new SlotEpoch(row.slot(), Formation.EPOCH), List.of(row.key()));
+        FetchRecords request = new FetchRecords(new SlotEpoch(row.slot(), BootstrapRecord.EPOCH), List.of(row.key()));
         gateway.members().ask(sources.next(), request, SlotPull.CALL,
                 result -> replica.rows().load(row.slot(), row.key(), current -> {
                     if (result instanceof CallResult.Answered(Response.Records(var copies), _)) {

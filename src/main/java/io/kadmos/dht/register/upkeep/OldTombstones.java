@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -40,7 +40,7 @@ final class OldTombstones {
      * one at a time, because thousands become due at once and clients need the disk too.
      */
     void forgetAll(SlotEpoch where) {
-        if (where.epoch() != Formation.EPOCH && rows.tombstones(where.slot()) > 0) {
+        if (where.epoch() != BootstrapRecord.EPOCH && rows.tombstones(where.slot()) > 0) {
             waiting.put(where.slot(), where);
             if (collecting == null) {
                 collectNext();

@@ -20,9 +20,9 @@ import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.PreferredMembers;
-import io.kadmos.dht.register.gateway.RegisterClient;
-import io.kadmos.dht.register.gateway.ReplicaValue;
+import io.kadmos.dht.register.coordinator.PreferredMembers;
+import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.coordinator.ReplicaValue;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop;
@@ -175,7 +175,7 @@ final class SlotPull {
      */
     private void accept(Key key, StoredRecord record, Runnable proceed) {
         members.ask(replica.self(), new Accept(where, key, record), CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.Outbid(var promised), _)) {
+            if (result instanceof CallResult.Answered(Response.Preempted(var promised), _)) {
                 identityRound(key, promised, proceed);
             } else {
                 proceed.run();

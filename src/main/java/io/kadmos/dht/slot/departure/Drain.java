@@ -19,7 +19,7 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.transfer.WarmUps;
+import io.kadmos.dht.slot.transfer.PreCopies;
 
 /**
  * Drains this node. It announces that the node is leaving permanently, so that the other members of its slots replace
@@ -42,7 +42,7 @@ public final class Drain {
 
     private final SlotContext context;
     private final Membership membership;
-    private final WarmUps warmUps;
+    private final PreCopies warmUps;
     private final Retirement retirement;
     private final Releases releases;
     private final Runnable begun;
@@ -67,7 +67,7 @@ public final class Drain {
     }
 
     /** What a drain waits for: its pre-copies expire, its rows are read back, and the other members release it. */
-    public record Steps(WarmUps warmUps, Retirement retirement, Releases releases) {}
+    public record Steps(PreCopies warmUps, Retirement retirement, Releases releases) {}
 
     /** Starts the drain. Further calls have no effect. */
     public void begin() {

@@ -21,7 +21,7 @@ import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.Successors;
-import io.kadmos.dht.slot.transfer.WarmUps;
+import io.kadmos.dht.slot.transfer.PreCopies;
 import io.kadmos.dht.storage.NodeMetadata;
 
 /**
@@ -43,7 +43,7 @@ public final class Retirement {
     private static final int TICKS = 5;
 
     private final SlotContext context;
-    private final WarmUps warmUps;
+    private final PreCopies warmUps;
     private final IntConsumer retired;
     private final Map<Slot, Duration> since = new HashMap<>();
     private final Eraser eraser;
@@ -61,7 +61,7 @@ public final class Retirement {
      * @param warmUps this node's pre-copies, whose rows are kept
      * @param retired called for each retired slot, with the number of slots that remain
      */
-    public Retirement(SlotContext context, NodeMetadata metadata, WarmUps warmUps, IntConsumer retired) {
+    public Retirement(SlotContext context, NodeMetadata metadata, PreCopies warmUps, IntConsumer retired) {
         this.context = context;
         this.metadata = metadata;
         this.warmUps = warmUps;

@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.GiveUpDisks;
+import io.kadmos.dht.message.Request.ForceRemoveDisks;
 import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.RollCall;
 import io.kadmos.dht.quorum.RollCall.Heard;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecoveryOrder;
@@ -31,7 +31,7 @@ import io.kadmos.dht.record.RecoveryOutcome.Report;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.transfer.TakeoverTrial;
+import io.kadmos.dht.slot.transfer.StateTransferTrial;
 
 /**
  * Recovers slots that have permanently lost a quorum of their disks, on an operator's request (protocol.md §8).
@@ -92,7 +92,7 @@ public final class Recovery {
     private final class Run {
 
         private final RecoveryOrder order;
-        private final Formation formation;
+        private final BootstrapRecord formation;
         private final Consumer<RecoveryOutcome> done;
         private final List<Member> living = new ArrayList<>();
         /** A confirmed request must name these nodes, even if they are members of no slot. */
@@ -105,7 +105,7 @@ public final class Recovery {
          */
         private int outdated;
 
-        private Run(RecoveryOrder order, Formation formation, Consumer<RecoveryOutcome> done) {
+        private Run(RecoveryOrder order, BootstrapRecord formation, Consumer<RecoveryOutcome> done) {
             this.order = order;
             this.formation = formation;
             this.done = done;
@@ -161,7 +161,7 @@ public final class Recovery {
         }
 
         private void tryTakeovers() {
-            List<TakeoverTrial> trials = plan.trials();
+            List<StateTransferTrial> trials = plan.trials();
             if (trials.isEmpty() || isAboutGivingUp()) {
                 surveyed();
             } else {
@@ -173,7 +173,7 @@ public final class Recovery {
             return order.intent() == Intent.GIVE_UP || order.intent() == Intent.PREVIEW_GIVE_UP;
         }
 
-        private void findBlocked(List<TakeoverTrial> trials) {
+        private void findBlocked(List<StateTransferTrial> trials) {
             if (trials.isEmpty()) {
                 survey(0, this::surveyed); // the trials take long, and state transfers continue meanwhile
                 return;
@@ -216,7 +216,7 @@ public final class Recovery {
             if (batch.isEmpty()) {
                 then.run();
             } else {
-                ask(living, new GiveUpDisks(batch), _ -> giveUp(disks.subList(batch.size(), disks.size()), then));
+                ask(living, new ForceRemoveDisks(batch), _ -> giveUp(disks.subList(batch.size(), disks.size()), then));
             }
         }
 
@@ -250,7 +250,7 @@ public final class Recovery {
             context.table().learn(transitions, () -> {});
             living.stream().filter(member -> !member.equals(context.self()))
                     .forEach(member -> context.calls().ask(member,
-                            new Request.TellSuccessions(transitions), CALL_TIMEOUT, _ -> {}));
+                            new Request.AnnounceTransitions(transitions), CALL_TIMEOUT, _ -> {}));
         }
 
         private void report(List<Member> missing, List<Loss> losses) {

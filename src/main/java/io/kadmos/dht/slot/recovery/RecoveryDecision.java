@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-import io.kadmos.dht.message.ChangeVerdict;
+import io.kadmos.dht.message.ReconfigurationVerdict;
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.AcceptChange;
-import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.message.Request.AcceptReconfiguration;
+import io.kadmos.dht.message.Request.PrepareReconfiguration;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.RollCall;
 import io.kadmos.dht.quorum.RollCall.Heard;
@@ -61,7 +61,7 @@ final class RecoveryDecision {
      */
     void start(List<Loss> batch, Consumer<Ended> done) {
         batch.forEach(loss -> losses.put(loss.slot(), loss));
-        ask(new PrepareChange(places(losses.values()), ballot), done, verdicts -> {
+        ask(new PrepareReconfiguration(places(losses.values()), ballot), done, verdicts -> {
             Map<List<Member>, List<Loss>> bySuccessors = new LinkedHashMap<>();
             losses.values().forEach(loss -> bySuccessors
                     .computeIfAbsent(successors(loss, verdicts), _ -> new ArrayList<>()).add(loss));
@@ -75,7 +75,7 @@ final class RecoveryDecision {
             return;
         }
         Map.Entry<List<Member>, List<Loss>> next = left.getFirst();
-        ask(new AcceptChange(places(next.getValue()), new Decree(ballot, next.getKey())), done, _ -> {
+        ask(new AcceptReconfiguration(places(next.getValue()), new Decree(ballot, next.getKey())), done, _ -> {
             next.getValue().forEach(loss -> decided.add(plan.transition(loss, next.getKey())));
             accept(left.subList(1, left.size()), done);
         });
@@ -88,7 +88,7 @@ final class RecoveryDecision {
     }
 
     /** The members of the highest recovery decree that any node has accepted; otherwise those of the plan. */
-    private List<Member> successors(Loss loss, List<ChangeVerdict.Granted> verdicts) {
+    private List<Member> successors(Loss loss, List<ReconfigurationVerdict.Granted> verdicts) {
         return verdicts.stream().filter(verdict -> verdict.slot().equals(loss.slot()))
                 .flatMap(verdict -> Optional.ofNullable(verdict.accepted()).stream())
                 .filter(decree -> Decree.isOfRecovery(decree.ballot()))
@@ -96,9 +96,9 @@ final class RecoveryDecision {
                 .orElseGet(() -> plan.successors(loss));
     }
 
-    private void ask(Request request, Consumer<Ended> done, Consumer<List<ChangeVerdict.Granted>> then) {
+    private void ask(Request request, Consumer<Ended> done, Consumer<List<ReconfigurationVerdict.Granted>> then) {
         RollCall.ask(context.calls(), living, request, Recovery.CALL_TIMEOUT, heard -> {
-            List<ChangeVerdict.Granted> granted = new ArrayList<>();
+            List<ReconfigurationVerdict.Granted> granted = new ArrayList<>();
             Optional<String> objection = switch (heard) {
                 case Heard.Silent(var member) -> Optional.of("node " + member.node() + " does not respond");
                 case Heard.All(var replies) -> replies.entrySet().stream()
@@ -110,22 +110,22 @@ final class RecoveryDecision {
     }
 
     /** Collects the slots that a node granted. Returns the reason if it rejected one. */
-    private Optional<String> objection(Member member, Response response, List<ChangeVerdict.Granted> granted) {
-        if (!(response instanceof Response.ChangeVerdicts(var verdicts))) {
+    private Optional<String> objection(Member member, Response response, List<ReconfigurationVerdict.Granted> granted) {
+        if (!(response instanceof Response.ReconfigurationVerdicts(var verdicts))) {
             return Optional.of("node " + member.node() + " cannot vote: " + response.summary());
         }
-        for (ChangeVerdict verdict : verdicts) {
+        for (ReconfigurationVerdict verdict : verdicts) {
             switch (verdict) {
-                case ChangeVerdict.Granted grant -> granted.add(grant);
-                case ChangeVerdict.Outbid(var slot, var promised) -> {
+                case ReconfigurationVerdict.Granted grant -> granted.add(grant);
+                case ReconfigurationVerdict.Preempted(var slot, var promised) -> {
                     context.clock().observe(promised.hlc());
                     return Optional.of("another recovery is working on slot " + slot.index());
                 }
-                case ChangeVerdict.Moved(var slot, var newer) -> {
+                case ReconfigurationVerdict.Moved(var slot, var newer) -> {
                     context.table().learn(slot, newer);
                     return Optional.of("slot " + slot.index() + " has advanced to epoch " + newer.epoch());
                 }
-                case ChangeVerdict.NoSay(var slot) -> {
+                case ReconfigurationVerdict.NoSay(var slot) -> {
                     return Optional.of("node " + member.node() + " cannot vote on slot " + slot.index());
                 }
             }

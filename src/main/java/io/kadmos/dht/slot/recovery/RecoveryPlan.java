@@ -22,7 +22,7 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
-import io.kadmos.dht.slot.transfer.TakeoverTrial;
+import io.kadmos.dht.slot.transfer.StateTransferTrial;
 
 /**
  * Computes which slots lose their quorum when some disks are permanently lost, and with which members they restart
@@ -85,8 +85,8 @@ final class RecoveryPlan {
      * A trial for each slot that a live member still has to receive from live ones. A former member without rows is the
      * last choice, because it has no page of its own and so waits for an active member (protocol.md T2).
      */
-    List<TakeoverTrial> trials() {
-        List<TakeoverTrial> trials = new ArrayList<>();
+    List<StateTransferTrial> trials() {
+        List<StateTransferTrial> trials = new ArrayList<>();
         surveys.forEach((slot, said) -> {
             ConfigurationTransition newest = newest(slot);
             Configuration previous = newest.previous();
@@ -95,7 +95,7 @@ final class RecoveryPlan {
                     && !holders(slot, newest.epoch()).contains(member))
                     .min(Comparator.comparing(
                             member -> previous != null && previous.contains(member) && !holders.contains(member)))
-                    .map(taker -> new TakeoverTrial(new SlotTransition(slot, newest), taker, holders))
+                    .map(taker -> new StateTransferTrial(new SlotTransition(slot, newest), taker, holders))
                     .ifPresent(trials::add);
         });
         return trials;

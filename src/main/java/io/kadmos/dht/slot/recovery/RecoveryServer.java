@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.GiveUpDisks;
+import io.kadmos.dht.message.Request.ForceRemoveDisks;
 import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.SlotSurvey;
@@ -36,11 +36,11 @@ public final class RecoveryServer {
     /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
         server.on(SurveySlots.class, (request, caller, reply) -> reply.accept(survey(request.first())));
-        server.on(GiveUpDisks.class, (request, caller, reply) -> {
+        server.on(ForceRemoveDisks.class, (request, caller, reply) -> {
             List<Member> others = request.lost().stream().filter(member -> !member.equals(table.self())).toList();
             others.forEach(member -> LOG.warn("an operator force-removed a disk: node={} disk={}",
                     member.node().shortHex(), member.disk().hex()));
-            watermarks.giveUp(others, () -> reply.accept(new Response.DisksGivenUp()));
+            watermarks.giveUp(others, () -> reply.accept(new Response.DisksForceRemoved()));
         });
     }
 

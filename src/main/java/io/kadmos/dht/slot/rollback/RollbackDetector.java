@@ -13,9 +13,9 @@ import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request.CompareDisk;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.ReplicaState;
@@ -200,7 +200,7 @@ public final class RollbackDetector {
     }
 
     private boolean isTrustedAsSoleReplica() {
-        return verifiers.isEmpty() && trust().covers(new Configuration(Formation.EPOCH, List.of(context.self())));
+        return verifiers.isEmpty() && trust().covers(new Configuration(BootstrapRecord.EPOCH, List.of(context.self())));
     }
 
     private boolean isDoubtful(SlotState state) {

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
-import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
+import io.kadmos.dht.slot.transfer.StateTransferMerge.Winner;
 
 /**
  * Fetches the records of some rows from the members that listed them, one request at a time, and stores them. Fails if

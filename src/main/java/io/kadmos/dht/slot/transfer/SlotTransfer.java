@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.quorum.Gather;
 import io.kadmos.dht.record.Ballot;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -26,13 +26,13 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.slot.DiscardedValues;
 import io.kadmos.dht.slot.SlotContext;
-import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
-import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
+import io.kadmos.dht.slot.transfer.StateTransferMerge.Merged;
+import io.kadmos.dht.slot.transfer.StateTransferMerge.Winner;
 import io.kadmos.dht.storage.Listing;
 
 /**
  * One attempt to transfer the state of one slot to this node (protocol.md §6). It goes through the slot page by page.
- * For each page it lists the rows of the sources, merges the lists with a {@link TakeoverMerge}, fetches the records
+ * For each page it lists the rows of the sources, merges the lists with a {@link StateTransferMerge}, fetches the records
  * that this node lacks, and notes which local rows did not survive. A failed transfer keeps the rows that it fetched,
  * so a retry is cheap.
  *
@@ -58,7 +58,7 @@ final class SlotTransfer {
     private final Set<Key> obsolete = new LinkedHashSet<>();
     private @Nullable Gather<CallResult> listing;
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
-    private Cutoff cutoff = Cutoff.NONE;
+    private ClosedTimestamp cutoff = ClosedTimestamp.NONE;
     private boolean over;
     /** The transfer then fails, but only at its end, because the tombstones that it stores free space. */
     private boolean lacksSpace;
@@ -103,7 +103,7 @@ final class SlotTransfer {
             fail();
             return;
         }
-        TakeoverMerge merge = new TakeoverMerge(context.self(), plan.previous(), plan.needed());
+        StateTransferMerge merge = new StateTransferMerge(context.self(), plan.previous(), plan.needed());
         listing = new Gather<>(plan.sources(),
                 (member, ended) -> context.calls().list(member, plan.request().apply(after), LIST_TIMEOUT, ended),
                 (member, result) -> listed(member, result, merge, after),
@@ -111,7 +111,7 @@ final class SlotTransfer {
         listing.start();
     }
 
-    private void listed(Member member, CallResult result, TakeoverMerge merge, @Nullable Key after) {
+    private void listed(Member member, CallResult result, StateTransferMerge merge, @Nullable Key after) {
         page(result).ifPresent(page -> {
             cutoff = cutoff.and(page.cutoff());
             merge.add(member, page).ifPresent(merged -> take(merged, after));
@@ -129,15 +129,15 @@ final class SlotTransfer {
         }
     }
 
-    private Optional<TakeoverPage> page(CallResult result) {
+    private Optional<StateTransferPage> page(CallResult result) {
         if (!(result instanceof CallResult.Answered(Response response, _))) {
             return Optional.empty();
         }
         return switch (response) {
-            case TakeoverPage page -> Optional.of(page);
+            case StateTransferPage page -> Optional.of(page);
             case Response.Rows(var rows, var more) when !more || !rows.isEmpty() ->
-                Optional.of(new TakeoverPage(true, rows.stream().filter(row -> !row.isDamaged()).toList(),
-                        rows.stream().filter(RowDigest::isDamaged).map(RowDigest::key).toList(), more, Cutoff.NONE));
+                Optional.of(new StateTransferPage(true, rows.stream().filter(row -> !row.isDamaged()).toList(),
+                        rows.stream().filter(RowDigest::isDamaged).map(RowDigest::key).toList(), more, ClosedTimestamp.NONE));
             case Response.WrongEpoch(var newer) -> {
                 context.table().learn(slot, newer);
                 yield Optional.empty();

@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.message.Request.RowsQuestion;
+import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.Member;
 
@@ -20,4 +20,4 @@ import io.kadmos.dht.record.Member;
  * @param isWanted whether the transfer may still change rows; false once the slot's state has changed
  */
 record TransferPlan(List<Member> sources, Configuration previous, int needed,
-        Function<@Nullable Key, RowsQuestion> request, BooleanSupplier isWanted) {}
+        Function<@Nullable Key, RowsRequest> request, BooleanSupplier isWanted) {}

@@ -12,7 +12,7 @@ import io.kadmos.dht.event.NodeEvent.Direction;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyedRecord;
 import io.kadmos.dht.message.Request.FetchRecords;
-import io.kadmos.dht.message.Request.ListTakeover;
+import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Configuration;
@@ -56,7 +56,7 @@ public final class TransferServer {
 
     /** Registers the request handlers. */
     public void register(HandlerRegistry server) {
-        server.on(ListTakeover.class, (request, caller, reply) -> list(request, reply));
+        server.on(ListStateTransfer.class, (request, caller, reply) -> list(request, reply));
         server.on(FetchRecords.class, (request, caller, reply) -> fetch(request, reply));
     }
 
@@ -64,7 +64,7 @@ public final class TransferServer {
      * Lists rows only if the replica is durably sealed in the previous epoch or active in the new one, and its disk is
      * trusted (protocol.md T1, B1).
      */
-    private void list(ListTakeover request, Consumer<Response> reply) {
+    private void list(ListStateTransfer request, Consumer<Response> reply) {
         Slot slot = request.taking().slot();
         ConfigurationTransition taking = request.taking().transition();
         table.learn(List.of(request.taking()), () -> {
@@ -92,7 +92,7 @@ public final class TransferServer {
 
     private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> reply) {
         rows.list(slot, after, Response.Rows.MAX_ROWS, found -> reply.accept(found
-                .<Response>map(listing -> new Response.TakeoverPage(active, digests(listing), listing.damaged(),
+                .<Response>map(listing -> new Response.StateTransferPage(active, digests(listing), listing.damaged(),
                         listing.more(), closedTimestamps.handOver()))
                 .orElseGet(Response.Busy::new)));
     }

@@ -7,7 +7,7 @@ final class InitiatorForgottenMutant {
 
     private InitiatorForgottenMutant() {}
 
-    static boolean follows(FormingMember member, DiskId disk) {
+    static boolean follows(BootstrapMember member, DiskId disk) {
         return true;
     }
 }

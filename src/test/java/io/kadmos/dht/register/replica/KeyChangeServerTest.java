@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyChanges;
-import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.message.Request.WatchKeys;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Bytes;
@@ -22,7 +22,7 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.register.coordinator.Samples;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.slot.transfer.LoneReplica;
 import io.kadmos.dht.storage.Rows;
@@ -75,7 +75,7 @@ class KeyChangeServerTest {
     }
 
     private void ask(ChangePoint behind) {
-        FollowKeys question = new FollowKeys(behind, KeyPrefixes.covering(List.of(Bytes.EMPTY)),
+        WatchKeys question = new WatchKeys(behind, KeyPrefixes.covering(List.of(Bytes.EMPTY)),
                 table.open().digest());
         lone.ask(server::register, question, reply -> told.add(((Response.KeysChanged) reply).changes()));
         lone.pass();

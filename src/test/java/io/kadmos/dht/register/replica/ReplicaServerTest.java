@@ -50,7 +50,7 @@ class ReplicaServerTest {
         StoredRecord earlier = trio.value(1);
         StoredRecord later = trio.value(1);
         prepare(later);
-        assertThat(accept(earlier)).containsExactly(new Response.Outbid(later.accepted()));
+        assertThat(accept(earlier)).containsExactly(new Response.Preempted(later.accepted()));
     }
 
     @Test
@@ -113,7 +113,7 @@ class ReplicaServerTest {
         StoredRecord earlier = trio.value(1);
         StoredRecord later = trio.value(1);
         assertThat(prepare(later)).containsExactly(new Response.Damaged());
-        assertThat(accept(earlier)).containsExactly(new Response.Outbid(later.accepted()));
+        assertThat(accept(earlier)).containsExactly(new Response.Preempted(later.accepted()));
         assertThat(accept(later)).containsExactly(new Response.Accepted());
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.FollowKeys;
+import io.kadmos.dht.message.Request.WatchKeys;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.ChangePoint;
 import io.kadmos.dht.record.KeyPrefixes;
@@ -28,7 +28,7 @@ import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.register.WiredGateway;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 
 class ExpirySweeperTest {
 
@@ -90,7 +90,7 @@ class ExpirySweeperTest {
     void whileKeysAreFollowedAValueEndsPromptlyEvenBehindManyOthers() {
         ThreeReplicaFixture.keys(70).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
         trio.allHold(Key.of("lock"), trio.expiringIn(ofSeconds(2)));
-        trio.first.ask(new FollowKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));
+        trio.first.ask(new WatchKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));
         sweep(trio.first);
         assertThat(buriedAfter(ofMillis(2_500))).isEqualTo(71);
     }

@@ -17,10 +17,10 @@ import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
@@ -56,7 +56,7 @@ class OldTombstonesTest {
     /** The key is deleted in epoch 1, and the same member serves epoch 2. */
     @BeforeEach
     void anEpochFollowsTheDelete() {
-        table.adopt(new Formation(List.of(SELF), 1, SlotSpace.DEFAULT));
+        table.adopt(new BootstrapRecord(List.of(SELF), 1, SlotSpace.DEFAULT));
         store(KEY, tombstone(1));
         ConfigurationTransition second = transition(2);
         table.learn(SLOT, second);

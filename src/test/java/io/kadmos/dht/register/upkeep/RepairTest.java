@@ -16,7 +16,7 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
-import io.kadmos.dht.register.gateway.RegisterClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
 
 /** Tests which member a replica compares its slots with, and when. The slots do not all fit into one request. */
 class RepairTest {

@@ -19,8 +19,8 @@ import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.slot.PlayedCluster;
+import io.kadmos.dht.slot.transfer.PreCopies;
 import io.kadmos.dht.slot.transfer.TransferProgress;
-import io.kadmos.dht.slot.transfer.WarmUps;
 
 class DrainTest {
 
@@ -28,7 +28,7 @@ class DrainTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
+    private final PreCopies warmUps = new PreCopies(cluster.context, new TransferProgress());
     private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, warmUps, _ -> {});
     private final Releases releases = new Releases(cluster.context, Stream::empty);
     private final AtomicInteger begun = new AtomicInteger();

@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.message.Request.TellSuccessions;
-import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Request.AnnounceTransitions;
+import io.kadmos.dht.message.Request.PreCopy;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -21,8 +21,8 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.slot.PlayedCluster;
 import io.kadmos.dht.slot.transfer.LoneReplica;
+import io.kadmos.dht.slot.transfer.PreCopies;
 import io.kadmos.dht.slot.transfer.TransferProgress;
-import io.kadmos.dht.slot.transfer.WarmUps;
 
 class RetirementTest {
 
@@ -30,7 +30,7 @@ class RetirementTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final WarmUps warmUps = new WarmUps(cluster.context, new TransferProgress());
+    private final PreCopies warmUps = new PreCopies(cluster.context, new TransferProgress());
     private final List<Integer> toGo = new ArrayList<>();
     private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, warmUps, toGo::add);
 
@@ -80,7 +80,7 @@ class RetirementTest {
     @Test
     void leftoversAreErasedHoweverManyReplicasWaitForTheirSuccessors() {
         Slot foreign = new Slot(100);
-        cluster.refuse(TellSuccessions.class);
+        cluster.refuse(AnnounceTransitions.class);
         handOver(20);
         rows.storeValues(foreign, 1);
         cluster.pass(ONE_LOOK);
@@ -123,7 +123,7 @@ class RetirementTest {
         cluster.disk.keepNextAnswer();
         cluster.pass(ONE_LOOK);
         new LoneReplica(_ -> new Response.Busy()).ask(warmUps::register,
-                new WarmUp(List.of(new SlotEpoch(returning, 1)), List.of(cluster.second)), _ -> {});
+                new PreCopy(List.of(new SlotEpoch(returning, 1)), List.of(cluster.second)), _ -> {});
         cluster.disk.reply();
         cluster.pass(MOMENT);
         assertThat(rows.onDisk(SLOT)).isZero();

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.message.Request.ListTakeover;
+import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.SlotSurvey;
-import io.kadmos.dht.record.Cutoff;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
@@ -31,8 +31,8 @@ import io.kadmos.dht.slot.PlayedCluster;
 /** Tests a recovery that finds a slot in the middle of gaining a new member, when no disk is lost. */
 class BlockedSlotTest {
 
-    private static final TakeoverPage DAMAGED = new TakeoverPage(false, List.of(), List.of(Key.of("k")), false,
-            Cutoff.NONE);
+    private static final StateTransferPage DAMAGED = new StateTransferPage(false, List.of(), List.of(Key.of("k")), false,
+            ClosedTimestamp.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final Map<Id, SlotSurvey> surveys = new HashMap<>();
@@ -49,20 +49,20 @@ class BlockedSlotTest {
 
     @Test
     void itBeginsAnewIfDamageBlocksIt() {
-        cluster.reply(ListTakeover.class, _ -> DAMAGED);
+        cluster.reply(ListStateTransfer.class, _ -> DAMAGED);
         assertThat(recoveredSlots()).isOne();
     }
 
     @Test
     void itIsLeftAloneIfOnlyAMemberThatMissedTheEpochBeforeHasToWait() {
         says(cluster.second, ReplicaState.INACTIVE, 0);
-        cluster.reply(ListTakeover.class, _ -> new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
+        cluster.reply(ListStateTransfer.class, _ -> new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
         assertThat(recoveredSlots()).isZero();
     }
 
     @Test
     void itIsLeftAloneIfAMemberHasTakenItOverSinceTheSurvey() {
-        cluster.reply(ListTakeover.class, _ -> {
+        cluster.reply(ListStateTransfer.class, _ -> {
             says(cluster.newcomer, ReplicaState.ACTIVE, 2);
             return DAMAGED;
         });

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.message.Request.AcceptChange;
-import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.message.Request.AcceptReconfiguration;
+import io.kadmos.dht.message.Request.PrepareReconfiguration;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
@@ -22,7 +22,7 @@ import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
-import io.kadmos.dht.slot.change.ChangeAcceptor;
+import io.kadmos.dht.slot.reconfiguration.ReconfigurationAcceptor;
 import io.kadmos.dht.slot.recovery.RecoveryDecision.Ended;
 
 /** Tests two survivors that decide on two slots. The recovery plan assigns both slots to the first survivor. */
@@ -38,26 +38,26 @@ class RecoveryDecisionTest {
 
     @BeforeEach
     void register() {
-        trio.members.forEach(each -> new ChangeAcceptor(each.context.table()).register(each));
+        trio.members.forEach(each -> new ReconfigurationAcceptor(each.context.table()).register(each));
     }
 
     @Test
     void theLatestDecreeOfAnotherRecoveryIsDecidedAgainForItsSlotAlone() {
-        proposer.ask(new AcceptChange(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(1, 7), living)));
-        other.ask(new AcceptChange(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(2, 7), rival)));
+        proposer.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(1, 7), living)));
+        other.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(2, 7), rival)));
         assertThat(successors()).containsExactly(rival, planned);
     }
 
     @Test
     void theDecreeOfAnOrdinaryChangeDoesNotBind() {
-        other.ask(new AcceptChange(List.of(FIRST_EPOCH), new Decree(Decree.ballot(1, 7), rival)));
+        other.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.ballot(1, 7), rival)));
         assertThat(successors()).containsExactly(planned, planned);
     }
 
     @Test
     void aPromiseToALaterRecoveryStopsItAndTheNextAttemptOutbidsThat() {
         long later = HybridClock.at(trio.wallTime().plusSeconds(10));
-        other.ask(new PrepareChange(List.of(FIRST_EPOCH), Decree.recoveryBallot(later, 7)));
+        other.ask(new PrepareReconfiguration(List.of(FIRST_EPOCH), Decree.recoveryBallot(later, 7)));
         assertThat(objection()).contains("another recovery");
         assertThat(successors()).containsExactly(planned, planned);
     }
@@ -78,7 +78,7 @@ class RecoveryDecisionTest {
 
     @Test
     void anAnswerWithoutVerdictsStopsIt() {
-        other.refused.add(AcceptChange.class);
+        other.refused.add(AcceptReconfiguration.class);
         assertThat(objection()).contains(other.member.node().toString(), "cannot vote");
     }
 

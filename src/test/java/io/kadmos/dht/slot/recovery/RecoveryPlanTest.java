@@ -17,7 +17,7 @@ import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotTransition;
-import io.kadmos.dht.slot.transfer.TakeoverTrial;
+import io.kadmos.dht.slot.transfer.StateTransferTrial;
 
 /** Tests recovery plans for a slot that moves from a, b and c to c, d and e. */
 final class RecoveryPlanTest {
@@ -125,7 +125,7 @@ final class RecoveryPlanTest {
         says(B, ReplicaState.SEALED, 4);
         says(C, ReplicaState.ACTIVE, 5);
         says(E, ReplicaState.INACTIVE, 5);
-        TakeoverTrial trial = plan.trials().getFirst();
+        StateTransferTrial trial = plan.trials().getFirst();
         assertThat(trial.taking()).isEqualTo(new SlotTransition(SLOT, MOVING));
         assertThat(trial.taker()).isEqualTo(E);
         assertThat(trial.holders()).containsExactlyInAnyOrder(B, C);

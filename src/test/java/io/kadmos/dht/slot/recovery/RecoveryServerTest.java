@@ -7,11 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.message.Request.GiveUpDisks;
+import io.kadmos.dht.message.Request.ForceRemoveDisks;
 import io.kadmos.dht.message.Request.SurveySlots;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.SlotSurvey;
-import io.kadmos.dht.record.Formation;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ReplicaFixture;
@@ -31,8 +31,8 @@ class RecoveryServerTest {
 
     @Test
     void givesUpEveryNamedDiskButItsOwn() {
-        assertThat(node.ask(new GiveUpDisks(List.of(node.member, trio.second.member))))
-                .containsExactly(new Response.DisksGivenUp());
+        assertThat(node.ask(new ForceRemoveDisks(List.of(node.member, trio.second.member))))
+                .containsExactly(new Response.DisksForceRemoved());
         assertThat(watermarks.isGivenUp(trio.second.member)).isTrue();
         assertThat(watermarks.isGivenUp(node.member)).isFalse();
     }
@@ -45,7 +45,7 @@ class RecoveryServerTest {
 
     @Test
     void aSurveyEndsWithTheLastSlotThatCanExist() {
-        node.context.table().adopt(new Formation(List.of(node.member), 1, new SlotSpace(16)));
+        node.context.table().adopt(new BootstrapRecord(List.of(node.member), 1, new SlotSpace(16)));
         Slot last = new Slot(SlotSpace.MAX_COUNT - 1);
         assertThat(node.ask(new SurveySlots(last))).singleElement().isInstanceOfSatisfying(Response.Surveyed.class,
                 reply -> assertThat(reply.slots()).extracting(SlotSurvey::slot).containsExactly(last));

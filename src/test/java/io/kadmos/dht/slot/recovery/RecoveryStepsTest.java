@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.membership.IdleMembership;
 import io.kadmos.dht.message.Request;
-import io.kadmos.dht.message.Request.AcceptChange;
-import io.kadmos.dht.message.Request.GiveUpDisks;
-import io.kadmos.dht.message.Request.PrepareChange;
+import io.kadmos.dht.message.Request.AcceptReconfiguration;
+import io.kadmos.dht.message.Request.AnnounceTransitions;
+import io.kadmos.dht.message.Request.ForceRemoveDisks;
+import io.kadmos.dht.message.Request.PrepareReconfiguration;
 import io.kadmos.dht.message.Request.SurveySlots;
-import io.kadmos.dht.message.Request.TellSuccessions;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.SlotSurvey;
 import io.kadmos.dht.record.DiskId;
@@ -46,7 +46,7 @@ class RecoveryStepsTest {
     void allNodesConsent() {
         SlotSurvey survey = new SlotSurvey(slot, cluster.state(slot).transition(), ReplicaState.INACTIVE, 1);
         cluster.reply(SurveySlots.class, _ -> new Response.Surveyed(List.of(survey)));
-        cluster.reply(GiveUpDisks.class, _ -> new Response.DisksGivenUp());
+        cluster.reply(ForceRemoveDisks.class, _ -> new Response.DisksForceRemoved());
     }
 
     @Test
@@ -54,8 +54,8 @@ class RecoveryStepsTest {
         recover(ORDER);
         assertThat(outcomes).singleElement().isInstanceOf(Report.class);
         assertThat(cluster.asked(cluster.second, Request.class)).hasExactlyElementsOfTypes(SurveySlots.class,
-                GiveUpDisks.class, PrepareChange.class, AcceptChange.class, TellSuccessions.class);
-        assertThat(cluster.asked(cluster.second, TellSuccessions.class).getFirst().transitions())
+                ForceRemoveDisks.class, PrepareReconfiguration.class, AcceptReconfiguration.class, AnnounceTransitions.class);
+        assertThat(cluster.asked(cluster.second, AnnounceTransitions.class).getFirst().transitions())
                 .containsExactly(new SlotTransition(slot, cluster.state(slot).transition()));
     }
 
@@ -63,7 +63,7 @@ class RecoveryStepsTest {
     void aMissingDiskThatTheOrderDoesNotNameStopsItBeforeAnyIsGivenUp() {
         recover(new RecoveryOrder(Set.of(LOST), Intent.ACT));
         assertThat(refusal()).contains("not listed as lost", ALSO_LOST.disk().hex());
-        assertThat(cluster.asked(cluster.second, GiveUpDisks.class)).isEmpty();
+        assertThat(cluster.asked(cluster.second, ForceRemoveDisks.class)).isEmpty();
     }
 
     @Test

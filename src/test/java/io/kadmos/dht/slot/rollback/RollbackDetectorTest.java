@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.message.Request.CompareDisk;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
@@ -243,7 +243,7 @@ class RollbackDetectorTest {
     }
 
     private void begin(Member... members) {
-        node.table.adopt(new Formation(List.of(members), members.length, SLOTS));
+        node.table.adopt(new BootstrapRecord(List.of(members), members.length, SLOTS));
         node.witnesses.start();
     }
 

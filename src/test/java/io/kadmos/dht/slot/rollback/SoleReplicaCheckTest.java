@@ -54,7 +54,7 @@ class SoleReplicaCheckTest {
         startAmongOthers();
         solitude.entered(PEER, state);
         assertThat(isBelievedAlone()).isFalse();
-        questions.getFirst().accept(new CallResult.Answered(new Response.Successions(List.of(), false), ofMillis(1)));
+        questions.getFirst().accept(new CallResult.Answered(new Response.Transitions(List.of(), false), ofMillis(1)));
         assertThat(isBelievedAlone()).isTrue();
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.Accept;
-import io.kadmos.dht.message.Request.WarmUp;
+import io.kadmos.dht.message.Request.PreCopy;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.RecordHeader;
@@ -22,7 +22,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.ReplicaFixture;
-import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.register.coordinator.Samples;
 
 /**
  * Property test: the durable promise ceiling covers every row, however the row reaches a node and however far ahead its
@@ -46,15 +46,15 @@ class CoveredRowsTest {
     @MethodSource("seeds")
     void noWarmUpTakeoverOrAcceptanceStoresARowAboveTheCeiling(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        new WarmUps(newcomer.context, new TransferProgress()).register(newcomer);
-        newcomer.context.table().onChange(new Takeovers(newcomer.context, new TransferProgress(), _ -> {})::changed);
+        new PreCopies(newcomer.context, new TransferProgress()).register(newcomer);
+        newcomer.context.table().onChange(new StateTransfers(newcomer.context, new TransferProgress(), _ -> {})::changed);
         KEYS.forEach(key -> handover.giver.hold(key, later(1, random)));
         for (int step = 0; step < STEPS; step++) {
             Key key = KEYS.get(random.nextInt(KEYS.size()));
             Slot slot = newcomer.context.table().slotOf(key);
             switch (random.nextInt(8)) {
                 case 0 -> handover.appoint(slot, 2);
-                case 1, 2 -> newcomer.ask(new WarmUp(List.of(new SlotEpoch(slot, 1)), List.of(handover.giver.member)));
+                case 1, 2 -> newcomer.ask(new PreCopy(List.of(new SlotEpoch(slot, 1)), List.of(handover.giver.member)));
                 case 3, 4 -> handover.giver.hold(key, later(1, random));
                 default -> newcomer.ask(new Accept(new SlotEpoch(slot, 2), key, later(2, random)));
             }

@@ -11,14 +11,14 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.Request.FetchRecords;
 import io.kadmos.dht.message.Request.ListSlots;
 import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
-import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.register.coordinator.Samples;
 
 /**
  * Two nodes of a {@link ThreeReplicaFixture}: the source is the only member of all slots, and hands their rows over to
@@ -37,7 +37,7 @@ final class Handover {
         newcomer = trio.second;
         slots = IntStream.range(0, space.count()).mapToObj(Slot::new).toList();
         for (ReplicaFixture each : List.of(giver, newcomer)) {
-            each.context.table().adopt(new Formation(List.of(giver.member), 1, space));
+            each.context.table().adopt(new BootstrapRecord(List.of(giver.member), 1, space));
             each.context.table().trust().trustAsSoleReplica();
             new TransferServer(each.context, new TransferProgress()).register(each);
             // An empty batch response causes each request to be sent separately.

@@ -12,8 +12,8 @@ import io.kadmos.dht.id.Id;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.quorum.MemberCalls;
+import io.kadmos.dht.record.BootstrapRecord;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.Formation;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
@@ -40,7 +40,7 @@ public final class LoneReplica {
     public static final Member SELF = new Member(Id.ofNode("c", "self"), new DiskId(1, 1));
     public static final Member OTHER = new Member(Id.ofNode("c", "other"), new DiskId(2, 2));
     public static final Contact OTHER_CONTACT = new Contact(OTHER.node(), Endpoint.of(new byte[]{10, 0, 0, 1}, 1));
-    public static final Formation FORMATION = new Formation(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT);
+    public static final BootstrapRecord FORMATION = new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT);
     public static final Slot SLOT = new Slot(7);
 
     /** The context for the slot packages. */

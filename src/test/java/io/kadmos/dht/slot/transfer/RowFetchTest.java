@@ -22,7 +22,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.TransferStatus;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
-import io.kadmos.dht.slot.transfer.TakeoverMerge.Winner;
+import io.kadmos.dht.slot.transfer.StateTransferMerge.Winner;
 
 class RowFetchTest {
 

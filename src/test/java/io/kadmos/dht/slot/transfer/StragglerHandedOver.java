@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.message.Response.TakeoverPage;
+import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
-import io.kadmos.dht.slot.transfer.TakeoverMerge.Merged;
+import io.kadmos.dht.slot.transfer.StateTransferMerge.Merged;
 
 /**
  * One of three members holds a row from the previous epoch that the other two lack (protocol.md T3). Based on those
@@ -32,10 +32,10 @@ public final class StragglerHandedOver {
     /** How many rows survive, for a key that depends on the seed. Empty if the merge waits for another member. */
     public static OptionalInt survivors(long seed) {
         RowDigest straggler = new RowDigest(Key.of("key-" + seed), new Ballot(EPOCH - 1, seed, seed));
-        TakeoverMerge merge = new TakeoverMerge(MEMBERS.get(0), new Configuration(EPOCH, MEMBERS), 2);
-        merge.add(MEMBERS.get(0), new TakeoverPage(false, List.of(straggler), List.of(), false, Cutoff.NONE));
+        StateTransferMerge merge = new StateTransferMerge(MEMBERS.get(0), new Configuration(EPOCH, MEMBERS), 2);
+        merge.add(MEMBERS.get(0), new StateTransferPage(false, List.of(straggler), List.of(), false, ClosedTimestamp.NONE));
         Optional<Merged> merged = merge.add(MEMBERS.get(1),
-                new TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
+                new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
         return merged.map(all -> OptionalInt.of(all.winners().size())).orElseGet(OptionalInt::empty);
     }
 }

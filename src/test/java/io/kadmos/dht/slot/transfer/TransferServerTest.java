@@ -12,16 +12,16 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.message.KeyedRecord;
 import io.kadmos.dht.message.Request;
 import io.kadmos.dht.message.Request.FetchRecords;
-import io.kadmos.dht.message.Request.ListTakeover;
+import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.RowDigest;
+import io.kadmos.dht.record.ClosedTimestamp;
 import io.kadmos.dht.record.Configuration;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.Cutoff;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.register.gateway.Samples;
+import io.kadmos.dht.register.coordinator.Samples;
 import io.kadmos.dht.storage.Rows;
 
 class TransferServerTest {
@@ -29,7 +29,7 @@ class TransferServerTest {
     private static final Configuration FIRST = new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER));
     private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST,
             new Configuration(2, List.of(LoneReplica.OTHER)));
-    private static final ListTakeover QUESTION = takingOver(SECOND);
+    private static final ListStateTransfer QUESTION = takingOver(SECOND);
     private static final Key KEY = Key.of("key");
     private static final StoredRecord RECORD = Samples.record(1, "value");
     private static final SlotEpoch WHERE = new SlotEpoch(LoneReplica.SLOT, 1);
@@ -47,8 +47,8 @@ class TransferServerTest {
         ask(new FetchRecords(WHERE, List.of(Key.of("absent"), KEY)));
         replica.pass();
         assertThat(answers).containsExactlyInAnyOrder(
-                new Response.TakeoverPage(false, List.of(new RowDigest(KEY, RECORD.accepted())), List.of(), false,
-                        Cutoff.NONE),
+                new Response.StateTransferPage(false, List.of(new RowDigest(KEY, RECORD.accepted())), List.of(), false,
+                        ClosedTimestamp.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, RECORD))));
     }
 
@@ -84,7 +84,7 @@ class TransferServerTest {
         replica.pass();
         ask(takingOver(staying));
         replica.pass();
-        assertThat(answers).containsExactly(new Response.TakeoverPage(true, List.of(), List.of(), false, Cutoff.NONE));
+        assertThat(answers).containsExactly(new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
     }
 
     @Test
@@ -93,7 +93,7 @@ class TransferServerTest {
         ask(QUESTION);
         assertThat(answers).isEmpty();
         replica.pass();
-        assertThat(answers).containsExactly(new Response.TakeoverPage(false, List.of(), List.of(), false, Cutoff.NONE));
+        assertThat(answers).containsExactly(new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
     }
 
     /** The replica still counts as sealed, but the activation has already erased rows of the sealed epoch. */
@@ -150,7 +150,7 @@ class TransferServerTest {
         replica.pass();
     }
 
-    private static ListTakeover takingOver(ConfigurationTransition taking) {
-        return new ListTakeover(new SlotTransition(LoneReplica.SLOT, taking), null);
+    private static ListStateTransfer takingOver(ConfigurationTransition taking) {
+        return new ListStateTransfer(new SlotTransition(LoneReplica.SLOT, taking), null);
     }
 }

@@ -1,0 +1,56 @@
+package io.kadmos.dht.membership.bootstrap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.record.BootstrapRecord;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.SlotSpace;
+
+/**
+ * The settings with which a new cluster is bootstrapped. They must be the same on every initial member
+ * (protocol.md F1). A value out of range causes an {@link IllegalArgumentException}.
+ *
+ * @param initialMembers the names of the initial members, sorted and distinct; empty on a node that only joins
+ * @param replicationFactor the target number of members per slot
+ */
+public record BootstrapPlan(List<String> initialMembers, int replicationFactor, SlotSpace slots) {
+
+    /** Sorts the names, removes duplicates and checks all limits. */
+    public BootstrapPlan {
+        initialMembers = initialMembers.stream().distinct().sorted().toList();
+        Objects.requireNonNull(slots);
+        if (initialMembers.size() > BootstrapRecord.MAX_MEMBERS) {
+            throw new IllegalArgumentException("too many initial members: " + initialMembers.size());
+        }
+        if (replicationFactor < 1 || replicationFactor > Configuration.MAX_MEMBERS) {
+            throw new IllegalArgumentException("replication factor out of range: " + replicationFactor);
+        }
+    }
+
+    /**
+     * How this plan differs from the cluster's bootstrap record, one sentence per setting. The record takes precedence,
+     * so an operator who changed a setting must be warned that the change has no effect.
+     */
+    public List<String> differences(BootstrapRecord formed, String clusterName) {
+        List<String> differences = new ArrayList<>();
+        if (replicationFactor != formed.replicationFactor()) {
+            differences.add("replication.factor=" + replicationFactor + " is ignored: this cluster was formed with "
+                    + formed.replicationFactor());
+        }
+        Set<Id> formedBy = formed.members().stream().map(Member::node).collect(Collectors.toSet());
+        List<String> strangers = initialMembers.stream()
+                .filter(name -> !formedBy.contains(Id.ofNode(clusterName, name))).toList();
+        if (!initialMembers.isEmpty() && (!strangers.isEmpty() || initialMembers.size() != formedBy.size())) {
+            differences.add("cluster.initial-members=" + String.join(",", initialMembers) + " is ignored: this cluster"
+                    + " was formed by " + formedBy.size() + (formedBy.size() == 1 ? " node, " : " nodes, ")
+                    + (strangers.isEmpty() ? "more than these" : "not by " + String.join(",", strangers)));
+        }
+        return differences;
+    }
+}

@@ -1,0 +1,68 @@
+package io.kadmos.dht.record;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+import io.kadmos.dht.id.Id;
+
+/**
+ * The bootstrap record of a cluster: its initial members, replication factor (1 to 15) and slot space. Every
+ * configuration of epoch 1 is derived from it, so it is all that the initial members must agree on (protocol.md §9).
+ *
+ * @param members 1 to 255 distinct nodes, in ascending order of node ID
+ * @param features the features that all initial members supported, which are on by default (protocol.md U2)
+ */
+public record BootstrapRecord(List<Member> members, int replicationFactor, SlotSpace slots, FeatureSet features) {
+
+    /** The epoch that a bootstrap record defines. */
+    public static final int EPOCH = 1;
+    /** Maximum number of initial members. */
+    public static final int MAX_MEMBERS = 255;
+
+    /** Sorts the members and checks every bound. */
+    public BootstrapRecord {
+        members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
+        if (members.isEmpty() || members.size() > MAX_MEMBERS) {
+            throw new IllegalArgumentException(
+                    "initial member count must be 1.." + MAX_MEMBERS + ": " + members.size());
+        }
+        if (members.stream().map(Member::node).distinct().count() < members.size()) {
+            throw new IllegalArgumentException("initial members must be distinct nodes");
+        }
+        if (replicationFactor < 1 || replicationFactor > Configuration.MAX_MEMBERS) {
+            throw new IllegalArgumentException("the replication factor must be 1.." + Configuration.MAX_MEMBERS + ": "
+                    + replicationFactor);
+        }
+    }
+
+    /** The record of a cluster that was bootstrapped before version 0.3.0. */
+    public BootstrapRecord(List<Member> members, int replicationFactor, SlotSpace slots) {
+        this(members, replicationFactor, slots, FeatureSet.NONE);
+    }
+
+    /** This record with the features, which are sent and stored separately so that older versions can read the rest. */
+    public BootstrapRecord with(FeatureSet supported) {
+        return new BootstrapRecord(members, replicationFactor, slots, supported);
+    }
+
+    /** A slot's first configuration: the {@code replicationFactor} members closest to the slot's point. */
+    public Configuration configuration(Slot slot) {
+        List<Member> closest = new ArrayList<>(members);
+        Comparator<Id> nearestFirst = slots.point(slot).nearestFirst();
+        closest.sort(Comparator.comparing(Member::node, nearestFirst));
+        return new Configuration(EPOCH, closest.subList(0, Math.min(replicationFactor, closest.size())));
+    }
+
+    /** The cluster ID: the hash of the bootstrap record without its features, independent of the cluster name. */
+    public Id clusterId() {
+        ByteBuffer buffer = ByteBuffer.allocate(2 + members.size() * (Id.BYTES + 16));
+        buffer.put((byte) replicationFactor).put((byte) slots.bits());
+        for (Member member : members) {
+            member.node().writeTo(buffer);
+            buffer.putLong(member.disk().high()).putLong(member.disk().low());
+        }
+        return Id.ofKey(buffer.array());
+    }
+}

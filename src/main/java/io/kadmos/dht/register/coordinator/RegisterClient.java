@@ -1,0 +1,332 @@
+package io.kadmos.dht.register.coordinator;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Bodies;
+import io.kadmos.dht.message.Request.Query;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.quorum.Gather;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Explanation;
+import io.kadmos.dht.register.ListOutcome;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.OutcomeUnknown;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.Refused;
+import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.dht.register.coordinator.Operation.Result;
+import io.kadmos.dht.register.coordinator.ProposalRun.Ending;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.slot.SlotContext;
+import io.kadmos.dht.slot.SlotLocator;
+
+/**
+ * Runs client operations on registers: linearizable reads, writes and listings of any key (protocol.md R1, R7, R8).
+ * Every operation has an outcome by its deadline. If the gateway cannot determine the outcome of a write, it reports it
+ * as unknown, and never repeats the write under another operation ID. At most one write or identity round per key runs
+ * at a time, and 256 may wait. Event loop only.
+ */
+public final class RegisterClient {
+
+    /**
+     * Maximum number of reads waiting for first-round responses. A slow read releases its permit. Queueing here is
+     * cheaper than queueing at the replicas, where every request would be retransmitted.
+     */
+    private static final int MAX_ASKING = 32;
+    /** Includes slow reads. Leaves half of the limit on open requests to one node for other work. */
+    private static final int MAX_READS = 128;
+
+    /** A node with the same heap sends one peer a quarter of its values in flight, and at most this many. */
+    private static final int MAX_CHUNK_READS = 16;
+    /** Far fewer than the values that a sweep expires at once, so that the sweep catches up. */
+    private static final int MAX_THROTTLED_WRITES = 16;
+
+    private final GatewayContext gateway;
+    private final AsyncSemaphore reads = new AsyncSemaphore(MAX_READS);
+    private final AsyncSemaphore asking = new AsyncSemaphore(MAX_ASKING);
+    private final Map<Id, AsyncSemaphore> chunkReads = new HashMap<>();
+    private final int chunkReadsPerMember;
+    private final KeyQueues queues;
+    private final AsyncSemaphore throttled = new AsyncSemaphore(MAX_THROTTLED_WRITES);
+    private BooleanSupplier isExpiryBehind = () -> false;
+    private final BooleanSupplier isRestored;
+    /** The latest batch of updates for each key, until it ends. */
+    private final Map<Key, JointUpdate> joint = new HashMap<>();
+
+    /**
+     * Creates the gateway of a node, and generates the random number for its ballots and versions (protocol.md R1).
+     *
+     * @param isRestored whether the cluster has imported a backup of another cluster (protocol.md R24)
+     */
+    public RegisterClient(SlotContext slots, SlotLocator locator, PreferredMembers members,
+            RegisterSettings settings, Supplier<TrustedTime> time, BooleanSupplier isRestored) {
+        this.isRestored = isRestored;
+        this.gateway = new GatewayContext(slots.table(), locator::locate, members, slots.clock(), slots.loop(),
+                slots.random(),
+                new RoundCount(slots.events()), slots.random().nextLong(),
+                new AsyncSemaphore(settings.largestValuesUnderWay()),
+                time, slots.events());
+        this.queues = new KeyQueues();
+        this.chunkReadsPerMember = Math.clamp(settings.largestValuesUnderWay() / 4, 1, MAX_CHUNK_READS);
+    }
+
+    /** Limits the number of concurrent writes with a TTL while a condition holds (protocol.md S3). */
+    public void throttleExpiringWritesWhile(BooleanSupplier isBehind) {
+        isExpiryBehind = isBehind;
+    }
+
+    /** Reads a key as a quorum holds it. */
+    public void read(Key key, Call call, Consumer<ReadOutcome> done) {
+        readThrough(gateway, key, Deadline.of(call, gateway.loop()), done);
+    }
+
+    /** Reads a key from a quorum and reports the rounds. */
+    public void explain(Key key, Call call, Consumer<Explanation> done) {
+        RoundLog log = new RoundLog(gateway.rounds(), gateway.loop());
+        readThrough(gateway.tracedBy(log), key, Deadline.of(call, gateway.loop()),
+                outcome -> done.accept(log.explain(outcome)));
+    }
+
+    /** Reads a key from the fastest member that responds. The value may be stale. */
+    public void readLocal(Key key, Call call, Consumer<ReadOutcome> done) {
+        Deadline deadline = Deadline.of(call, gateway.loop());
+        Permit permit = new Permit(gateway.permits());
+        permit.hold(deadline,
+                () -> askOneByOne(key, deadline, outcome -> permit.end(done, outcome)),
+                () -> done.accept(new NotApplied(Reason.OVERLOADED)));
+    }
+
+    /** Reads a key that has only one possible value from any member that has it (protocol.md L4). */
+    public void readAnyCopy(Key key, Call call, Consumer<ReadOutcome> done) {
+        new AnyCopyRead(gateway,
+                member -> chunkReads.computeIfAbsent(member.node(), _ -> new AsyncSemaphore(chunkReadsPerMember)), key,
+                Deadline.of(call, gateway.loop()), done).start();
+    }
+
+    /** Reads a key by a round whose result no earlier round can overturn (protocol.md L5). */
+    public void settle(Key key, Call call, Consumer<ReadOutcome> done) {
+        keep(gateway, key, new SettlingRound(), Deadline.of(call, gateway.loop()), done);
+    }
+
+    /**
+     * Applies a mutation at most once (protocol.md R11, R12). A node without a trusted time rejects a mutation with a
+     * TTL (protocol.md G6).
+     */
+    public void write(Key key, Mutation mutation, Call call, Consumer<WriteOutcome> done) {
+        if (mutation.effect() instanceof Mutation.Effect.Put(var body, _) && Manifest.isIn(body)) {
+            throw new IllegalArgumentException("only the commit of an upload may store a manifest");
+        }
+        commit(key, mutation, null, call, done);
+    }
+
+    /** Like {@link #write}, but proposes the mutation only in rounds in which the guard holds (protocol.md L3). */
+    public void commit(Key key, Mutation mutation, @Nullable CommitGuard guard, Call call,
+            Consumer<WriteOutcome> done) {
+        Optional<Instant> end = mutation.timeToLive().flatMap(this::endOf);
+        if (mutation.timeToLive().isPresent() && end.isEmpty()) {
+            done.accept(new NotApplied(Reason.CLOCK_SKEW));
+            return;
+        }
+        Deadline deadline = Deadline.of(call, gateway.loop());
+        if (JointUpdate.suits(mutation)) {
+            writeJointly(key, new JointUpdate.Part(mutation, gateway.version(), done), deadline);
+        } else {
+            Write write = new Write(mutation, gateway.version(), end);
+            write.require(guard);
+            propose(key, mutation.op(), write, deadline, done);
+        }
+    }
+
+    /** Batches an update with the others that wait for the same key. */
+    private void writeJointly(Key key, JointUpdate.Part part, Deadline deadline) {
+        JointUpdate waiting = joint.get(key);
+        if (waiting != null && waiting.join(part, deadline.at())) {
+            return;
+        }
+        JointUpdate change = new JointUpdate(part, deadline.at());
+        joint.put(key, change);
+        Write operation = new Write(change.mutation(), part.version(), Optional.empty());
+        propose(key, part.mutation().op(), operation, deadline, outcome -> {
+            joint.remove(key, change);
+            change.end(outcome, operation);
+        });
+    }
+
+    private void propose(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
+        if (operation.expires() && isExpiryBehind.getAsBoolean()) {
+            Permit turn = new Permit(throttled);
+            turn.hold(deadline, () -> proposeNow(key, op, operation, deadline, outcome -> turn.end(done, outcome)),
+                    () -> done.accept(new NotApplied(Reason.OVERLOADED)));
+        } else {
+            proposeNow(key, op, operation, deadline, done);
+        }
+    }
+
+    private void proposeNow(Key key, OpId op, Write operation, Deadline deadline, Consumer<WriteOutcome> done) {
+        if (isRestored.getAsBoolean()) {
+            operation.useTimedChain();
+        }
+        run(gateway, key, operation, deadline, ending -> done.accept(switch (ending) {
+            case Ending.Succeeded(Result.Done(var applied), var durable, var replicas, _) ->
+                new Written(applied, durable, replicas);
+            case Ending.Succeeded(Result.Failed(var current), _, _, _) -> new PreconditionFailed(current);
+            case Ending.Succeeded(Result.Refused(var refusal), _, _, _) -> new Refused(refusal);
+            case Ending.Succeeded _ -> throw new IllegalStateException("a write kept the record");
+            case Ending.NothingDone(var reason) -> new NotApplied(reason);
+            case Ending.Uncertain() -> new OutcomeUnknown(operation.version(), op, operation.uncertainty());
+        }));
+    }
+
+    /** The expiry of a value whose TTL starts now; empty while this node has no trusted time. */
+    private Optional<Instant> endOf(Duration timeToLive) {
+        return gateway.trustedTime().instant().map(now -> now.plus(timeToLive));
+    }
+
+    /** Runs an identity round: a quorum accepts the record of the key again, so that all members come to hold it. */
+    public void repair(Key key, Call call, Consumer<ReadOutcome> done) {
+        identityRound(gateway, key, Deadline.of(call, gateway.loop()), done);
+    }
+
+    /**
+     * Discards the corrupt rows of a key. The key then has the newest record that a member can still read, or no value
+     * (protocol.md R18). Every member must respond, except those whose disks were force-removed.
+     */
+    public void giveUpDamage(Key key, Predicate<Member> isGivenUp, Call call, Consumer<ReadOutcome> done) {
+        keep(gateway, key, new DiscardCorruptRows(isGivenUp), Deadline.of(call, gateway.loop()), done);
+    }
+
+    /** Lists the keys of a slot from a quorum, after a key or from the start (protocol.md R17). */
+    public void list(Slot slot, @Nullable Key after, Call call, Consumer<ListOutcome> done) {
+        new ListRun(gateway, slot, after, Deadline.of(call, gateway.loop()), done).start();
+    }
+
+    /** What the operations of this gateway share. */
+    public GatewayContext gateway() {
+        return gateway;
+    }
+
+    private void readThrough(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+        Consumer<ReadRun.Ending> follow = ending -> {
+            switch (ending) {
+                case ReadRun.Ending.Agreed(var held) -> done.accept(held.read());
+                case ReadRun.Ending.Failed(var reason) -> done.accept(new NotApplied(reason));
+                case ReadRun.Ending.NeedsIdentityRound() -> identityRound(through, key, deadline, done);
+            }
+        };
+        Permit place = new Permit(reads);
+        Permit turn = new Permit(asking);
+        Consumer<ReadRun.Ending> end = ending -> {
+            turn.release();
+            place.end(follow, ending);
+        };
+        Runnable start = () -> new ReadRun(through, key, deadline, turn::release, end).start();
+        Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
+        place.hold(deadline, () -> turn.hold(deadline, start, refuse), refuse);
+    }
+
+    private void identityRound(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+        keep(through, key, new IdentityRound(), deadline, done);
+    }
+
+    private void keep(GatewayContext through, Key key, Operation identity, Deadline deadline,
+            Consumer<ReadOutcome> done) {
+        run(through, key, identity, deadline, ending -> done.accept(switch (ending) {
+            case Ending.Succeeded(Result.Kept(var held), _, _, _) -> held.read();
+            case Ending.Succeeded _ -> throw new IllegalStateException("a read changed something");
+            case Ending.NothingDone(var reason) -> new NotApplied(reason);
+            case Ending.Uncertain() -> new NotApplied(Reason.NO_QUORUM);
+        }));
+    }
+
+    private void run(GatewayContext through, Key key, Operation operation, Deadline deadline, Consumer<Ending> done) {
+        ProposalRun run = new ProposalRun(through, key, operation, deadline, ending -> {
+            try {
+                done.accept(ending);
+            } finally {
+                queues.leave(key, ending);
+            }
+        });
+        if (!queues.enter(key, deadline, new KeyQueues.Turn(operation, run::start, done))) {
+            done.accept(new Ending.NothingDone(Reason.OVERLOADED));
+        }
+    }
+
+    /**
+     * Asks every member which version of the key it holds. The version is empty for a member that has no value or does
+     * not respond before the deadline.
+     */
+    public void versions(Key key, Call call, Consumer<Map<Member, Optional<Version>>> done) {
+        Slot slot = gateway.table().slotOf(key);
+        Optional<Configuration> configuration = gateway.table().configuration(slot);
+        Map<Member, Optional<Version>> versions = new LinkedHashMap<>();
+        if (configuration.isEmpty()) {
+            done.accept(versions);
+            return;
+        }
+        Query query = new Query(new SlotEpoch(slot, configuration.get().epoch()), key, Bodies.IF_SMALL);
+        new Gather<CallResult>(configuration.get().members(),
+                (member, ended) -> gateway.members().ask(member, query, call, ended),
+                (member, result) -> versions.put(member, version(result)), () -> done.accept(versions)).start();
+    }
+
+    private Optional<Version> version(CallResult result) {
+        return result instanceof CallResult.Answered(Response.Current(var header, _), _)
+                ? new ReplicaValue(header, null).version(gateway.trustedTime())
+                : Optional.empty();
+    }
+
+    private void askOneByOne(Key key, Deadline deadline, Consumer<ReadOutcome> done) {
+        Slot slot = gateway.table().slotOf(key);
+        gateway.table().configuration(slot).ifPresentOrElse(
+                known -> askOneByOne(gateway.members().quickestFirst(known).iterator(),
+                        new Query(new SlotEpoch(slot, known.epoch()), key, Bodies.ALWAYS), deadline, done),
+                () -> done.accept(new NotApplied(Reason.NO_CONFIGURATION)));
+    }
+
+    private void askOneByOne(Iterator<Member> members, Query query, Deadline deadline, Consumer<ReadOutcome> done) {
+        if (!members.hasNext() || deadline.hasPassed()) {
+            done.accept(new NotApplied(Reason.NO_QUORUM));
+            return;
+        }
+        Duration share = deadline.share(2);
+        gateway.members().ask(members.next(), query, deadline.call(share), result -> {
+            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _)) {
+                ReplicaValue held = new ReplicaValue(header, body);
+                boolean gone = held.isExpiredAt(gateway.trustedTime());
+                done.accept(gone ? ReplicaValue.NOTHING.read() : held.read());
+            } else if (result instanceof CallResult.Answered(Response.WrongEpoch(var newer), _)
+                    && newer.isAfter(query.where().epoch())) {
+                gateway.table().learn(query.where().slot(), newer);
+                askOneByOne(query.key(), deadline, done);
+            } else {
+                askOneByOne(members, query, deadline, done);
+            }
+        });
+    }
+}

@@ -1,0 +1,76 @@
+package io.kadmos.dht.register.watch;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Queue;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.coordinator.RangeClient;
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * Reports, page by page, the current state of all keys in some ranges that changed since an HLC timestamp, while new
+ * changes are delivered live (protocol.md R22). A page that fails is retried. Event loop only.
+ */
+final class CatchUp {
+
+    private static final Call CALL = Call.within(Duration.ofSeconds(5));
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final RangeClient ranges;
+    private final EventLoop loop;
+    private final long since;
+    private final Listener listener;
+    private final Queue<KeyRange> left;
+
+    /** Receives the changes that a catch-up finds. */
+    interface Listener {
+
+        /** Whether the listener still wants changes. */
+        boolean isListening();
+
+        /** Whether the listener can take a page now. If not, it resumes the catch-up later. */
+        boolean isReady(Runnable proceed);
+
+        /** Any change from now on is newer than the next page. */
+        void pageBegins();
+
+        /** Delivers the current state of a key. */
+        void tell(KeyChange change);
+
+        /** All changes have been delivered, or the listener has left. */
+        void ended();
+    }
+
+    CatchUp(RangeClient ranges, EventLoop loop, Collection<KeyRange> wanted, long since, Listener listener) {
+        this.ranges = ranges;
+        this.loop = loop;
+        this.left = new ArrayDeque<>(wanted);
+        this.since = since;
+        this.listener = listener;
+    }
+
+    void start() {
+        KeyRange range = left.peek();
+        if (range == null || !listener.isListening()) {
+            listener.ended();
+            return;
+        }
+        if (!listener.isReady(this::start)) {
+            return;
+        }
+        listener.pageBegins();
+        ranges.changes(range, since, CALL, reply -> reply.ifPresentOrElse(page -> {
+            page.changes().forEach(listener::tell);
+            left.remove();
+            KeyRange rest = page.left();
+            if (rest != null) {
+                left.add(rest);
+            }
+            loop.execute(this::start);
+        }, () -> loop.schedule(PAUSE, this::start)));
+    }
+}

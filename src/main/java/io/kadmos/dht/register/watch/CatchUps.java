@@ -1,0 +1,233 @@
+package io.kadmos.dht.register.watch;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.ChangePoint;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Subscriber.End;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
+import io.kadmos.dht.register.coordinator.RangeClient;
+import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * Brings subscribers up to the common position: those that reconnect or were not ready, and all of them after a gap in
+ * the feeds (protocol.md R22). Only a few catch up at once and the rest wait, but all receive live changes in the
+ * meantime. A subscriber that is not ready yields its turn. Event loop only.
+ */
+final class CatchUps {
+
+    private static final int AT_ONCE = 8;
+    private static final Call CALL = Call.within(Duration.ofSeconds(5));
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final RegisterClient registers;
+    private final RangeClient ranges;
+    private final EventLoop loop;
+    private final Position position;
+    private final LongPredicate isForgotten;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int running;
+    private boolean isCatchingUpAll;
+    private final Set<Key> overtaken = new HashSet<>();
+
+    /**
+     * @param position the common position of the subscribers that have caught up
+     * @param isForgotten whether tombstones written since an HLC timestamp may have been removed
+     */
+    CatchUps(RegisterClient registers, RangeClient ranges, Position position, LongPredicate isForgotten) {
+        this.registers = registers;
+        this.ranges = ranges;
+        this.loop = registers.gateway().loop();
+        this.position = position;
+        this.isForgotten = isForgotten;
+    }
+
+    /** Brings a live subscriber up to the common position. */
+    void add(Subscription subscription) {
+        if (subscription.since() == WatchHandle.NOW) {
+            subscription.caughtUp(position);
+        } else {
+            await(() -> begin(subscription));
+        }
+    }
+
+    private void await(Runnable turn) {
+        waiting.add(turn);
+        next();
+    }
+
+    private void next() {
+        while (running < AT_ONCE && !waiting.isEmpty()) {
+            running++;
+            waiting.remove().run();
+        }
+    }
+
+    private void giveTurn() {
+        running--;
+        loop.execute(this::next);
+    }
+
+    private void begin(Subscription subscription) {
+        OfOne catchingUp = new OfOne(subscription, position.now());
+        if (!catchingUp.isListening()) {
+            catchingUp.ended();
+            return;
+        }
+        if (!catchingUp.isReady(() -> begin(subscription))) {
+            return;
+        }
+        subscription.catchUpBegins();
+        switch (subscription.keys()) {
+            case WatchedKeys.One(var key) -> read(catchingUp, key);
+            case WatchedKeys.Many(var wanted) -> {
+                List<KeyRange> parts = wanted.parts().stream()
+                        .map(part -> new KeyRange(part.prefix(), part.from(), Bytes.EMPTY, 0)).toList();
+                start(parts, subscription.since(), catchingUp);
+            }
+        }
+    }
+
+    /** Reading a single key is cheaper than asking all nodes whether it changed. */
+    private void read(OfOne catchingUp, Key key) {
+        if (!catchingUp.isListening()) {
+            catchingUp.ended();
+            return;
+        }
+        if (!catchingUp.isReady(() -> read(catchingUp, key))) {
+            return;
+        }
+        catchingUp.pageBegins();
+        registers.read(key, CALL, outcome -> {
+            if (outcome instanceof Read(var value)) {
+                catchingUp.tell(KeyChange.of(key, value.map(held -> Found.of(key, held)).orElse(null),
+                        false));
+                catchingUp.ended();
+            } else {
+                loop.schedule(PAUSE, () -> read(catchingUp, key));
+            }
+        });
+    }
+
+    /** The catch-up of one subscriber. */
+    private final class OfOne implements CatchUp.Listener {
+
+        private final Subscription subscription;
+        private final long began;
+
+        /**
+         * @param began all changes up to this timestamp will be delivered
+         */
+        private OfOne(Subscription subscription, long began) {
+            this.subscription = subscription;
+            this.began = began;
+        }
+
+        /** A slow subscriber may take longer than nodes keep tombstones. */
+        @Override
+        public boolean isListening() {
+            if (!subscription.isOver() && isForgotten.test(subscription.since())) {
+                subscription.end(End.TOO_OLD);
+            }
+            return !subscription.isOver();
+        }
+
+        @Override
+        public boolean isReady(Runnable proceed) {
+            if (subscription.isReady()) {
+                return true;
+            }
+            loop.schedule(PAUSE, () -> await(proceed));
+            giveTurn();
+            return false;
+        }
+
+        @Override
+        public void pageBegins() {
+            subscription.pageBegins();
+        }
+
+        @Override
+        public void tell(KeyChange change) {
+            subscription.deliverEarlier(change);
+        }
+
+        @Override
+        public void ended() {
+            if (!subscription.isOver() && subscription.isStillBehind(began)) {
+                waiting.add(() -> begin(subscription));
+            } else {
+                subscription.caughtUp(position);
+            }
+            giveTurn();
+        }
+    }
+
+    boolean isCatchingUpAll() {
+        return isCatchingUpAll;
+    }
+
+    /** A change was delivered live, so the page's entry for the key is older. */
+    void overtake(Key key) {
+        if (isCatchingUpAll) {
+            overtaken.add(key);
+        }
+    }
+
+    /** Reports the state of all keys in some ranges that changed since an HLC timestamp, then signals completion. */
+    void catchUpAll(Collection<KeyRange> wanted, long since, Consumer<KeyChange> told, Runnable done) {
+        isCatchingUpAll = true;
+        start(wanted, since, new CatchUp.Listener() {
+            @Override
+            public boolean isListening() {
+                return true;
+            }
+
+            @Override
+            public boolean isReady(Runnable proceed) {
+                return true; // readiness is checked per subscriber
+            }
+
+            @Override
+            public void pageBegins() {
+                overtaken.clear();
+            }
+
+            @Override
+            public void tell(KeyChange change) {
+                if (!overtaken.contains(change.key())) {
+                    told.accept(change);
+                }
+            }
+
+            @Override
+            public void ended() {
+                isCatchingUpAll = false;
+                overtaken.clear();
+                done.run();
+            }
+        });
+    }
+
+    private void start(Collection<KeyRange> wanted, long since, CatchUp.Listener listener) {
+        long margin = HybridClock.span(ChangePoint.LATENESS);
+        new CatchUp(ranges, loop, wanted, Math.max(1, since - margin), listener).start();
+    }
+}

@@ -1,0 +1,151 @@
+package io.kadmos.dht.register.watch;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.Subscriber;
+import io.kadmos.dht.register.Subscriber.End;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * One subscriber of this node, with its watched keys and its resume position. Event loop only, except for the methods
+ * of {@link WatchHandle}.
+ */
+public final class Subscription implements WatchHandle {
+
+    private final WatchedKeys keys;
+    private volatile long since;
+    private final Subscriber follower;
+    private final EventLoop loop;
+    /** The common position of all subscribers that have caught up; null until this one has. */
+    private volatile @Nullable Position common;
+    private Runnable leave = () -> {};
+    private boolean isLive;
+    private boolean isOver;
+    /** Whether a change was skipped because the subscriber was not ready. */
+    private boolean isBehind;
+    /** Keys whose changes were delivered live while a page of earlier changes is in flight. */
+    private final Set<Key> overtaken = new HashSet<>(0);
+
+    /** A subscription to the changes of some keys since a position, or from now on. */
+    public Subscription(WatchedKeys keys, long since, Subscriber follower, EventLoop loop) {
+        this.keys = keys;
+        this.since = since;
+        this.follower = follower;
+        this.loop = loop;
+    }
+
+    @Override
+    public long position() {
+        Position reached = common;
+        return reached == null ? since : Math.max(since, reached.now());
+    }
+
+    @Override
+    public void end() {
+        loop.execute(this::leave);
+    }
+
+    /** Notifies the subscriber that the subscription has ended. */
+    public void end(End why) {
+        if (!isOver) {
+            leave();
+            follower.ended(why);
+        }
+    }
+
+    private void leave() {
+        if (!isOver) {
+            isOver = true;
+            leave.run();
+        }
+    }
+
+    /** Sets the task to run when the subscriber leaves. */
+    void onLeaving(Runnable task) {
+        leave = task;
+    }
+
+    WatchedKeys keys() {
+        return keys;
+    }
+
+    long since() {
+        return since;
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** From now on, every change is delivered. */
+    void live() {
+        if (!isOver) {
+            isLive = true;
+            follower.live();
+        }
+    }
+
+    /** All earlier changes have been delivered too, so this subscriber is at the common position. */
+    void caughtUp(Position reached) {
+        common = reached;
+        overtaken.clear();
+    }
+
+    /**
+     * Delivers a live change. Returns false if the subscriber was at the common position and falls behind with this
+     * change.
+     */
+    boolean tell(KeyChange change) {
+        if (!isLive || isOver || isBehind) {
+            return true;
+        }
+        if (!follower.isReady()) {
+            boolean wasAhead = common != null;
+            since = position();
+            common = null;
+            isBehind = true;
+            return !wasAhead;
+        }
+        if (common == null) {
+            overtaken.add(change.key());
+        }
+        follower.changed(change.at(position()));
+        return true;
+    }
+
+    /** Whether the subscriber can take a page of earlier changes. */
+    boolean isReady() {
+        return follower.isReady();
+    }
+
+    /** Resumes live delivery, if the subscriber is ready. */
+    void catchUpBegins() {
+        isBehind = false;
+    }
+
+    /** All changes up to a timestamp are delivered. Returns whether a later one was skipped and needs a catch-up. */
+    boolean isStillBehind(long reached) {
+        if (isBehind) {
+            since = Math.max(since, reached);
+        }
+        return isBehind;
+    }
+
+    /** A page of earlier changes has been requested. */
+    void pageBegins() {
+        overtaken.clear();
+    }
+
+    /** Delivers a change from a page, unless a later change of the same key was delivered since the page began. */
+    void deliverEarlier(KeyChange change) {
+        if (!isOver && !overtaken.contains(change.key())) {
+            follower.changed(change.at(position()));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.kadmos.dht.slot.reconfiguration;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.VerifyRow;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.RowDigest;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.rpc.CallResult;
+import io.kadmos.dht.slot.SlotContext;
+
+/**
+ * Finds the slots that some members can list completely. A member that cannot list a slot would never become active in
+ * the next epoch, and sealing cannot be undone (protocol.md C9).
+ *
+ * <p>
+ * A listing does not read values that are stored apart from their rows (protocol.md R25). Before a slot loses a copy,
+ * the members therefore also verify every row. A corrupt value then appears in their listings, and the state transfer
+ * replaces it while an intact copy still exists. Event loop only.
+ */
+final class ReadableSlots {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** The same concurrency as for state transfers, because a page may read 1 MiB from the disk. */
+    private static final int AT_ONCE = 32;
+
+    /** Each loaded row may hold 1 MiB until it leaves the member's cache. */
+    private static final int LOADING_AT_ONCE = 8;
+
+    private final SlotContext context;
+    private final boolean loadsRows;
+    private final Consumer<List<Slot>> done;
+    private final List<Slot> readable = new ArrayList<>();
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int open;
+
+    /** A search that has not started. {@code done} is called once. */
+    ReadableSlots(SlotContext context, boolean loadsRows, Consumer<List<Slot>> done) {
+        this.loadsRows = loadsRows;
+        this.context = context;
+        this.done = done;
+    }
+
+    void find(List<SlotEpoch> slots, List<Member> members) {
+        slots.forEach(where -> readable.add(where.slot()));
+        slots.forEach(where -> members.forEach(member -> waiting.add(() -> list(member, where, null))));
+        proceed();
+    }
+
+    private void list(Member member, SlotEpoch where, @Nullable Key after) {
+        open++;
+        context.calls().list(member, new ListRows(where, after), TIMEOUT, result -> {
+            open--;
+            switch (result) {
+                case CallResult.Answered(Response.Rows(var rows, var more), _) -> {
+                    Key last = more && !rows.isEmpty() ? rows.getLast().key() : null;
+                    load(member, where, loadsRows ? rows.iterator() : Collections.emptyIterator(), last);
+                }
+                case CallResult.Answered(Response.WrongEpoch(var newer), _) -> {
+                    context.table().learn(where.slot(), newer);
+                    readable.remove(where.slot());
+                }
+                default -> readable.remove(where.slot());
+            }
+            proceed();
+        });
+    }
+
+    /** Has a member verify rows one by one, and then lists the page after {@code last}, if there is one. */
+    private void load(Member member, SlotEpoch where, Iterator<RowDigest> rows, @Nullable Key last) {
+        if (rows.hasNext()) {
+            open++;
+            context.calls().ask(member, new VerifyRow(where, rows.next().key()), TIMEOUT, result -> {
+                open--;
+                if (result.equals(CallResult.UNSUPPORTED)) { // an older version, which has no separate values
+                    load(member, where, Collections.emptyIterator(), last);
+                } else if (result instanceof CallResult.Answered(var response, _)
+                        && (response instanceof Response.Current || response instanceof Response.Damaged)) {
+                    load(member, where, rows, last);
+                } else {
+                    readable.remove(where.slot());
+                }
+                proceed();
+            });
+        } else if (last != null) {
+            list(member, where, last);
+        }
+    }
+
+    private void proceed() {
+        while (open < (loadsRows ? LOADING_AT_ONCE : AT_ONCE) && !waiting.isEmpty()) {
+            waiting.remove().run();
+        }
+        if (open == 0) {
+            done.accept(readable);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.kadmos.dht.slot.reconfiguration;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+
+/**
+ * A batch of slots that have the same current members and are to get the same next members (protocol.md §5).
+ *
+ * @param staying the current members that are to stay and seem alive; new members are proposed only with promises from
+ *     all of them (protocol.md C9)
+ */
+record SlotReconfiguration(List<Slot> slots, List<Member> present, List<Member> next, Set<Member> staying) {
+
+    /** The maximum number of slots in a batch. All of them pause until the whole batch is decided. */
+    static final int MAX_SLOTS = 64;
+
+    SlotReconfiguration {
+        slots = List.copyOf(slots);
+        present = List.copyOf(present);
+        next = List.copyOf(next);
+        staying = Set.copyOf(staying);
+    }
+
+    /** The same change for other slots. */
+    SlotReconfiguration of(List<Slot> batch) {
+        return new SlotReconfiguration(batch, present, next, staying);
+    }
+
+    /** The members that only the next epoch has. */
+    List<Member> newcomers() {
+        return next.stream().filter(member -> !present.contains(member)).toList();
+    }
+
+    /** The members that only the current epoch has. */
+    List<Member> leavers() {
+        return present.stream().filter(member -> !next.contains(member)).toList();
+    }
+
+    /** The members of both epochs. */
+    List<Member> concerned() {
+        return Stream.concat(present.stream(), newcomers().stream()).toList();
+    }
+}

@@ -1,0 +1,66 @@
+package io.kadmos.http.watch;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
+import io.kadmos.http.EntityTags;
+import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.kv.Query;
+import io.kadmos.http.problem.Problem;
+import io.kadmos.http.problem.Problem.Kind;
+
+/**
+ * The parameters of a change stream.
+ *
+ * @param key the only key; null to watch a prefix
+ * @param hasValues whether events include values
+ * @param wantsReset whether an ID that cannot be resumed yields a {@code reset} event instead of 410
+ * @param since the resume position
+ */
+record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean wantsReset, long since) {
+
+    private static final Set<String> OF_ONE = Set.of("follow", "values", "reset", "since", "lastEventId");
+    private static final Set<String> OF_MANY = Set.of("follow", "values", "reset", "since", "lastEventId", "prefix");
+
+    /** Reads a request. @throws Problem if something is not valid, or not known */
+    static WatchQuery parse(HttpServletRequest request, KeyPath keys) {
+        boolean isOfMany = request.getRequestURI().equals(KeyPath.PREFIX);
+        Query query = new Query(request.getQueryString()).of(isOfMany ? OF_MANY : OF_ONE).linearizable();
+        EntityTags.refuseConditions(request);
+        flag(query, "follow");
+        // A client that reconnects keeps the original "since" and adds a newer ID.
+        Optional<String> since = Optional.ofNullable(request.getHeader("Last-Event-ID")).filter(id -> !id.isEmpty())
+                .or(() -> query.once("lastEventId").filter(id -> !id.isEmpty())).or(() -> query.once("since"));
+        return new WatchQuery(isOfMany ? null : keys.parse(request.getRequestURI()), query.partOfKey("prefix"),
+                flag(query, "values"), flag(query, "reset"), since.map(ResumeToken::parse).orElse(WatchHandle.NOW));
+    }
+
+    /** The keys of a client that may read those with these prefixes. @throws Problem if it may read none */
+    WatchedKeys keys(List<String> readable) {
+        if (key != null) {
+            return new WatchedKeys.One(key);
+        }
+        KeyRanges ranges = KeyRanges.of(KeyRange.of(prefix, ""), readable);
+        if (ranges.isEmpty()) {
+            throw new Problem(Kind.FORBIDDEN, "the token does not allow reading any of these keys")
+                    .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
+        }
+        return new WatchedKeys.Many(ranges);
+    }
+
+    private static boolean flag(Query query, String name) {
+        Optional<String> value = query.once(name);
+        if (value.filter(text -> !text.isEmpty() && !text.equals("true")).isPresent()) {
+            throw Problem.invalid(Kind.BAD_REQUEST, name, value.get(), "true or have no value");
+        }
+        return value.isPresent();
+    }
+}

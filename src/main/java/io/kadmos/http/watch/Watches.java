@@ -1,0 +1,13 @@
+package io.kadmos.http.watch;
+
+import io.kadmos.dht.register.Subscriber;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
+
+/** Subscribes to key changes from a resume position. Thread-safe. */
+@FunctionalInterface
+public interface Watches {
+
+    /** Starts a subscription. The subscriber is called on the event loop. */
+    WatchHandle follow(WatchedKeys keys, long since, Subscriber follower);
+}

@@ -1,0 +1,27 @@
+package io.kadmos.dht.register.coordinator;
+
+import static io.kadmos.dht.register.coordinator.Samples.A;
+import static io.kadmos.dht.register.coordinator.Samples.B;
+import static io.kadmos.dht.register.coordinator.Samples.CONFIGURATION;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.OVERDUE;
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PreferredMembersTest {
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final PreferredMembers members = gateway.context.members();
+
+    @Test
+    void anAnswerIsOverdueAfterItsUsualTimeOrAQuarterOfTheTimeThatIsLeft() {
+        Deadline deadline = gateway.deadline();
+        assertThat(members.hedgeDelay(CONFIGURATION)).isEqualTo(OVERDUE);
+        assertThat(members.hedgeDelay(List.of(A, B), deadline)).isEqualTo(OVERDUE);
+        gateway.pass(CALL.timeout().minusMillis(100));
+        assertThat(members.hedgeDelay(List.of(A, B), deadline)).isEqualTo(ofMillis(25));
+    }
+}

@@ -1,0 +1,131 @@
+package io.kadmos.dht.register.coordinator;
+
+import static io.kadmos.dht.register.coordinator.Samples.A;
+import static io.kadmos.dht.register.coordinator.Samples.B;
+import static io.kadmos.dht.register.coordinator.Samples.C;
+import static io.kadmos.dht.register.coordinator.Samples.held;
+import static io.kadmos.dht.register.coordinator.Samples.record;
+import static io.kadmos.dht.register.coordinator.Samples.tombstone;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.EXPIRED;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.PAUSE;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.current;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.listed;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.row;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.register.KeyChange;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.RangePage;
+
+class RangeClientTest {
+
+    private static final StoredRecord VALUE = record(1, "v");
+    private static final Response GONE = current(held(tombstone(2)));
+    private static final KeyRange ALL = KeyRange.of("", "");
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<Object> told = new ArrayList<>();
+
+    @Test
+    void aPageThatIsNotFullAfterTwoSurveysIsToldAsItIs() {
+        list();
+        allListOnly(row("a", VALUE));
+        allListOnly(row("b", VALUE));
+        assertThat(told).containsExactly(new RangePage(List.of(found("a"), found("b")), "b"));
+    }
+
+    @Test
+    void aFolderWhoseFirstKeyTurnsOutToBeGoneIsAskedAboutAgain() {
+        list();
+        gateway.reply(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B, C);
+        gateway.reply(GONE, A, B);
+        gateway.reply(listed(row("a/2", VALUE), row("b", VALUE)), A, B, C);
+        assertThat(told).containsExactly(new RangePage(List.of(new RangePage.Folder("a/"), found("b")), null));
+    }
+
+    @Test
+    void aPageEndsBeforeAKeyThatCannotBeRead() {
+        list();
+        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B, C);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new RangePage(List.of(found("a")), "a"));
+    }
+
+    @Test
+    void aListingFailsThatComesNoFurtherThanADeletedKeyNamedLikeItsFolder() {
+        list();
+        allListOnly(row("a/", tombstone(2)));
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new NotApplied(Reason.NO_QUORUM));
+    }
+
+    @Test
+    void allKeysInDoubtAreReadHoweverManyTheyAre() {
+        list();
+        KeyEntry[] rows = IntStream.range(10, 90).mapToObj(i -> row("k" + i, EXPIRED)).toArray(KeyEntry[]::new);
+        gateway.reply(listed(rows), A, B, C);
+        for (int i = 0; i < rows.length; i++) {
+            gateway.reply(GONE, A, B);
+            gateway.pass(Duration.ZERO);
+        }
+        assertThat(told).containsExactly(new RangePage(List.of(), null));
+    }
+
+    @Test
+    void listingsForWhichThereIsNoMemoryWaitUntilTheirDeadlines() {
+        list();
+        list();
+        gateway.ranges.list(new KeyRanges(List.of(ALL)), 1, Call.within(PAUSE), told::add);
+        gateway.ranges.changes(ALL, 1, Call.within(PAUSE), told::add);
+        gateway.pass(PAUSE);
+        assertThat(told).containsExactly(new NotApplied(Reason.OVERLOADED), Optional.empty());
+    }
+
+    @Test
+    void changesTellAnExpiryFromADeletion() {
+        gateway.ranges.changes(ALL, 1, CALL, told::add);
+        gateway.reply(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B, C);
+        gateway.reply(GONE, A, B);
+        assertThat(told).containsExactly(Optional.of(new KeyChangesPage(
+                List.of(KeyChange.of(Key.of("a"), null, true), KeyChange.of(Key.of("b"), null, false)), null)));
+    }
+
+    @Test
+    void noChangesAreToldIfOneKeyCannotBeRead() {
+        gateway.ranges.changes(ALL, 1, CALL, told::add);
+        gateway.reply(listed(row("a", VALUE), row("b", EXPIRED)), A, B, C);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(Optional.empty());
+    }
+
+    private void list() {
+        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, CALL, told::add);
+    }
+
+    /** All members list one row, and report nothing about the rest of the range. */
+    private void allListOnly(KeyEntry only) {
+        gateway.reply(new KeysListed(null, List.of(only), KeyRange.behind(only.key())), A, B, C);
+    }
+
+    private static RangePage.Found found(String key) {
+        return RangePage.Found.of(Key.of(key), Summary.of(VALUE));
+    }
+}

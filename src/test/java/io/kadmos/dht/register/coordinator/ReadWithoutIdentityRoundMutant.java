@@ -1,0 +1,34 @@
+package io.kadmos.dht.register.coordinator;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.register.coordinator.QuorumRead.Step;
+
+/** Mutant: a read returns the newest record of a quorum without an identity round, although the members disagree. */
+final class ReadWithoutIdentityRoundMutant {
+
+    private static final int EPOCH = 1;
+    private static final Map<QuorumRead, List<ReplicaValue>> ANSWERS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private ReadWithoutIdentityRoundMutant() {}
+
+    static Step responded(QuorumRead read, Member member, Response response) {
+        Step step = read.responded(member, response);
+        List<ReplicaValue> answers = ANSWERS.computeIfAbsent(read, _ -> new ArrayList<>());
+        if (response instanceof Response.Current(var header, var body)) {
+            answers.add(new ReplicaValue(header, body));
+        }
+        boolean undecided = step instanceof Step.Wait || step instanceof Step.Disagreement;
+        return undecided && read.hasQuorum()
+                ? new Step.Agreed(answers.stream().reduce((a, b) -> ReplicaValue.newer(a, b, EPOCH)).orElseThrow(),
+                        Set.of(member))
+                : step;
+    }
+}

@@ -1,0 +1,13 @@
+package io.kadmos.dht.register.coordinator;
+
+import io.kadmos.dht.record.Ballot;
+
+/** Mutant: a gateway that found no idempotency record does not check again in later rounds. */
+final class ReceiptSoughtOnceMutant {
+
+    private ReceiptSoughtOnceMutant() {}
+
+    static boolean isSoughtIn(KnownIdempotencyRecords known, Ballot ballot) {
+        return known.soughtIn() != null;
+    }
+}

@@ -1,0 +1,11 @@
+package io.kadmos.dht.register.coordinator;
+
+/** Mutant: a gateway writes an idempotency record for a write that may never be chosen. */
+final class ReceiptTooEarlyMutant {
+
+    private ReceiptTooEarlyMutant() {}
+
+    static boolean areChosen(Promises promises, int epoch) {
+        return true;
+    }
+}

@@ -1,0 +1,157 @@
+package io.kadmos.dht.register.coordinator;
+
+import static io.kadmos.dht.register.coordinator.Samples.A;
+import static io.kadmos.dht.register.coordinator.Samples.B;
+import static io.kadmos.dht.register.coordinator.Samples.C;
+import static io.kadmos.dht.register.coordinator.Samples.NEWER;
+import static io.kadmos.dht.register.coordinator.Samples.TIME;
+import static io.kadmos.dht.register.coordinator.Samples.held;
+import static io.kadmos.dht.register.coordinator.Samples.put;
+import static io.kadmos.dht.register.coordinator.Samples.record;
+import static io.kadmos.dht.register.coordinator.Samples.version;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.EXPIRED;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.KEY;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.NOTHING;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.PERMITS;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.PROMISE;
+import static io.kadmos.dht.register.coordinator.ScriptedGateway.current;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.NotActive;
+import io.kadmos.dht.message.Response.WrongEpoch;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.rpc.CallResult;
+
+class RegisterClientTest {
+
+    private static final ReplicaValue VALUE = held(record(2, "v"));
+
+    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final List<Object> told = new ArrayList<>();
+
+    @Test
+    void aGatewayThatKnowsNoClusterSaysSoAtOnceHoweverOftenItIsAsked() {
+        ScriptedGateway unformed = new ScriptedGateway(TIME);
+        for (int i = 0; i < 200; i++) {
+            unformed.registers.read(KEY, CALL, told::add);
+            unformed.registers.readLocal(KEY, CALL, told::add);
+            unformed.registers.list(new Slot(0), null, CALL, told::add);
+            unformed.ranges.list(new KeyRanges(List.of(KeyRange.of("", ""))), 1, CALL, told::add);
+        }
+        assertThat(told).hasSize(4 * 200).containsOnly(new NotApplied(Reason.NO_CONFIGURATION));
+    }
+
+    @Test
+    void readsBeyondAFullLineAreRefusedAtOnce() {
+        for (int i = 0; i < 2 * AsyncSemaphore.MAX_WAITING; i++) {
+            gateway.registers.read(KEY, CALL, told::add);
+        }
+        assertThat(told).containsOnly(new NotApplied(Reason.OVERLOADED));
+    }
+
+    @Test
+    void onlyAGatewayThatCanTellTheTimeDatesItsVersions() {
+        assertThat(gateway.context.version().isDated()).isTrue();
+        assertThat(new ScriptedGateway(TrustedTime.UNKNOWN).context.version().isDated()).isFalse();
+    }
+
+    @Test
+    void aLocalReadTellsTheValueOfTheFirstMemberThatAnswers() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.reply(new NotActive(), A);
+        gateway.pass(CALL.timeout().dividedBy(2));
+        gateway.reply(current(VALUE), C);
+        assertThat(told).containsExactly(VALUE.read());
+    }
+
+    @Test
+    void aLocalReadTellsNoExpiredValue() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.reply(current(held(EXPIRED)), A);
+        assertThat(told).containsExactly(new Read(Optional.empty()));
+    }
+
+    @Test
+    void aLocalReadFailsWhenAllMembersRefuse() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.reply(new NotActive(), A, B, C);
+        assertThat(told).containsExactly(new NotApplied(Reason.NO_QUORUM));
+    }
+
+    @Test
+    void aLocalReadThatGetsNoPermitEndsAsOverloaded() {
+        gateway.takePermits(PERMITS);
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(new NotApplied(Reason.OVERLOADED));
+    }
+
+    @Test
+    void onlyAMemberThatAnswersWithALivingValueHasAVersion() {
+        gateway.registers.versions(KEY, CALL, told::add);
+        gateway.reply(current(VALUE), A);
+        gateway.reply(current(held(EXPIRED)), B);
+        gateway.pass(CALL.timeout());
+        assertThat(told).containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
+    }
+
+    @Test
+    void aGatewayThatKnowsNoClusterTellsNoVersions() {
+        new ScriptedGateway(TIME).registers.versions(KEY, CALL, told::add);
+        assertThat(told).containsExactly(Map.of());
+    }
+
+    @Test
+    void aLocalReadGoesOnInTheEpochThatAMemberTells() {
+        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.reply(new WrongEpoch(NEWER), A);
+        assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY)))
+                .contains(NEWER.current());
+        gateway.reply(NOTHING, A);
+        assertThat(told).containsExactly(new Read(Optional.empty()));
+    }
+
+    @Test
+    void aWriteAsksAgainAMemberThatWasBusyWhileAnotherIsSuspected() {
+        gateway.suspect(C);
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.reply(PROMISE, A);
+        gateway.end(new CallResult.Refused("busy"), B);
+        gateway.pass(CALL.timeout());
+        assertThat(gateway.askedOf(B)).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void aWriteWaitsForASlowMemberRatherThanAskABusyOneAgain() {
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.reply(PROMISE, A);
+        gateway.end(new CallResult.Refused("busy"), B);
+        gateway.pass(CALL.timeout());
+        assertThat(gateway.askedOf(B)).hasSize(1);
+    }
+
+    @Test
+    void aWriteBeginsAnotherRoundIfItsAcceptIsRefusedBesideASilentMember() {
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.reply(PROMISE, A, B);
+        gateway.reply(new Response.Accepted(), A);
+        gateway.reply(new Response.NotActive(), B);
+        gateway.pass(CALL.timeout().dividedBy(2));
+        assertThat(gateway.askedOf(B)).hasSize(3);
+    }
+}

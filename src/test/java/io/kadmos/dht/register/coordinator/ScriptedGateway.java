@@ -1,0 +1,180 @@
+package io.kadmos.dht.register.coordinator;
+
+import static io.kadmos.dht.register.coordinator.Samples.A;
+import static io.kadmos.dht.register.coordinator.Samples.B;
+import static io.kadmos.dht.register.coordinator.Samples.CONFIGURATION;
+import static io.kadmos.dht.register.coordinator.Samples.NOW;
+import static io.kadmos.dht.register.coordinator.Samples.TIME;
+import static io.kadmos.dht.register.coordinator.Samples.ballot;
+import static io.kadmos.dht.register.coordinator.Samples.record;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.channel.FakeNetwork;
+import io.kadmos.dht.channel.RoundTripEstimator;
+import io.kadmos.dht.event.NodeEvent.RoundEnded;
+import io.kadmos.dht.id.Contact;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request;
+import io.kadmos.dht.message.Response;
+import io.kadmos.dht.message.Response.Accepted;
+import io.kadmos.dht.message.Response.KeysListed;
+import io.kadmos.dht.record.BootstrapRecord;
+import io.kadmos.dht.record.ConfigurationTransition;
+import io.kadmos.dht.record.HybridClock;
+import io.kadmos.dht.record.KeyEntry;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.rpc.CallResult;
+
+/** A gateway in virtual time whose requests the test responds to one by one. It contacts A and B first, then C. */
+final class ScriptedGateway {
+
+    static final Key KEY = Key.of("k");
+    static final Call CALL = Call.within(ofSeconds(10));
+    /** The time after which a response is overdue. */
+    static final Duration OVERDUE = Duration.ofNanos(RoundTripEstimator.START_NANOS);
+    /** The longest backoff before a second round. */
+    static final Duration PAUSE = ofMillis(40);
+    static final int PERMITS = 8;
+    static final Response NOTHING = current(ReplicaValue.NOTHING);
+    static final Response PROMISE = new Response.Promised(null, null, false);
+    static final StoredRecord EXPIRED = record(ballot(1), 1, "over", NOW.toEpochMilli());
+
+    final RegisterClient registers;
+    final RangeClient ranges;
+    /** For runs that a test starts itself. */
+    final GatewayContext context;
+    /** The slots whose members those runs have looked up. */
+    final List<Slot> sought = new ArrayList<>();
+    /** The members that were queried for newer configurations. */
+    final List<Member> compared = new ArrayList<>();
+    private final FakeNetwork stage = new FakeNetwork(1);
+    private final List<Question> asked = new ArrayList<>();
+    private final List<Question> open = new ArrayList<>();
+    private final LoneGateway node;
+
+    private record Question(Id to, Request request, Consumer<CallResult> done) {}
+
+    /** Creates a gateway that has no bootstrap record yet. */
+    ScriptedGateway(TrustedTime time) {
+        RegisterSettings settings = RegisterSettings.DEFAULT.within(1, PERMITS);
+        node = new LoneGateway(stage, new HybridClock(ballot(100).hlc()), this::ask, settings, time);
+        registers = node.registers;
+        ranges = new RangeClient(registers, settings, compared::add);
+        GatewayContext own = registers.gateway();
+        context = new GatewayContext(own.table(), sought::add, own.members(), own.clock(), stage, own.random(),
+                own.rounds(), own.proposer(), own.permits(), own.time(), own.events());
+    }
+
+    /** A gateway that knows two slots, both with the sample configuration. */
+    static ScriptedGateway formed() {
+        ScriptedGateway gateway = new ScriptedGateway(TIME);
+        gateway.context.table().adopt(new BootstrapRecord(CONFIGURATION.members(), 3, new SlotSpace(1)));
+        gateway.learn(new ConfigurationTransition(null, CONFIGURATION));
+        return gateway;
+    }
+
+    static Response current(ReplicaValue held) {
+        return new Response.Current(held.header(), held.body());
+    }
+
+    static Response promised(ReplicaValue held) {
+        return new Response.Promised(held.header(), held.body(), false);
+    }
+
+    static KeyEntry row(String key, StoredRecord stored) {
+        return new KeyEntry(Key.of(key), Summary.of(stored));
+    }
+
+    /** A complete listing of a range, from a node that serves the slots that the gateway expects. */
+    static KeysListed listed(KeyEntry... rows) {
+        return new KeysListed(null, List.of(rows), null);
+    }
+
+    void learn(ConfigurationTransition ofBothSlots) {
+        context.table().learn(new Slot(0), ofBothSlots);
+        context.table().learn(new Slot(1), ofBothSlots);
+    }
+
+    void suspect(Member member) {
+        node.suspected.add(member.node());
+    }
+
+    Deadline deadline() {
+        return Deadline.of(CALL, stage);
+    }
+
+    /** Simulates other operations that acquire and hold the given number of permits for large values. */
+    void takePermits(int count) {
+        for (int i = 0; i < count; i++) {
+            context.permits().acquire(deadline(), () -> {}, () -> {});
+        }
+    }
+
+    /** Each of these members responds to its latest pending request. */
+    void reply(Response response, Member... members) {
+        for (Member member : members) {
+            end(new CallResult.Answered(response, Duration.ZERO), member);
+        }
+    }
+
+    /** Completes the latest pending request to a member. */
+    void end(CallResult result, Member member) {
+        close(open.stream().filter(question -> question.to.equals(member.node())).toList().getLast(), result);
+    }
+
+    /** A quorum responds with this promise, and then accepts the proposal. */
+    void grant(Response promise) {
+        reply(promise, A, B);
+        reply(new Accepted(), A, B);
+    }
+
+    void pass(Duration time) {
+        stage.run(time);
+    }
+
+    /** All requests sent to a member so far. */
+    List<Request> askedOf(Member member) {
+        return asked.stream().filter(question -> question.to.equals(member.node())).map(Question::request).toList();
+    }
+
+    /** The latest request to a member, which must be of this type. */
+    <R extends Request> R latest(Member member, Class<R> kind) {
+        return kind.cast(askedOf(member).getLast());
+    }
+
+    /** The phase and outcome of each round that was counted in the metrics. */
+    List<String> rounds() {
+        return node.events.stream().<String>mapMulti((event, each) -> {
+            if (event instanceof RoundEnded(var phase, var end)) {
+                each.accept(phase + " " + end);
+            }
+        }).toList();
+    }
+
+    private void ask(Contact to, Request request, Call call, Consumer<CallResult> done) {
+        Question question = new Question(to.id(), request, done);
+        asked.add(question);
+        open.add(question);
+        stage.schedule(call.timeout(), () -> close(question, new CallResult.TimedOut()));
+    }
+
+    private void close(Question question, CallResult result) {
+        if (open.remove(question)) {
+            question.done.accept(result);
+        }
+    }
+}

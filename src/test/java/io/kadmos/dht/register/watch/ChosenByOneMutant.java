@@ -1,0 +1,14 @@
+package io.kadmos.dht.register.watch;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Ballot;
+
+/** Mutant: a subscriber is notified of a record as soon as one member has accepted it. */
+final class ChosenByOneMutant {
+
+    private ChosenByOneMutant() {}
+
+    static boolean isChosen(HeardChanges heard, Key key, HeardChanges.Open open, Ballot ballot) {
+        return true;
+    }
+}

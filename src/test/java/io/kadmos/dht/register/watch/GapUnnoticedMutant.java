@@ -1,0 +1,11 @@
+package io.kadmos.dht.register.watch;
+
+/** Mutant: changes that a node did not report because it restarted are treated as reported. */
+final class GapUnnoticedMutant {
+
+    private GapUnnoticedMutant() {}
+
+    static long told(Feed feed, long since) {
+        return feed.told(Long.MAX_VALUE);
+    }
+}

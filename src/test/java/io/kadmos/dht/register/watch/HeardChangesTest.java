@@ -1,0 +1,120 @@
+package io.kadmos.dht.register.watch;
+
+import static io.kadmos.dht.register.watch.WatchedCluster.under;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.message.Request.Prepare;
+import io.kadmos.dht.record.RecordHeader;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.simulation.RecordingFollower;
+
+/** Tests that, of the records that members report as accepted, subscribers get the chosen ones (protocol.md R22). */
+class HeardChangesTest {
+
+    private final WatchedCluster cluster = new WatchedCluster();
+    private final RecordingFollower follower = new RecordingFollower();
+    private final WatchHandle following = cluster.follow(under("a"), follower);
+
+    @Test
+    void aRecordIsToldWhenAQuorumHasAcceptedIt() {
+        cluster.refuse(Prepare.class);
+        accept(cluster.first, cluster.value());
+        StoredRecord newer = cluster.value();
+        accept(cluster.second, newer);
+        assertThat(follower.told()).isEmpty();
+        accept(cluster.first, newer);
+        assertThat(follower.versions()).containsExactly(newer.header().version());
+    }
+
+    @Test
+    void aRowCountsOnlyWhenItsNodeServesTheSlot() {
+        cluster.refuse(Prepare.class);
+        StoredRecord value = cluster.value();
+        cluster.first.served = List.of();
+        accept(cluster.first, value);
+        accept(cluster.second, value);
+        assertThat(follower.told()).isEmpty();
+        cluster.first.served = WatchedCluster.BOTH_SLOTS;
+        accept(cluster.first, value);
+        assertThat(follower.told()).containsExactly("put a");
+    }
+
+    @Test
+    void anAcceptanceStillCountsWhenItsNodeHasCeasedToServe() {
+        cluster.refuse(Prepare.class);
+        StoredRecord value = cluster.value();
+        accept(cluster.first, value);
+        cluster.first.served = List.of();
+        accept(cluster.first, value);
+        accept(cluster.second, value);
+        assertThat(follower.told()).containsExactly("put a");
+    }
+
+    @Test
+    void aValueThatIsAcceptedAgainIsNewsOnlyWithAnotherEnd() {
+        StoredRecord value = cluster.value();
+        Version version = cluster.put("a", value);
+        cluster.put("a", value.at(cluster.value().accepted()));
+        assertThat(follower.versions()).containsExactly(version);
+        RecordHeader ending = new RecordHeader(cluster.value().accepted(), version, false, 1, value.header().history());
+        cluster.put("a", new StoredRecord(ending, value.body()));
+        assertThat(follower.versions()).containsExactly(version, version);
+    }
+
+    @Test
+    void whatOnlyOneMemberTellsIsDecidedWithinASecondThoughAnOlderRecordIsChosenMeanwhile() {
+        StoredRecord older = cluster.value();
+        StoredRecord newer = cluster.value();
+        accept(cluster.first, newer);
+        cluster.second.accept("a", older);
+        cluster.third.accept("a", older);
+        cluster.second.hold("a", newer);
+        cluster.pass(ofSeconds(1));
+        assertThat(follower.versions()).containsExactly(older.header().version(), newer.header().version());
+    }
+
+    @Test
+    void thePositionWaitsForAChangeUntilARoundSucceeds() {
+        cluster.refuse(Prepare.class);
+        StoredRecord value = cluster.value();
+        cluster.second.hold("a", value);
+        accept(cluster.first, value);
+        cluster.pass(ofSeconds(7));
+        assertThat(following.position()).isLessThan(value.accepted().hlc());
+        cluster.refuseNothing();
+        cluster.pass(ofSeconds(3));
+        assertThat(follower.told()).containsExactly("put a");
+        assertThat(following.position()).isGreaterThan(value.accepted().hlc());
+    }
+
+    @Test
+    void aRecordThatNoQuorumShowsHoldsThePositionNoLonger() {
+        StoredRecord lost = cluster.value();
+        cluster.first.tell("a", lost);
+        cluster.pass(ofSeconds(2));
+        assertThat(follower.versions()).isEmpty();
+        assertThat(following.position()).isGreaterThan(lost.accepted().hlc());
+    }
+
+    @Test
+    void thirtyTwoKeysAreDecidedAtATime() {
+        cluster.delay(Prepare.class);
+        IntStream.range(0, 40).forEach(i -> cluster.first.accept("a" + i, cluster.value()));
+        cluster.pass(ofSeconds(1));
+        assertThat(cluster.asked(Prepare.class).stream().map(Prepare::key).distinct()).hasSize(32);
+        cluster.pass(ofSeconds(1));
+        assertThat(cluster.asked(Prepare.class).stream().map(Prepare::key).distinct()).hasSize(40);
+    }
+
+    private void accept(PlayedMember member, StoredRecord record) {
+        member.accept("a", record);
+        cluster.hear();
+    }
+}

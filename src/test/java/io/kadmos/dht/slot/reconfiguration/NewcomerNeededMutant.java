@@ -1,0 +1,14 @@
+package io.kadmos.dht.slot.reconfiguration;
+
+import io.kadmos.dht.quorum.Votes;
+import io.kadmos.dht.record.ConfigurationTransition;
+
+/** Mutant: the remaining members need the joining replica's vote to decide the next reconfiguration. */
+final class NewcomerNeededMutant {
+
+    private NewcomerNeededMutant() {}
+
+    static Votes noVotes(ConfigurationTransition present) {
+        return Votes.of(present.current());
+    }
+}

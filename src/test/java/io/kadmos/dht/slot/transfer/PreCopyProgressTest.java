@@ -1,0 +1,152 @@
+package io.kadmos.dht.slot.transfer;
+
+import static io.kadmos.dht.register.ThreeReplicaFixture.SLOT;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListRows;
+import io.kadmos.dht.message.Request.PreCopy;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.SlotEpoch;
+import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.dht.register.ThreeReplicaFixture;
+
+/** Tests how pre-copies progress over time, with a source that has rows. */
+class PreCopyProgressTest {
+
+    private final Handover handover = new Handover(new SlotSpace(2));
+    private final ThreeReplicaFixture trio = handover.trio;
+    private final TransferProgress progress = new TransferProgress();
+    private final PreCopies warmUps = new PreCopies(handover.newcomer.context, progress);
+
+    @BeforeEach
+    void start() {
+        warmUps.register(handover.newcomer);
+        warmUps.start();
+    }
+
+    @Test
+    void slotsArePendingUntilTheirRowsHaveCome() {
+        warmUpSlotsOf(1);
+        assertThat(warmUps.pending()).isEqualTo(handover.slots.size());
+        trio.pass(ofSeconds(1));
+        assertThat(warmUps.pending()).isZero();
+        assertThat(progress.status(0).keys()).isEqualTo(handover.slots.size());
+    }
+
+    @Test
+    void smallSlotsWarmUpTogether() {
+        warmUpSlotsOf(1);
+        trio.pass(ofSeconds(1));
+        assertThat(handover.mostSlotsAtOnce()).isGreaterThan(1);
+    }
+
+    @Test
+    void slotsWithTheLargestValuesWarmUpAboutFourAtATime() {
+        Handover dense = new Handover(new SlotSpace(4));
+        PreCopies many = new PreCopies(dense.newcomer.context, progress);
+        many.register(dense.newcomer);
+        dense.slots.forEach(slot -> dense.offer(slot, 1_000_000));
+        warmUp(dense, dense.slots);
+        dense.trio.pass(ofSeconds(5));
+        assertThat(many.expected()).isEqualTo(dense.slots.size());
+        assertThat(dense.mostSlotsAtOnce()).isBetween(4, 5);
+    }
+
+    /**
+     * Otherwise, the source is asked for more data than its channel can carry, and fetches wait until they time out.
+     */
+    @Test
+    void aFewEmptySlotsBetweenLargeOnesDoNotLetManyWarmUpTogether() {
+        Handover sparse = new Handover(new SlotSpace(6));
+        PreCopies many = new PreCopies(sparse.newcomer.context, progress);
+        many.register(sparse.newcomer);
+        sparse.slots.stream().filter(slot -> slot.index() % 16 == 0).forEach(slot -> sparse.offer(slot, 1_000_000));
+        warmUp(sparse, sparse.slots);
+        sparse.trio.pass(ofSeconds(5));
+        assertThat(many.expected()).isEqualTo(sparse.slots.size());
+        assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(8);
+    }
+
+    @Test
+    void behindALargeSlotSmallOnesWarmUpManyAtATimeAgain() {
+        Handover mixed = new Handover(new SlotSpace(7));
+        new PreCopies(mixed.newcomer.context, progress).register(mixed.newcomer);
+        mixed.offer(SLOT, 200_000);
+        warmUp(mixed, mixed.slots);
+        mixed.trio.pass(ofSeconds(5));
+        assertThat(mixed.mostSlotsAtOnce()).isGreaterThan(8);
+    }
+
+    /** Otherwise, a dead member would cost one timeout per slot. */
+    @Test
+    void aMemberThatFailedIsAskedLastForAMinuteOrTwo() {
+        trio.third.refused.add(ListRows.class);
+        trio.pass(ofSeconds(30));
+        assertThat(isThirdAskedFor(handover.slots.get(0))).isTrue();
+        trio.pass(ofSeconds(58));
+        assertThat(isThirdAskedFor(handover.slots.get(1))).isFalse();
+        trio.pass(ofMinutes(1));
+        assertThat(isThirdAskedFor(handover.slots.get(2))).isTrue();
+    }
+
+    /** The state transfer may already have compared the rows, so nothing would confirm or erase this row. */
+    @Test
+    void aRecordThatComesAfterTheNodeHasBecomeAMemberIsNotStored() {
+        Key key = handover.offer(SLOT, 1);
+        warmUp(List.of(SLOT));
+        handover.untilRecordsAreOnTheirWay();
+        handover.appoint(SLOT, 2);
+        trio.pass(ofSeconds(1));
+        assertThat(handover.newcomer.held(key)).isEmpty();
+    }
+
+    @Test
+    void aSlotIsForgottenOnlyWhenNobodyHasAskedForAMinute() {
+        trio.pass(ofSeconds(30));
+        warmUp(List.of(SLOT));
+        trio.pass(ofSeconds(59));
+        assertThat(warmUps.isWarmingUp(SLOT)).isTrue();
+        trio.pass(ofMinutes(1));
+        assertThat(warmUps.isWarmingUp(SLOT)).isFalse();
+    }
+
+    @Test
+    void aNodeThatDrainsFetchesNothing() {
+        assertThat(warmUps.isDraining()).isFalse();
+        warmUps.drain();
+        warmUpSlotsOf(1);
+        trio.pass(ofSeconds(1));
+        assertThat(warmUps.isDraining()).isTrue();
+        assertThat(handover.giver.asked).isEmpty();
+    }
+
+    /** Pre-copies a slot whose first member is the third node. */
+    private boolean isThirdAskedFor(Slot slot) {
+        trio.third.asked.clear();
+        handover.newcomer.ask(new PreCopy(List.of(new SlotEpoch(slot, 1)),
+                List.of(trio.third.member, handover.giver.member)));
+        trio.pass(ofSeconds(1));
+        return !trio.third.asked.isEmpty();
+    }
+
+    private void warmUpSlotsOf(int bytes) {
+        handover.slots.forEach(slot -> handover.offer(slot, bytes));
+        warmUp(handover.slots);
+    }
+
+    private void warmUp(List<Slot> slots) {
+        warmUp(handover, slots);
+    }
+
+    private static void warmUp(Handover between, List<Slot> slots) {
+        between.newcomer.ask(new PreCopy(slots.stream().map(slot -> new SlotEpoch(slot, 1)).toList(),
+                List.of(between.giver.member)));
+    }
+}
