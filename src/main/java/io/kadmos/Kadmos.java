@@ -9,10 +9,10 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import io.kadmos.cli.Cli;
 import io.kadmos.config.startup.CommandLine;
 import io.kadmos.config.wiring.LocalCluster;
-import io.kadmos.platform.CompilerPriority;
-import io.kadmos.platform.FatalErrorHandler;
-import io.kadmos.platform.NativeHeap;
-import io.kadmos.platform.PrivateFiles;
+import io.kadmos.platform.files.PrivateFiles;
+import io.kadmos.platform.process.CompilerPriority;
+import io.kadmos.platform.process.FatalErrorHandler;
+import io.kadmos.platform.process.NativeHeap;
 
 /**
  * Starts a node and its gateway, or five nodes for local trials with {@code --local-cluster}, or runs a command

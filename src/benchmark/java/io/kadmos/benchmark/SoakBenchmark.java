@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
-import io.kadmos.platform.TestVolume;
+import io.kadmos.platform.rocksdb.TestVolume;
 
 /**
  * Writes many times the size of small volumes, of which 40% hold live data, while a node is killed and another joins.

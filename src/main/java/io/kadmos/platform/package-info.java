@@ -1,8 +1,6 @@
 /**
- * Implements the ports of {@code dht.runtime} with Vert.x, RocksDB and the file system; no other package uses Vert.x or
- * RocksDB. The main classes are {@link VertxEventLoop}, {@link UdpTransport}, {@link RocksDisk} and
- * {@link StorageDirectory}. The loop, socket and timers share one Vert.x context. The disk has its own threads and
- * returns results on the loop.
+ * Implements the ports of {@code dht.runtime}. {@link MemoryDisk} needs only the JDK; the subpackages are the only
+ * users of Vert.x, RocksDB and Conscrypt.
  */
 @NullMarked
 package io.kadmos.platform;

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.platform.StoredRows;
+import io.kadmos.platform.rocksdb.StoredRows;
 
 /** Tests a single node with one corrupt row. No other replica can repair the row, so an operator must decide. */
 @Tag("long")

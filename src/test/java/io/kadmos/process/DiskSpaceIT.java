@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.platform.TestVolume;
+import io.kadmos.platform.rocksdb.TestVolume;
 
 /** Tests that real nodes free the space of garbage, and recover from a full volume. */
 @Tag("long")

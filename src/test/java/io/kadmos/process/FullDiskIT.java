@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.platform.TestVolume;
+import io.kadmos.platform.rocksdb.TestVolume;
 
 /** Tests a single node on a small volume that is filled first by another writer, then by maximum-size values. */
 @Tag("long")

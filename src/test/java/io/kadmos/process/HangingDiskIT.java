@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.platform.TestVolume;
+import io.kadmos.platform.rocksdb.TestVolume;
 
 /** Tests a single node whose volume hangs: on a frozen file system, a write neither completes nor fails. */
 @Tag("long")

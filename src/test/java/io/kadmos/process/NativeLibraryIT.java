@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.kadmos.platform.TestVolume;
+import io.kadmos.platform.rocksdb.TestVolume;
 
 /** Where a node unpacks the native library of RocksDB. A node's temporary directory contains its data directory. */
 @Tag("long")

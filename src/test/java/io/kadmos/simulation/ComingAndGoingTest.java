@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.dht.call.Call;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Configuration;
-import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
@@ -30,6 +29,7 @@ import io.kadmos.dht.register.Mutation.Effect;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
+import io.kadmos.dht.status.DrainStatus;
 
 /** Tests that acknowledged writes survive when machines join, leave and crash while slots move and a client writes. */
 class ComingAndGoingTest {

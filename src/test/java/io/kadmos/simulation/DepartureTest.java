@@ -13,14 +13,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.node.NodeStatus;
-import io.kadmos.dht.record.DrainStatus;
-import io.kadmos.dht.record.DrainStatus.State;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.status.DrainStatus;
+import io.kadmos.dht.status.DrainStatus.State;
 
 /** Tests nodes that drain while other nodes are dead or are draining too. */
 class DepartureTest {

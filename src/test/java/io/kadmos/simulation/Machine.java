@@ -12,8 +12,8 @@ import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.DiskId;
-import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.status.DrainStatus;
 
 /**
  * A simulated machine: a persistent disk and clock, and a process that starts and stops. Only one process runs at a

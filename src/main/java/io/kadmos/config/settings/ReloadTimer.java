@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.platform.FatalErrorHandler;
+import io.kadmos.platform.process.FatalErrorHandler;
 
 /**
  * Reloads files every three seconds on its own thread. It polls because file system events are lost on network volumes,

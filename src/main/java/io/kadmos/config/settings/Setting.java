@@ -15,7 +15,7 @@ import org.springframework.util.unit.DataSize;
 
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.platform.SeedAddress;
+import io.kadmos.platform.net.SeedAddress;
 
 /** Validates single settings. Each error names the setting, shows the value and states the requirement. */
 public final class Setting {

@@ -27,7 +27,7 @@ import io.kadmos.config.settings.SettingException;
 import io.kadmos.config.settings.SettingFiles;
 import io.kadmos.config.settings.ValueNotAllowedException;
 import io.kadmos.dht.storage.StorageException;
-import io.kadmos.platform.PortUnavailableException;
+import io.kadmos.platform.net.PortUnavailableException;
 
 /** Describes a startup failure in one line, if an operator can correct it. */
 @Order(Ordered.HIGHEST_PRECEDENCE)

@@ -5,6 +5,7 @@ import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortT
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import io.kadmos.config.limits.ClientLimits;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.http.tomcat.ConnectionCustomizer;
 

@@ -11,6 +11,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.filter.RequestContextFilter;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.config.limits.ClientLimits;
+import io.kadmos.config.limits.HeapShares;
+import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.startup.WebServerSettings;
 import io.kadmos.dht.node.Node;

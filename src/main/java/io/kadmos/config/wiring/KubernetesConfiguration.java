@@ -1,8 +1,5 @@
 package io.kadmos.config.wiring;
 
-import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -17,7 +14,9 @@ import io.kadmos.dht.node.NodeIdentity;
 import io.kadmos.http.cluster.StopChecks;
 import io.kadmos.kubernetes.ApiServer;
 import io.kadmos.kubernetes.Pod;
-import io.kadmos.kubernetes.ServiceAccount;
+import io.kadmos.lifecycle.ApiServers;
+import io.kadmos.lifecycle.PodDrain;
+import io.kadmos.lifecycle.SafeStop;
 
 /** Wires the automatic drain of a node whose StatefulSet is scaled down, and the safe stop of other pods. */
 @Configuration(proxyBeanMethods = false)
@@ -25,8 +24,6 @@ import io.kadmos.kubernetes.ServiceAccount;
 class KubernetesConfiguration {
 
     private static final String DETECTION = "kadmos.kubernetes.scale-down-detection=true requires ";
-    /** A pod with little CPU may need more than ten seconds for its first TLS connection. */
-    private static final Duration API_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration API_PATIENCE = Duration.ofSeconds(30);
 
     @Bean
@@ -35,38 +32,10 @@ class KubernetesConfiguration {
         Pod pod = Pod.named(identity.nodeName()).orElseThrow(() -> new SettingException(DETECTION
                 + "kadmos.node.name to be the name of a StatefulSet pod, such as kadmos-0, not "
                 + identity.nodeName()));
-        ApiServer server = server(settings.kubernetes(), environment, DETECTION);
+        ApiServer server = ApiServers.of(settings.kubernetes(), environment, DETECTION);
         SafeStop safeStop = new SafeStop(() -> server.turnOf(pod),
                 turn -> checks.check(identity.nodeName(), turn::isLeaving), InstantSource.system());
         return new PodDrain(node, () -> server.terminationKindOf(pod, API_PATIENCE), () -> server.isTornDown(pod),
                 safeStop, settings.kubernetes().drainTimeout());
-    }
-
-    /** The API server. {@code requires} begins the error message for a missing prerequisite. */
-    static ApiServer server(KadmosSettings.Kubernetes settings, Environment environment, String requires) {
-        return new ApiServer(address(settings, environment, requires), account(settings, requires), API_TIMEOUT);
-    }
-
-    private static ServiceAccount account(KadmosSettings.Kubernetes settings, String requires) {
-        Path directory = Path.of(settings.serviceAccountDir());
-        if (!Files.isReadable(directory.resolve("token"))) {
-            throw new SettingException(requires + "a service account token in"
-                    + " kadmos.kubernetes.service-account-dir=" + directory);
-        }
-        return new ServiceAccount(directory);
-    }
-
-    /** Kubernetes sets the address in the environment of every pod. */
-    private static URI address(KadmosSettings.Kubernetes settings, Environment environment, String requires) {
-        if (settings.apiServer() != null) {
-            return URI.create(settings.apiServer());
-        }
-        String host = environment.getProperty("KUBERNETES_SERVICE_HOST");
-        if (host == null) {
-            throw new SettingException(requires + "kadmos.kubernetes.api-server if KUBERNETES_SERVICE_HOST is not"
-                    + " set");
-        }
-        String port = environment.getProperty("KUBERNETES_SERVICE_PORT", "443");
-        return URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }
 }

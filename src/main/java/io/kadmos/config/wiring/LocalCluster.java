@@ -14,7 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.Readiness;
-import io.kadmos.platform.OwnSecret;
+import io.kadmos.platform.files.OwnSecret;
 
 /**
  * Runs five nodes in three zones in one process for local trials, each with its own Spring context, ports and data

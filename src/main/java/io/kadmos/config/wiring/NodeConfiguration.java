@@ -17,6 +17,12 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
+import io.kadmos.config.limits.ClientLimits;
+import io.kadmos.config.limits.HeapShares;
+import io.kadmos.config.limits.OpenFiles;
+import io.kadmos.config.node.Addresses;
+import io.kadmos.config.node.AdvertisedHost;
+import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.KeyringSource;
 import io.kadmos.config.settings.OriginalValues;
@@ -49,13 +55,17 @@ import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.http.tomcat.RequestListener;
 import io.kadmos.http.watch.WatchListener;
+import io.kadmos.lifecycle.DiskWatch;
+import io.kadmos.lifecycle.LoggedErrors;
+import io.kadmos.lifecycle.NodeLifecycle;
+import io.kadmos.lifecycle.NodeZone;
 import io.kadmos.observability.NodeMeters;
 import io.kadmos.observability.RequestTimers;
-import io.kadmos.platform.DnsSeeds;
-import io.kadmos.platform.NativeAesGcm;
-import io.kadmos.platform.SeedAddress;
-import io.kadmos.platform.UdpTransport;
-import io.kadmos.platform.VertxEventLoop;
+import io.kadmos.platform.net.DnsSeeds;
+import io.kadmos.platform.net.NativeAesGcm;
+import io.kadmos.platform.net.SeedAddress;
+import io.kadmos.platform.net.UdpTransport;
+import io.kadmos.platform.net.VertxEventLoop;
 
 /** Wires a node. Spring closes these beans in reverse: node, socket, storage, event loop. */
 @Configuration(proxyBeanMethods = false)

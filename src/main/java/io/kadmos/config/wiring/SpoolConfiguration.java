@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.KadmosSettings.Storage.Engine;
 import io.kadmos.http.kv.Spools;

@@ -18,11 +18,11 @@ import io.kadmos.dht.record.FeatureSet;
 import io.kadmos.dht.record.KeyEntry;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecordHeader;
-import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.status.RoutingReport;
 
 /**
  * A response to a {@link Request}, or a refusal (protocol.md §3). A response that reveals or confirms state is sent

@@ -3,7 +3,7 @@ package io.kadmos.dht.message;
 import java.time.Instant;
 
 import io.kadmos.dht.id.Id;
-import io.kadmos.dht.record.RoutingReport;
+import io.kadmos.dht.status.RoutingReport;
 
 /** Writes and reads a routing report: the id of its node, then its buckets. Times are milliseconds since 1970. */
 final class RoutingReportCodec {

@@ -15,12 +15,10 @@ import io.kadmos.dht.membership.peer.LocalNode;
 import io.kadmos.dht.message.Request.AskRoutingTable;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.record.ConfigurationTransition;
-import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
-import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
 import io.kadmos.dht.register.ListOutcome;
@@ -37,6 +35,8 @@ import io.kadmos.dht.register.watch.Subscription;
 import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.status.DrainStatus;
+import io.kadmos.dht.status.RoutingReport;
 
 /** Implements the operations of {@link Node} by delegating to the parts of a running node. Event loop only. */
 final class NodeOperations {

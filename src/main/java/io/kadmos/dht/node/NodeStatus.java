@@ -11,7 +11,7 @@ import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Feature;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.StorageReport;
-import io.kadmos.dht.record.TransferStatus;
+import io.kadmos.dht.status.TransferStatus;
 
 /**
  * A snapshot of a node's view of the cluster, for operators. Immutable and thread-safe.

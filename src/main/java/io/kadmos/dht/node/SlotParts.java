@@ -8,7 +8,6 @@ import io.kadmos.dht.record.Features;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.Slot;
-import io.kadmos.dht.record.TransferStatus;
 import io.kadmos.dht.register.upkeep.TombstoneCollection;
 import io.kadmos.dht.rpc.Caller;
 import io.kadmos.dht.rpc.HandlerRegistry;
@@ -32,6 +31,7 @@ import io.kadmos.dht.slot.transfer.PreCopies;
 import io.kadmos.dht.slot.transfer.StateTransfers;
 import io.kadmos.dht.slot.transfer.TransferProgress;
 import io.kadmos.dht.slot.transfer.TransferServer;
+import io.kadmos.dht.status.TransferStatus;
 import io.kadmos.dht.storage.PeerWriteWatermarks;
 import io.kadmos.dht.storage.Rows;
 

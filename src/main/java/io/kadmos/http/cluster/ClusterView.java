@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.NodeState;
-import io.kadmos.dht.record.TransferStatus;
+import io.kadmos.dht.status.TransferStatus;
 
 /**
  * The JSON of {@code GET /cluster}.

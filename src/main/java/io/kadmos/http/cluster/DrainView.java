@@ -2,7 +2,7 @@ package io.kadmos.http.cluster;
 
 import java.util.Locale;
 
-import io.kadmos.dht.record.DrainStatus;
+import io.kadmos.dht.status.DrainStatus;
 
 /** The JSON of {@code /cluster/drain}. */
 record DrainView(String state, Slots slots, int underReplicated, ReadBack readBack, String detail) {

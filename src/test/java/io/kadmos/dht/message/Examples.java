@@ -29,7 +29,6 @@ import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.ReplicaState;
-import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -39,6 +38,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.dht.status.RoutingReport;
 
 /** One message of every type. The messages must never change, because the golden files contain their bytes. */
 final class Examples {

@@ -31,7 +31,6 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.RecordHeader;
-import io.kadmos.dht.record.RoutingReport;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
@@ -41,6 +40,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.dht.status.RoutingReport;
 
 /** Generates valid messages of every type with random contents, including sizes at their limits. */
 public final class RandomMessages {

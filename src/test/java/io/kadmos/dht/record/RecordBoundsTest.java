@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.status.RoutingReport;
 
 /** Tests that no caller, including the message decoder, can construct a record that violates its limits. */
 class RecordBoundsTest {

@@ -17,7 +17,7 @@ import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.node.PlacementStatus;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.NodeState;
-import io.kadmos.dht.record.TransferStatus;
+import io.kadmos.dht.status.TransferStatus;
 
 final class ClusterViewTest {
 

@@ -11,8 +11,6 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.membership.peer.Peer;
 import io.kadmos.dht.quorum.Votes;
-import io.kadmos.dht.record.DrainStatus;
-import io.kadmos.dht.record.DrainStatus.State;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.ReplicaState;
@@ -20,6 +18,8 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.transfer.PreCopies;
+import io.kadmos.dht.status.DrainStatus;
+import io.kadmos.dht.status.DrainStatus.State;
 
 /**
  * Drains this node. It announces that the node is leaving permanently, so that the other members of its slots replace

@@ -1,6 +1,6 @@
 package io.kadmos.dht.slot.transfer;
 
-import io.kadmos.dht.record.TransferStatus;
+import io.kadmos.dht.status.TransferStatus;
 
 /**
  * Counts the slots, rows and bytes that move in one direction. A count starts when the first row or slot moves, and

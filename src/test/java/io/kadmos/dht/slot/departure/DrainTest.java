@@ -17,10 +17,10 @@ import io.kadmos.dht.membership.IdleMembership;
 import io.kadmos.dht.membership.Membership;
 import io.kadmos.dht.message.Request.AskRelease;
 import io.kadmos.dht.message.Response;
-import io.kadmos.dht.record.DrainStatus;
 import io.kadmos.dht.slot.PlayedCluster;
 import io.kadmos.dht.slot.transfer.PreCopies;
 import io.kadmos.dht.slot.transfer.TransferProgress;
+import io.kadmos.dht.status.DrainStatus;
 
 class DrainTest {
 

@@ -19,10 +19,10 @@ import io.kadmos.dht.event.NodeEvent.RowsMoved;
 import io.kadmos.dht.message.RowDigest;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.dht.record.TransferStatus;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
 import io.kadmos.dht.slot.transfer.StateTransferMerge.Winner;
+import io.kadmos.dht.status.TransferStatus;
 
 class RowFetchTest {
 

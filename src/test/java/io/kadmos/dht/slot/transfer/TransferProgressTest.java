@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.dht.record.TransferStatus;
 import io.kadmos.dht.slot.transfer.SlotTransfer.Pace;
+import io.kadmos.dht.status.TransferStatus;
 
 class TransferProgressTest {
 

@@ -1,0 +1,237 @@
+package io.kadmos.platform.rocksdb;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.storage.StorageException;
+
+/**
+ * A {@link Disk} on RocksDB, with group commit.
+ *
+ * <p>The problem: a node runs on one event loop, which must never block, but RocksDB blocks on every fsync and cache
+ * miss. A replica may respond only after its write is durable, so one fsync per write would also cap throughput at the
+ * disk's fsync rate.
+ *
+ * <p>The approach: {@link #write} queues the batch for the single {@link DiskWriter} thread, which commits all waiting
+ * batches in order with one fsync and reports them to the loop in one task. Groups grow with the load.
+ *
+ * <p>The complication is that a read must see every earlier write, including those that are still queued. Until a batch
+ * is durable, its entries are therefore also kept in an overlay that only the loop touches. A get tries the overlay,
+ * then RocksDB's memory, and only then a reader thread. That thread need not wait for an fsync, because any earlier
+ * write of the key that was still queued would have been in the overlay. When a batch becomes durable, an overlay entry
+ * is removed only if no newer write has replaced it. A scan is not merged with the overlay. It queues behind the
+ * batches on the writer thread, which is acceptable because scans are rare and limited in size.
+ *
+ * <p>Peers and clients can send data faster than the disk accepts it. The queue never rejects a batch. Instead,
+ * {@link #isBehind} reports that the queue exceeds its limit in bytes, and callers apply backpressure.
+ *
+ * <p>All methods except {@link #open}, {@link #close} and those that report sizes must be called on the loop.
+ */
+public final class RocksDisk implements Disk, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RocksDisk.class);
+    /** Threads for reads that miss the memory: enough to keep a disk busy, few enough for a small container. */
+    private static final int READERS = 2;
+    /** Bounds the values that wait for a busy loop: two for each reading thread. */
+    private static final int MAX_HANDED_OVER = 2 * READERS;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final EventLoop loop;
+    private final RocksStore store;
+    private final DiskWriter writer;
+    private final ExecutorService readers;
+    private final DiskMaintenance maintenance;
+    private final FreeSpaceMonitor freeSpace;
+    private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
+    /** Values that were read and that the loop has not taken yet. */
+    private final Semaphore handedOver = new Semaphore(MAX_HANDED_OVER);
+    private final long queueBytes;
+    private Runnable raiseDirectoryFormat = () -> {};
+    private final AtomicLong pendingBytes = new AtomicLong();
+
+    private RocksDisk(Path database, Ballast ballast, Settings settings, EventLoop loop, DiskListener listener) {
+        this.loop = loop;
+        this.store = RocksStore.open(database, settings.sync(), settings.cacheBytes());
+        this.freeSpace = new FreeSpaceMonitor(database, settings.highWatermark(), store, ballast);
+        this.writer = DiskWriter.start(store, freeSpace, loop, listener);
+        this.queueBytes = settings.queueBytes();
+        this.readers = Executors.newFixedThreadPool(READERS, Thread.ofPlatform().name("disk-reader-", 0).factory());
+        this.maintenance = new DiskMaintenance(store, writer, freeSpace);
+        maintenance.start();
+    }
+
+    /**
+     * Disk settings.
+     *
+     * @param sync whether a batch is fsynced before it is reported durable; otherwise the operating system writes it
+     *     later
+     * @param highWatermark the used fraction of the volume, 0 to 1, above which it counts as full
+     * @param queueBytes how many bytes may be queued before the disk applies backpressure
+     * @param cacheBytes the size of the off-heap read cache
+     */
+    public record Settings(boolean sync, double highWatermark, long queueBytes, long cacheBytes) {}
+
+    /**
+     * Opens the database of a directory.
+     *
+     * @param listener receives a failure; after it no further batch is reported durable
+     * @throws StorageException if the database cannot be trusted
+     */
+    public static RocksDisk open(Path database, Settings settings, EventLoop loop, DiskListener listener) {
+        return new RocksDisk(database, Ballast.NONE, settings, loop, listener);
+    }
+
+    /** Like the other {@code open}, for a data directory, whose identity file {@link #raiseFormat} then updates. */
+    public static RocksDisk open(StorageDirectory directory, Settings settings, EventLoop loop, DiskListener listener) {
+        RocksDisk disk = new RocksDisk(directory.database(), directory.openBallast(), settings, loop, listener);
+        disk.raiseDirectoryFormat = directory::raiseFormat;
+        return disk;
+    }
+
+    @Override
+    public void raiseFormat() {
+        writer.inOrder(raiseDirectoryFormat);
+        writer.inOrder(store::useBlobFiles);
+    }
+
+    @Override
+    public void write(List<Edit> batch, Runnable durable) {
+        int bytes = bytes(batch);
+        pendingBytes.addAndGet(bytes);
+        batch.forEach(edit -> pending.put(edit.key(), edit));
+        writer.write(batch, () -> {
+            pendingBytes.addAndGet(-bytes);
+            batch.forEach(this::forget);
+            durable.run();
+        });
+    }
+
+    @Override
+    public void get(byte[] key, Consumer<Reading> callback) {
+        Edit edit = pending.get(key);
+        if (edit != null) {
+            callback.accept(edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
+            return;
+        }
+        store.readFromMemory(key).ifPresentOrElse(callback, () -> readers.execute(() -> {
+            handedOver.acquireUninterruptibly();
+            Reading reading = store.read(key);
+            loop.execute(() -> {
+                handedOver.release();
+                callback.accept(reading);
+            });
+        }));
+    }
+
+    @Override
+    public void getAll(List<byte[]> keys, Consumer<List<Reading>> callback) {
+        Map<Integer, Reading> known = new HashMap<>();
+        for (int i = 0; i < keys.size() && !pending.isEmpty(); i++) {
+            Edit edit = pending.get(keys.get(i));
+            if (edit != null) {
+                known.put(i, edit.value() == null ? new Reading.Absent() : new Reading.Found(edit.value()));
+            }
+        }
+        readers.execute(() -> {
+            List<Reading> readings = store.readAll(keys);
+            known.forEach(readings::set);
+            loop.execute(() -> callback.accept(readings));
+        });
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
+        writer.inOrder(() -> {
+            Scanned scanned = store.scan(from, to, bounds);
+            loop.execute(() -> callback.accept(scanned));
+        });
+    }
+
+    @Override
+    public void salvage(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
+        writer.inOrder(() -> {
+            Scanned salvaged = store.salvage(from, to, bounds);
+            loop.execute(() -> callback.accept(salvaged));
+        });
+    }
+
+    @Override
+    public boolean isFull() {
+        return afterQueue(freeSpace.freeBytes()) <= 0;
+    }
+
+    @Override
+    public long bytesUntilReserve() {
+        return Math.max(0, afterQueue(freeSpace.bytesUntilReserve()));
+    }
+
+    @Override
+    public Usage usage() {
+        return new Usage(store.bytes(), maintenance.reclaimableBytes(), afterQueue(freeSpace.freeBytes()),
+                maintenance.isFailing());
+    }
+
+    /** What remains of some space when the queued batches are written. */
+    private long afterQueue(long bytes) {
+        return writer.isOutOfSpace() ? 0 : bytes - pendingBytes.get();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return pendingBytes.get() > queueBytes;
+    }
+
+    @Override
+    public long durableEdits() {
+        return store.durableEdits();
+    }
+
+    /**
+     * Roughly how many bytes the database takes, as of a few seconds before the last write; callable from any thread.
+     */
+    public long bytes() {
+        return store.bytes();
+    }
+
+    /** Finishes the queued batches, then closes the database. Not to be called on the loop. */
+    @Override
+    public void close() {
+        readers.close();
+        maintenance.close();
+        if (writer.close(CLOSE_TIMEOUT)) {
+            store.close();
+        } else {
+            LOG.warn("the disk is still writing after {}; the database is not closed and will recover as after a crash",
+                    CLOSE_TIMEOUT);
+        }
+    }
+
+    private static int bytes(List<Edit> batch) {
+        int bytes = 0;
+        for (Edit edit : batch) {
+            bytes += edit.value() == null ? 0 : edit.value().length;
+        }
+        return bytes;
+    }
+
+    /** Removes a committed entry from the overlay. A newer entry for the same key stays, even with the same value. */
+    @SuppressWarnings("ReferenceEquality")
+    private void forget(Edit edit) {
+        pending.computeIfPresent(edit.key(), (_, newest) -> newest == edit ? null : newest);
+    }
+}

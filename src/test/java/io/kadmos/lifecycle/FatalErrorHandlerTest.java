@@ -1,0 +1,88 @@
+package io.kadmos.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.platform.process.FatalErrorHandler;
+
+final class FatalErrorHandlerTest {
+
+    /** Allows for JVM startup on a busy machine; the exit itself is immediate. */
+    private static final long PATIENCE_SECONDS = 120;
+    private static final Pattern CATCHES_ERRORS = Pattern.compile("catch\\s*\\([^)]*\\b(Throwable|\\w*Error)\\b");
+    /**
+     * Files that may catch errors: the top-level handlers of threads, which all call {@link FatalErrorHandler}; callers
+     * of method handles, which declare {@code Throwable}; and the loaders of native libraries that may be missing.
+     */
+    private static final Set<String> MAY_CATCH_ERRORS = Set.of("VertxEventLoop.java", "DiskWriter.java",
+            "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "CompilerPriority.java", "RocksLibrary.java",
+            "NativeAesGcm.java");
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"platform thread", "virtual thread", "event loop", "disk writer", "reload timer",
+            "caught and logged"})
+    void endsTheProcessWithOneLineWhenTheHeapIsExhausted(String kind) throws Exception {
+        Process process = start(kind);
+        assertThat(errors(process)).hasSize(1).first().asString().startsWith("the JVM is out of memory");
+        assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
+    }
+
+    @Test
+    void endsTheProcessWhenAStackIsExhausted() throws Exception {
+        Process process = start("stack");
+        assertThat(errors(process)).hasSize(1).first().asString().startsWith("stack overflow in a JVM thread");
+        assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
+    }
+
+    @Test
+    void noOtherCodeCatchesErrors() throws IOException {
+        try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
+            assertThat(sources.filter(each -> each.toString().endsWith(".java") && catchesErrors(each))
+                    .map(each -> each.getFileName().toString()).collect(Collectors.toSet()))
+                    .isEqualTo(MAY_CATCH_ERRORS);
+        }
+    }
+
+    private static boolean catchesErrors(Path source) {
+        try {
+            return CATCHES_ERRORS.matcher(Files.readString(source)).find();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Process start(String kind) throws IOException {
+        return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx32m",
+                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow", "-cp",
+                System.getProperty("java.class.path"), ExhaustedProcess.class.getName(), kind,
+                directory.toString()).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    }
+
+    private static List<String> errors(Process process) throws IOException, InterruptedException {
+        try {
+            assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("it ends").isTrue();
+            return new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

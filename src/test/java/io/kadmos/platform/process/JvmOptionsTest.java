@@ -1,0 +1,24 @@
+package io.kadmos.platform.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Checks the options that the image and the manual give to the JVM. */
+final class JvmOptionsTest {
+
+    /** The JVM turns adapter caching on when it creates a cache, unless the command line turns it off. */
+    @Test
+    void noCacheHoldsMachineCodeAndAllCompilerThreadsStartAtOnce() throws Exception {
+        Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@src/main/jvm.options", "-XX:+PrintFlagsFinal", "-version").redirectErrorStream(true).start();
+
+        assertThat(new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .containsPattern("AOTAdapterCaching += false .*command line")
+                .containsPattern("UseDynamicNumberOfCompilerThreads += false");
+        assertThat(Files.readString(Path.of("src/main/docker/train.sh"))).contains("-XX:-AOTAdapterCaching");
+    }
+}
