@@ -17,10 +17,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
-import io.kadmos.simulation.Attempt;
-import io.kadmos.simulation.Attempt.Action;
-import io.kadmos.simulation.Attempt.Condition;
-import io.kadmos.simulation.Attempt.Outcome;
+import io.kadmos.simulation.checkers.Attempt;
+import io.kadmos.simulation.checkers.Attempt.Action;
+import io.kadmos.simulation.checkers.Attempt.Condition;
+import io.kadmos.simulation.checkers.Attempt.Outcome;
 
 /**
  * Makes single attempts through gateways and records each outcome. The outcome of a write is unknown if the response

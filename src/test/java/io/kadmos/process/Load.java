@@ -16,10 +16,10 @@ import java.util.random.RandomGenerator;
 
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
-import io.kadmos.simulation.Attempt;
-import io.kadmos.simulation.Attempt.Action;
-import io.kadmos.simulation.Attempt.Condition;
-import io.kadmos.simulation.Attempt.Outcome;
+import io.kadmos.simulation.checkers.Attempt;
+import io.kadmos.simulation.checkers.Attempt.Action;
+import io.kadmos.simulation.checkers.Attempt.Condition;
+import io.kadmos.simulation.checkers.Attempt.Outcome;
 
 /**
  * Clients that run operations sequentially through any running node, ready or not (or through any stopped node, if none

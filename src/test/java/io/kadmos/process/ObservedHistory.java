@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.kadmos.simulation.Attempt;
-import io.kadmos.simulation.LinearizabilityChecker;
-import io.kadmos.simulation.LinearizabilityChecker.Verdict;
+import io.kadmos.simulation.checkers.Attempt;
+import io.kadmos.simulation.checkers.LinearizabilityChecker;
+import io.kadmos.simulation.checkers.LinearizabilityChecker.Verdict;
 
 /** Records all client attempts by key, as input for the simulation's linearizability checker. Thread-safe. */
 final class ObservedHistory {

@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Version;
-import io.kadmos.simulation.Attempt;
-import io.kadmos.simulation.Attempt.Action;
-import io.kadmos.simulation.Attempt.Condition;
-import io.kadmos.simulation.Attempt.Outcome;
+import io.kadmos.simulation.checkers.Attempt;
+import io.kadmos.simulation.checkers.Attempt.Action;
+import io.kadmos.simulation.checkers.Attempt.Condition;
+import io.kadmos.simulation.checkers.Attempt.Outcome;
 
 class ObservedHistoryTest {
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-import io.kadmos.simulation.LinearizabilityChecker;
+import io.kadmos.simulation.checkers.LinearizabilityChecker;
 
 /**
  * The keys that clients contend for: a few hot keys and some cold ones. A key is replaced by a new one once it has

@@ -26,6 +26,12 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Written;
 import io.kadmos.dht.storage.DurableRows;
+import io.kadmos.simulation.cluster.Cluster;
+import io.kadmos.simulation.cluster.Machine;
+import io.kadmos.simulation.runtime.NetworkConditions;
+import io.kadmos.simulation.runtime.RowName;
+import io.kadmos.simulation.scenarios.RecoveryTest;
+import io.kadmos.simulation.script.Scenario;
 
 /**
  * Random runs with more faults than the protocol survives unaided, while slots move. An operator follows the documented
@@ -50,7 +56,7 @@ class DisasterTest {
                 .withSpares(random.nextInt(1, 3), random.nextInt(1, machines + 1)).withTinyCache());
         cluster = scenario.cluster();
         writeEveryKey();
-        scenario.network().weather(new NetworkWeather(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
+        scenario.network().weather(new NetworkConditions(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
         cluster.machines().forEach(cluster::boot);
         scenario.untilReady();
         scenario.pass(Duration.ofMillis(random.nextInt(4_000)));

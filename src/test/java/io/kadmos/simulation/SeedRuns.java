@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.simulation.Simulation.Report;
 
 /** Runs many seeds, two at a time, until it reaches the requested count, the time limit or the failure limit. */
-final class SeedRuns {
+public final class SeedRuns {
 
     private static final int THREADS = 2;
     private static final int ENOUGH_FAILURES = 3;
@@ -34,17 +34,17 @@ final class SeedRuns {
     }
 
     /** Silences node logging, because thousands of nodes would log every join. */
-    static void silenceNodes() {
+    public static void silenceNodes() {
         ((Logger) LoggerFactory.getLogger("io.kadmos.dht")).setLevel(Level.OFF);
     }
 
     /** Runs all of these seeds. */
-    SeedRuns of(List<Long> chosen) {
+    public SeedRuns of(List<Long> chosen) {
         return run(chosen.size(), index -> chosen.get((int) index), Long.MAX_VALUE);
     }
 
     /** Runs seeds starting at {@code first}, up to the given count and time budget. */
-    SeedRuns from(long first, long atMost, Duration budget) {
+    public SeedRuns from(long first, long atMost, Duration budget) {
         return run(atMost, index -> first + index, budget.toNanos());
     }
 

@@ -10,21 +10,33 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.StoredRecord;
-import io.kadmos.simulation.Attempt.Outcome;
-import io.kadmos.simulation.LinearizabilityChecker.Verdict;
+import io.kadmos.simulation.checkers.Attempt;
+import io.kadmos.simulation.checkers.Attempt.Outcome;
+import io.kadmos.simulation.checkers.LinearizabilityChecker;
+import io.kadmos.simulation.checkers.LinearizabilityChecker.Verdict;
+import io.kadmos.simulation.clients.CounterClients;
+import io.kadmos.simulation.clients.ListingClients;
+import io.kadmos.simulation.clients.WatchClients;
+import io.kadmos.simulation.clients.Workload;
+import io.kadmos.simulation.cluster.Cluster;
+import io.kadmos.simulation.cluster.Machine;
+import io.kadmos.simulation.cluster.Operator;
+import io.kadmos.simulation.faults.Fault;
+import io.kadmos.simulation.faults.Nemesis;
+import io.kadmos.simulation.runtime.World;
 
 /**
  * One simulation run. In the safety phase, clients work while faults are injected. All faults are then healed, and the
  * cluster must recover within the liveness phase. Finally, the results are checked.
  */
-final class Simulation {
+public final class Simulation {
 
     private static final Duration FORMING_BOUND = Duration.ofSeconds(30);
     private static final Duration SAFETY_BOUND = Duration.ofSeconds(90);
     /** After healing, all nodes must be ready, all keys readable and all copies equal within this time. */
     static final Duration LIVENESS_BOUND = Duration.ofSeconds(60);
     /** The prefix of a finding that only reports an aborted check. */
-    static final String NOT_CHECKED = "not checked: ";
+    public static final String NOT_CHECKED = "not checked: ";
     private static final Duration STEP = Duration.ofMillis(500);
     private static final Duration TO_HEAR_THE_TIME = Duration.ofSeconds(4);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
@@ -37,13 +49,13 @@ final class Simulation {
     private final Workload workload;
     private final CounterClients counters;
     private final ListingClients listings;
-    private final FollowingClients followers;
+    private final WatchClients followers;
     /** The time after healing from which all nodes have a trusted clock. */
     private long certainFrom = Attempt.NEVER;
     /** The reads after healing that have neither succeeded nor been reported as a finding. */
     private int pendingReads;
 
-    Simulation(SimulationOptions options) {
+    public Simulation(SimulationOptions options) {
         this.options = options;
         this.world = new World(options.seed());
         this.cluster = new Cluster(world, options);
@@ -52,24 +64,24 @@ final class Simulation {
         this.workload = new Workload(world, cluster, options);
         this.counters = new CounterClients(world, cluster, options);
         this.listings = new ListingClients(world, cluster, workload, options);
-        this.followers = new FollowingClients(world, cluster, workload, options);
+        this.followers = new WatchClients(world, cluster, workload, options);
     }
 
     /** The result of a run. */
-    record Report(SimulationOptions options, List<String> findings, String timeline, long events, long datagrams,
+    public record Report(SimulationOptions options, List<String> findings, String timeline, long events, long datagrams,
             long traceHash, Map<String, Integer> outcomes, Map<Fault, Integer> faults, Duration virtualTime) {
 
-        boolean isClean() {
+        public boolean isClean() {
             return findings.isEmpty();
         }
     }
 
     /** Runs a seed with the options derived from it. */
-    static Report run(long seed) {
+    public static Report run(long seed) {
         return new Simulation(SimulationOptions.of(seed)).run();
     }
 
-    Report run() {
+    public Report run() {
         if (options.snapshotsEmptyDisks()) {
             cluster.machines().forEach(machine -> machine.disk().takeSnapshot());
         }

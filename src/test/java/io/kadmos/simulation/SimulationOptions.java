@@ -10,6 +10,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.record.SlotSpace;
+import io.kadmos.simulation.cluster.Topology;
+import io.kadmos.simulation.faults.Fault;
 
 /**
  * The parameters of a run, derived from its seed before the run starts and printed with every failure.
@@ -24,11 +26,11 @@ import io.kadmos.dht.record.SlotSpace;
  * @param restartsAtTheEnd whether healing begins with a crash of all machines, after which no node caches rows that its
  *     disk has lost
  */
-record SimulationOptions(long seed, int machines, int spares, int copies, SlotSpace slots, Set<Fault> faults,
+public record SimulationOptions(long seed, int machines, int spares, int copies, SlotSpace slots, Set<Fault> faults,
         boolean formsInPeace, int clients, int attempts, boolean bigValues, Duration trouble, long rowCacheBytes,
         boolean restartsAtTheEnd, Topology topology) {
 
-    static final SlotSpace FEW_SLOTS = new SlotSpace(4);
+    public static final SlotSpace FEW_SLOTS = new SlotSpace(4);
     private static final int USUAL_MACHINES = 5;
     private static final int USUAL_COPIES = 3;
     private static final int MAX_MACHINES = 9;
@@ -38,7 +40,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     private static final long TINY_CACHE = 4_000;
     private static final long LARGE_CACHE = 4L << 20;
 
-    SimulationOptions {
+    public SimulationOptions {
         faults = Collections.unmodifiableSet(new TreeSet<>(faults));
         if (copies < 1 || copies > machines) {
             throw new IllegalArgumentException(copies + " copies on " + machines + " machines");
@@ -46,7 +48,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     }
 
     /** The options of a seed: three machines most of the time, and any number of faults. */
-    static SimulationOptions of(long seed) {
+    public static SimulationOptions of(long seed) {
         RandomGenerator random = new SplittableRandom(seed ^ 0x4b61646d6f73L);
         int machines = random.nextInt(3) > 0 ? USUAL_COPIES : random.nextInt(1, USUAL_MACHINES + 1);
         int copies = Math.min(machines, random.nextInt(8) > 0 ? USUAL_COPIES : random.nextInt(1, USUAL_COPIES + 1));
@@ -63,7 +65,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     }
 
     /** The faults of a seed in a cluster of five machines that all have a copy. */
-    static SimulationOptions withFiveCopies(long seed) {
+    public static SimulationOptions withFiveCopies(long seed) {
         SimulationOptions any = of(seed);
         return new SimulationOptions(seed, USUAL_MACHINES, any.spares, USUAL_MACHINES, FEW_SLOTS, any.faults,
                 any.formsInPeace, any.clients, any.attempts, any.bigValues, any.trouble, any.rowCacheBytes,
@@ -71,7 +73,7 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     }
 
     /** A fault-free cluster for step-by-step scenarios. */
-    static SimulationOptions calm(long seed, int machines) {
+    public static SimulationOptions calm(long seed, int machines) {
         return new SimulationOptions(seed, machines, 0, Math.min(machines, USUAL_COPIES), FEW_SLOTS, Set.of(), true, 0,
                 0, false,
                 Duration.ofSeconds(1), LARGE_CACHE, false, Topology.NEAREST);
@@ -91,21 +93,21 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     }
 
     /** These options with a row cache that holds almost nothing. */
-    SimulationOptions withTinyCache() {
+    public SimulationOptions withTinyCache() {
         return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
                 bigValues,
                 trouble, 1, restartsAtTheEnd, topology);
     }
 
     /** These options with machines that may join later, and a different replication factor. */
-    SimulationOptions withSpares(int count, int copiesOfEach) {
+    public SimulationOptions withSpares(int count, int copiesOfEach) {
         return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, formsInPeace, clients,
                 attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 
     /** These options with another placement rule and other zones. */
-    SimulationOptions with(Topology other) {
+    public SimulationOptions with(Topology other) {
         return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd, other);
     }
@@ -116,38 +118,38 @@ record SimulationOptions(long seed, int machines, int spares, int copies, SlotSp
     }
 
     /** These options with 2^{@code bits} slots. */
-    SimulationOptions withSlotBits(int bits) {
+    public SimulationOptions withSlotBits(int bits) {
         return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, formsInPeace, clients,
                 attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 
     /** Three machines that crash and restart continually, while datagrams are delayed and lost. */
-    static SimulationOptions restarting(long seed) {
+    public static SimulationOptions restarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 0, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.SLOW_SYNCS), true, 8, 400, false,
                 Duration.ofMillis(100), LARGE_CACHE, false, Topology.NEAREST);
     }
 
     /** Like {@link #restarting}, but another machine joins early, so that most slots are in a later epoch. */
-    static SimulationOptions joinedAndRestarting(long seed) {
+    public static SimulationOptions joinedAndRestarting(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 1, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.CRASHES, Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.SLOW_SYNCS, Fault.JOINS), true, 8,
                 600, false, Duration.ofMillis(100), LARGE_CACHE, false, Topology.NEAREST);
     }
 
     /** Machines join and leave continually, while datagrams are delayed and lost and machines are partitioned. */
-    static SimulationOptions moving(long seed) {
+    public static SimulationOptions moving(long seed) {
         return new SimulationOptions(seed, USUAL_COPIES, 2, USUAL_COPIES, FEW_SLOTS,
                 EnumSet.of(Fault.SLOW_DATAGRAMS, Fault.LOSS, Fault.PARTITIONS, Fault.JOINS, Fault.DRAINS), true, 8,
                 300, false, Duration.ofMillis(400), LARGE_CACHE, false, Topology.NEAREST);
     }
 
-    boolean has(Fault fault) {
+    public boolean has(Fault fault) {
         return faults.contains(fault);
     }
 
     /** How many copies must agree. */
-    int quorum() {
+    public int quorum() {
         return copies / 2 + 1;
     }
 

@@ -19,13 +19,13 @@ import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Subscriber.End;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.simulation.RecordingFollower;
+import io.kadmos.simulation.clients.RecordingSubscriber;
 
 /** Tests how a reconnecting subscriber receives the changes that it missed (protocol.md R22). */
 class CatchUpsTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingFollower follower = new RecordingFollower();
+    private final RecordingSubscriber follower = new RecordingSubscriber();
     private final long since = cluster.now();
     private final Version missed = cluster.put("a");
 
@@ -109,7 +109,7 @@ class CatchUpsTest {
     @Test
     void thoseWhoLeaveGiveUpTheirTurnsAndTheirPlacesInTheQueue() {
         cluster.refuse(Query.class);
-        List<WatchHandle> crowd = Stream.generate(() -> cluster.join(one("a"), since, new RecordingFollower()))
+        List<WatchHandle> crowd = Stream.generate(() -> cluster.join(one("a"), since, new RecordingSubscriber()))
                 .limit(16).toList();
         cluster.join(under("a"), since, follower);
         cluster.hear();

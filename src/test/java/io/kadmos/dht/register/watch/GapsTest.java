@@ -14,13 +14,13 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Subscriber.End;
 import io.kadmos.dht.register.WatchHandle;
-import io.kadmos.simulation.RecordingFollower;
+import io.kadmos.simulation.clients.RecordingSubscriber;
 
 /** Tests what subscribers receive when members have lost entries of their change logs (protocol.md R22). */
 class GapsTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingFollower follower = new RecordingFollower();
+    private final RecordingSubscriber follower = new RecordingSubscriber();
     private final WatchHandle following = cluster.follow(under("a"), follower);
 
     @Test
@@ -49,9 +49,9 @@ class GapsTest {
         untilAPageIsOnItsWay();
         following.end();
         cluster.hear();
-        cluster.follow(under("b"), new RecordingFollower());
+        cluster.follow(under("b"), new RecordingSubscriber());
         cluster.put("a");
-        RecordingFollower late = new RecordingFollower();
+        RecordingSubscriber late = new RecordingSubscriber();
         cluster.follow(under("a"), late);
         cluster.pass(ofSeconds(2));
         assertThat(late.versions()).isEmpty();

@@ -13,13 +13,13 @@ import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.WatchHandle;
-import io.kadmos.simulation.RecordingFollower;
+import io.kadmos.simulation.clients.RecordingSubscriber;
 
 /** Tests that, of the records that members report as accepted, subscribers get the chosen ones (protocol.md R22). */
 class HeardChangesTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingFollower follower = new RecordingFollower();
+    private final RecordingSubscriber follower = new RecordingSubscriber();
     private final WatchHandle following = cluster.follow(under("a"), follower);
 
     @Test

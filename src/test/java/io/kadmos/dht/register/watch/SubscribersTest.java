@@ -22,17 +22,17 @@ import io.kadmos.dht.register.Subscriber;
 import io.kadmos.dht.register.Subscriber.End;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.simulation.RecordingFollower;
+import io.kadmos.simulation.clients.RecordingSubscriber;
 
 /** Tests adding and removing subscribers, and the requests that the gateway sends for them (protocol.md R22). */
 class SubscribersTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingFollower follower = new RecordingFollower();
+    private final RecordingSubscriber follower = new RecordingSubscriber();
 
     @Test
     void aFollowerOfARangeHearsFromItsBeginToBeforeItsEnd() {
-        cluster.follow(under(""), new RecordingFollower());
+        cluster.follow(under(""), new RecordingSubscriber());
         KeyRange range = KeyRange.of("b", "").from(Bytes.wrap(Key.of("b2").utf8()));
         cluster.follow(new WatchedKeys.Many(new KeyRanges(List.of(range))), follower);
         List.of("a", "b1", "b2", "b3", "c").forEach(cluster::put);
@@ -41,14 +41,14 @@ class SubscribersTest {
 
     @Test
     void aFollowerOfKeysThatAreFollowedIsLiveAtOnce() {
-        cluster.follow(under("a"), new RecordingFollower());
+        cluster.follow(under("a"), new RecordingSubscriber());
         cluster.join(one("a1"), WatchHandle.NOW, follower);
         assertThat(follower.isLive()).isTrue();
     }
 
     @Test
     void aFollowerOfOtherKeysHasTheMembersAskedAtOnceAndIsLiveWhenTheyAnswer() {
-        cluster.follow(one("a"), new RecordingFollower());
+        cluster.follow(one("a"), new RecordingSubscriber());
         cluster.join(one("b"), WatchHandle.NOW, follower);
         assertThat(isAskedFor("b")).isTrue();
         assertThat(follower.isLive()).isFalse();
@@ -61,13 +61,13 @@ class SubscribersTest {
     void furtherKeysCostNoFurtherQuestionsInTheLongRun() {
         cluster.follow(one("a"), follower);
         List<Request> forOneKey = cluster.askedWithin(ofSeconds(1));
-        cluster.follow(one("b"), new RecordingFollower());
+        cluster.follow(one("b"), new RecordingSubscriber());
         assertThat(cluster.askedWithin(ofSeconds(1))).hasSameSizeAs(forOneKey);
     }
 
     @Test
     void nobodyBecomesLiveWhileASlotIsServedByNoQuorum() {
-        cluster.follow(one("a"), new RecordingFollower());
+        cluster.follow(one("a"), new RecordingSubscriber());
         cluster.members.forEach(each -> each.served = WatchedCluster.BOTH_SLOTS.subList(0, 1));
         cluster.hear();
         cluster.follow(one("a"), follower);
@@ -98,7 +98,7 @@ class SubscribersTest {
 
     @Test
     void aNodeIsAskedWhenItComesToServeSlots() {
-        cluster.follow(one("a"), new RecordingFollower());
+        cluster.follow(one("a"), new RecordingSubscriber());
         cluster.moveSlots();
         cluster.join(one("a"), WatchHandle.NOW, follower);
         assertThat(follower.isLive()).isFalse();
@@ -125,7 +125,7 @@ class SubscribersTest {
 
     @Test
     void whoLeavesHearsNoMoreAndOthersOfItsKeyGoOn() {
-        RecordingFollower staying = new RecordingFollower();
+        RecordingSubscriber staying = new RecordingSubscriber();
         cluster.follow(one("a"), staying);
         WatchHandle leaving = cluster.follow(one("a"), follower);
         leaving.end();
@@ -139,15 +139,15 @@ class SubscribersTest {
     @Test
     void theKeysOfThoseWhoLeftAreNoLongerAskedFor() {
         cluster.follow(one("a"), follower);
-        cluster.follow(one("b"), new RecordingFollower()).end();
-        cluster.follow(under("c"), new RecordingFollower()).end();
+        cluster.follow(one("b"), new RecordingSubscriber()).end();
+        cluster.follow(under("c"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(1));
         assertThat(List.of("a", "b", "c")).filteredOn(this::isAskedFor).containsExactly("a");
     }
 
     @Test
     void aClientThatPollsIsLiveAtOnceWhenItComesAgain() {
-        cluster.follow(one("a"), new RecordingFollower()).end();
+        cluster.follow(one("a"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(5));
         cluster.join(one("a"), WatchHandle.NOW, follower);
         assertThat(follower.isLive()).isTrue();
@@ -164,7 +164,7 @@ class SubscribersTest {
 
     @Test
     void aGatewayThatHadFallenSilentAsksForNothingOfBefore() {
-        cluster.follow(one("a"), new RecordingFollower()).end();
+        cluster.follow(one("a"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(11));
         cluster.join(one("a"), WatchHandle.NOW, follower);
         assertThat(cluster.asked(WatchKeys.class).getLast().behind()).isEqualTo(ChangePoint.NONE);
@@ -172,7 +172,7 @@ class SubscribersTest {
 
     @Test
     void allAreToldThatTheNodeCloses() {
-        RecordingFollower ofRange = new RecordingFollower();
+        RecordingSubscriber ofRange = new RecordingSubscriber();
         cluster.follow(one("a"), follower);
         cluster.follow(under("a"), ofRange);
         cluster.followers.close();
@@ -184,7 +184,7 @@ class SubscribersTest {
     @Test
     void oneFollowerTooManyIsToldSo() {
         WatchedKeys keys = one("a");
-        RecordingFollower crowd = new RecordingFollower();
+        RecordingSubscriber crowd = new RecordingSubscriber();
         cluster.follow(keys, crowd);
         IntStream.range(1, Subscribers.MOST).forEach(_ -> cluster.join(keys, WatchHandle.NOW, crowd));
         cluster.follow(keys, follower);
@@ -212,7 +212,7 @@ class SubscribersTest {
 
     @Test
     void aPositionNeverFalls() {
-        cluster.follow(one("a"), new RecordingFollower());
+        cluster.follow(one("a"), new RecordingSubscriber());
         long ofAnotherGateway = cluster.now();
         WatchHandle following = cluster.join(one("a"), ofAnotherGateway, follower);
         long before = following.position();

@@ -1,0 +1,123 @@
+package io.kadmos.simulation.checkers;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.dht.storage.DurableRows;
+import io.kadmos.simulation.runtime.Findings;
+import io.kadmos.simulation.runtime.RowWrite;
+
+/**
+ * Invariants of the replicas' disks that must always hold: the accepted ballot of a replica that is not just a cache
+ * never decreases, a ballot or version of a key identifies the same value everywhere, and every result returned to a
+ * client is durable on a quorum.
+ */
+public final class ReplicaInvariants implements Consumer<RowWrite> {
+
+    private final Findings findings;
+    private final Predicate<RowWrite> hasSay;
+    private final ChunkInvariants chunks;
+    private final Map<Accepted, StoredRecord> byBallot = new HashMap<>();
+    private final Map<Written, StoredRecord> byVersion = new HashMap<>();
+
+    private final Map<Key, Traces> traces = new HashMap<>();
+
+    private record Accepted(Key key, Ballot ballot) {}
+
+    private record Written(Key key, Version version) {}
+
+    /** The readable copies of a row that would survive a crash, and how many must hold an acknowledged write. */
+    public record Durable(List<StoredRecord> copies, int needed) {
+
+        private long count(Predicate<StoredRecord> holds) {
+            return copies.stream().filter(holds).count();
+        }
+    }
+
+    /** Creates the invariants; {@code hasSay} determines whether a written row is more than a cached copy. */
+    public ReplicaInvariants(Findings findings, Predicate<RowWrite> hasSay, ChunkInvariants chunks) {
+        this.chunks = chunks;
+        this.findings = findings;
+        this.hasSay = hasSay;
+    }
+
+    @Override
+    public void accept(RowWrite write) {
+        Key key = DurableRows.keyOf(write.row().bytes());
+        byte[] written = write.after();
+        if (written == null) {
+            return;
+        }
+        StoredRecord after = DurableRows.read(written, write.bodyAfter()).orElse(null);
+        if (after == null) {
+            findings.add(key, "machine " + write.machine() + " writes a damaged row");
+            return;
+        }
+        traces(key).seen(after);
+        chunks.written(key, after);
+        Optional<StoredRecord> before = Optional.ofNullable(write.before())
+                .flatMap(row -> DurableRows.read(row, write.bodyBefore()));
+        if (before.filter(held -> after.accepted().isBelow(held.accepted())).isPresent() && hasSay.test(write)) {
+            findings.add(key, "machine " + write.machine() + " accepts " + after.accepted() + " after "
+                    + before.orElseThrow().accepted());
+        }
+        StoredRecord sameBallot = byBallot.putIfAbsent(new Accepted(key, after.accepted()), after);
+        if (sameBallot != null && !sameBallot.equals(after)) {
+            findings.add(key, "two records at one ballot: " + sameBallot.header() + " and " + after.header());
+        }
+        StoredRecord sameVersion = byVersion.putIfAbsent(new Written(key, after.header().version()), after);
+        if (sameVersion != null && !isSameValue(sameVersion, after)) {
+            findings.add(key, "two values of one version: " + sameVersion.header() + " and " + after.header());
+        }
+    }
+
+    /** The writes of a key that were observed on the disks. */
+    public Traces traces(Key key) {
+        return traces.computeIfAbsent(key, _ -> Traces.complete());
+    }
+
+    /** Checks an acknowledged write against the rows that are durable at this moment. */
+    public void acknowledged(Key key, OpId op, Version version, List<Durable> durable) {
+        if (durable.stream().noneMatch(each -> each.count(row -> hasSeen(row, op, version)) >= each.needed())) {
+            findings.add(key, "acknowledged without a quorum of durable copies of " + version.text());
+        }
+    }
+
+    /** Checks a value that was read against the rows that are durable at this moment. */
+    public void read(Key key, Version version, List<Durable> durable) {
+        if (durable.stream().noneMatch(each -> each.count(row -> isAtLeast(row, version)) >= each.needed())) {
+            findings.add(key, "read " + version.text() + " without a quorum of durable copies");
+        }
+    }
+
+    private static boolean isAtLeast(StoredRecord row, Version version) {
+        return row.header().version().compareTo(version) >= 0 || isBeyondMemory(row, version)
+                || row.header().history().newest().stream().anyMatch(each -> each.version().equals(version));
+    }
+
+    /** Whether a row holds the write or a later one. */
+    private static boolean hasSeen(StoredRecord row, OpId op, Version version) {
+        return row.header().version().equals(version) || row.header().history().find(op).isPresent()
+                || isBeyondMemory(row, version);
+    }
+
+    private static boolean isBeyondMemory(StoredRecord row, Version version) {
+        return row.header().history().newest().size() == WriteHistory.REMEMBERED
+                && Long.compareUnsigned(row.accepted().hlc(), version.hlc()) > 0;
+    }
+
+    private static boolean isSameValue(StoredRecord a, StoredRecord b) {
+        return a.body().equals(b.body()) && a.header().tombstone() == b.header().tombstone()
+                && a.header().expiresAtMillis() == b.header().expiresAtMillis();
+    }
+}

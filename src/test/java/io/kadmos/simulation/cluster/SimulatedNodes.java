@@ -1,0 +1,150 @@
+package io.kadmos.simulation.cluster;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.channel.ChannelSettings;
+import io.kadmos.dht.channel.Keyring;
+import io.kadmos.dht.channel.WireVersions;
+import io.kadmos.dht.event.NodeEvent;
+import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.membership.bootstrap.BootstrapPlan;
+import io.kadmos.dht.membership.peer.MembershipSettings;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.NodeIdentity;
+import io.kadmos.dht.node.NodePorts;
+import io.kadmos.dht.node.NodeSettings;
+import io.kadmos.dht.record.NodeProfile;
+import io.kadmos.dht.register.LargeValueSettings;
+import io.kadmos.dht.register.RegisterSettings;
+import io.kadmos.dht.routing.KademliaSettings;
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.dht.runtime.Transport;
+import io.kadmos.dht.slot.SlotSettings;
+import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.cluster.Releases.Release;
+import io.kadmos.simulation.faults.Fault;
+import io.kadmos.simulation.runtime.SimulatedLoop;
+import io.kadmos.simulation.runtime.World;
+
+/** Assembles the production node on simulated ports, with intervals short enough for a one-minute run. */
+public final class SimulatedNodes {
+
+    private static final long LONGEST_RESOLUTION_NANOS = 50_000_000L;
+    private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
+    public static final Duration SWEEP_INTERVAL = Duration.ofSeconds(3);
+    /** Small, so that reads also have to wait for a permit. */
+    private static final int VALUES_UNDER_WAY = 4;
+    /** Tiny chunks, and a grace period that a pause or partition can outlast. */
+    public static final LargeValueSettings LARGE_VALUES = new LargeValueSettings(24, Duration.ofSeconds(5));
+    private static final MembershipSettings MEMBERSHIP = new MembershipSettings(Duration.ofSeconds(1),
+            Duration.ofSeconds(1), 3, Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(2),
+            Duration.ofSeconds(10), Duration.ofMillis(300), Duration.ofSeconds(1));
+
+    /** Tombstones outlive the longest pause of a client's gateway, just as they outlive every retry in production. */
+    public static final SlotSettings SLOTS = new SlotSettings(Duration.ofSeconds(1), Duration.ofSeconds(15),
+            Duration.ofSeconds(30), Duration.ofSeconds(45), 1, Duration.ofSeconds(60));
+
+    private final World world;
+    private final Cluster cluster;
+    private final SimulationOptions options;
+    private final SplittableRandom random;
+    private final Releases releases;
+    private final Keyring keyring = Keyring.insecure(Cluster.NAME);
+    private final Map<Integer, Keyring> otherKeyrings = new HashMap<>();
+    private final Map<Integer, Topology> topologies = new HashMap<>();
+    /** The profile with which each machine last started. */
+    private final Map<Integer, NodeProfile> profiles = new HashMap<>();
+    private @Nullable SlotSettings production;
+
+    SimulatedNodes(World world, Cluster cluster, SimulationOptions options) {
+        this.world = world;
+        this.cluster = cluster;
+        this.options = options;
+        this.random = world.fork();
+        this.releases = new Releases(world, cluster, options);
+    }
+
+    public Releases releases() {
+        return releases;
+    }
+
+    /** Later starts of a machine use this secret instead of the cluster's. */
+    public void useSecret(Machine machine, String secret) {
+        otherKeyrings.put(machine.index(), Keyring.of(secret));
+    }
+
+    /** Later starts of a machine take their zone and placement setting from this topology. */
+    public void useTopology(Machine machine, Topology topology) {
+        topologies.put(machine.index(), topology);
+    }
+
+    /** Later starts use the intervals of production, except for {@code replace-after}. */
+    public void useProductionIntervals(Duration replaceAfter) {
+        production = SlotSettings.DEFAULT.replacingAfter(replaceAfter);
+    }
+
+    /** The profile with which a machine last started. */
+    public NodeProfile profile(Machine machine) {
+        return profiles.getOrDefault(machine.index(), NodeProfile.NONE);
+    }
+
+    /** Creates a node on a machine, without starting it. */
+    public Node node(Machine machine, SimulatedLoop loop, Transport transport, Disk disk) {
+        NodePorts ports = new NodePorts(loop, transport, disk, found -> resolve(loop, found), random.split());
+        NodeIdentity identity = new NodeIdentity(Cluster.NAME, machine.identity().name(), machine.label(),
+                machine.endpoint(), "simulated", otherKeyrings.getOrDefault(machine.index(), keyring));
+        return new Node(settings(machine), ports, identity, event -> happened(machine, event));
+    }
+
+    private NodeSettings settings(Machine machine) {
+        boolean isInitial = cluster.names().contains(machine.identity().name());
+        BootstrapPlan forming = new BootstrapPlan(isInitial ? cluster.names() : List.of(), options.copies(),
+                options.slots());
+        RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
+                VALUES_UNDER_WAY, LARGE_VALUES);
+        Release release = releases.start(machine);
+        NodeProfile profile = topologies.getOrDefault(machine.index(), options.topology())
+                .applyTo(release.profile(), machine.index());
+        profiles.put(machine.index(), profile);
+        if (production != null) {
+            return new NodeSettings(forming, KademliaSettings.DEFAULT, MembershipSettings.DEFAULT, channel(release),
+                    RegisterSettings.DEFAULT, production, profile, inlineBodyBytes());
+        }
+        return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(release), registers,
+                SLOTS, profile, inlineBodyBytes());
+    }
+
+    /** So small that about half of all values are stored apart from their rows, or nearly all values and chunks. */
+    private int inlineBodyBytes() {
+        return !options.faults().isEmpty() && options.seed() % 2 == 0 ? 4 : 64;
+    }
+
+    /** If the run mixes releases, the newer release also has a newer wire version. */
+    private ChannelSettings channel(Release release) {
+        WireVersions next = new WireVersions(WireVersions.CURRENT.newest(), WireVersions.CURRENT.newest() + 1);
+        boolean isNext = options.has(Fault.TWO_VERSIONS) && release != Release.OLD;
+        return isNext ? ChannelSettings.DEFAULT.speaking(next) : ChannelSettings.DEFAULT;
+    }
+
+    private void resolve(SimulatedLoop loop, Consumer<List<Endpoint>> found) {
+        List<Endpoint> addresses = cluster.addresses();
+        world.scheduler().after(random.nextLong(LONGEST_RESOLUTION_NANOS),
+                () -> loop.execute(() -> found.accept(addresses)));
+    }
+
+    private void happened(Machine machine, NodeEvent event) {
+        if (event instanceof NodeEvent.BugCaught(var where)) {
+            world.findings().bug(machine.identity().name() + " caught a bug in " + where);
+        } else if (event instanceof NodeEvent.SlotPaused(var elapsed)) {
+            cluster.paused(elapsed);
+        } else if (event instanceof NodeEvent.Reconfigured change) {
+            world.changes().add(new MemberChange(world.scheduler().nowNanos(), change));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.kadmos.simulation.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.RecoveryOrder;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.dht.storage.DurableRows;
+import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.runtime.RowName;
+import io.kadmos.simulation.script.Scenario;
+
+/** Tests that a row with too few intact copies blocks its key until an operator intervenes (protocol.md R18). */
+class DamagedRowTest {
+
+    private static final String KEY = "k-1";
+
+    private Scenario scenario = new Scenario(options(1));
+
+    @AfterEach
+    void nothingWasFound() {
+        assertThat(scenario.world().findings().all()).isEmpty();
+    }
+
+    @Test
+    void aNodeAloneCanWriteTheKeyAgain() {
+        damage(1, 1);
+        assertThat(giveUp()).isEqualTo(new Read(Optional.empty()));
+        writesAgain();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void whatOneMemberCanStillReadIsTheValue(int members) {
+        damage(members, members - 1);
+        assertThat(text(giveUp())).isEqualTo("hello");
+        writesAgain();
+    }
+
+    @Test
+    void nothingIsGivenUpWhileAMemberIsSilent() {
+        damage(2, 1);
+        scenario.machine(1).crash();
+        assertThat(giveUp()).isInstanceOf(NotApplied.class);
+        scenario.cluster().bootAll();
+        scenario.untilReady();
+        assertThat(text(giveUp())).isEqualTo("hello");
+    }
+
+    @Test
+    void aMemberWhoseDiskWasGivenUpIsNotWaitedFor() {
+        damage(3, 2);
+        scenario.machine(1).crash();
+        scenario.pass(Duration.ofSeconds(15));
+        assertThat(giveUp()).isInstanceOf(NotApplied.class);
+        scenario.join(scenario.machine(2).node().orElseThrow()
+                .recover(new RecoveryOrder(Set.of(scenario.machine(1).member()), RecoveryOrder.Intent.GIVE_UP)));
+        assertThat(text(giveUp())).isEqualTo("hello");
+        writesAgain();
+    }
+
+    @Test
+    void aDamagedRowKeepsNoOtherSlotFromANewcomer() {
+        scenario = new Scenario(options(2).withSpares(1, 2));
+        scenario.put(0, KEY, "hello");
+        scenario.machine(1).drain(() -> {});
+        scenario.until(() -> slotsWithOneMember().size() == SimulationOptions.FEW_SLOTS.count());
+        damageCopies(1);
+
+        scenario.cluster().boot(scenario.machine(2));
+        scenario.pass(Duration.ofMinutes(1));
+        assertThat(slotsWithOneMember()).containsExactly(slot());
+
+        assertThat(giveUp()).isInstanceOf(Read.class);
+        scenario.until(() -> slotsWithOneMember().isEmpty());
+    }
+
+    @Test
+    void aRowThatNoMemberCanReadBlocksOnlyItsKeyInTheNextEpoch() {
+        damage(2, 2);
+        scenario.machine(1).drain(() -> {});
+        scenario.until(() -> scenario.cluster().state(scenario.machine(0), slot())
+                .filter(state -> state.isActiveIn(2)).isPresent());
+
+        assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
+        assertThat(giveUp()).isEqualTo(new Read(Optional.empty()));
+        writesAgain();
+    }
+
+    private List<Slot> slotsWithOneMember() {
+        return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new)
+                .filter(slot -> scenario.cluster().configurations(slot).getFirst().members().size() == 1).toList();
+    }
+
+    private void damage(int members, int damaged) {
+        scenario = new Scenario(options(members));
+        scenario.put(0, KEY, "hello");
+        damageCopies(damaged);
+    }
+
+    private void damageCopies(int damaged) {
+        scenario.pass(Duration.ofSeconds(1));
+        scenario.put(0, "another key, in whose place the first one leaves the memory", "");
+        scenario.pass(Duration.ofSeconds(1));
+        for (int i = 0; i < damaged; i++) {
+            scenario.machine(i).disk().damage(new RowName(DurableRows.nameOf(slot(), Key.of(KEY))));
+        }
+        assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
+        assertThat(scenario.put(0, KEY, "again")).isInstanceOf(NotApplied.class);
+        assertThat(scenario.join(scenario.machine(0).node().orElseThrow().list(slot(), null,
+                Call.within(Scenario.TIMEOUT)))).isInstanceOfSatisfying(KeyPage.class,
+                        page -> assertThat(page.damaged()).isEqualTo(Set.of(Key.of(KEY))));
+    }
+
+    private ReadOutcome giveUp() {
+        return scenario.join(scenario.machine(0).node().orElseThrow().giveUpDamage(Key.of(KEY),
+                Call.within(Scenario.TIMEOUT)));
+    }
+
+    private void writesAgain() {
+        assertThat(scenario.put(0, KEY, "again")).isInstanceOf(Written.class);
+        assertThat(text(scenario.get(0, KEY))).isEqualTo("again");
+    }
+
+    private static String text(ReadOutcome outcome) {
+        return outcome instanceof Read(var value)
+                ? new String(value.orElseThrow().body().value().array(), StandardCharsets.UTF_8)
+                : outcome.toString();
+    }
+
+    private static Slot slot() {
+        return SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id());
+    }
+
+    private static SimulationOptions options(int members) {
+        return SimulationOptions.calm(3, members).withSpares(0, members).withTinyCache();
+    }
+}

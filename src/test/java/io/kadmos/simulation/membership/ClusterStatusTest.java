@@ -1,0 +1,85 @@
+package io.kadmos.simulation.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.RecoveryOrder;
+import io.kadmos.http.cluster.ClusterView;
+import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.cluster.Topology;
+import io.kadmos.simulation.script.Scenario;
+
+/** Tests what nodes report to operators while the members of the cluster change. */
+class ClusterStatusTest {
+
+    @ParameterizedTest
+    @EnumSource(names = {"NEAREST", "BALANCED"})
+    void noNodeThatKnowsOfAJoinIsSettledBeforeTheSlotsHaveMoved(Topology.Rule rule) {
+        Scenario nodes = settled(rule);
+        nodes.cluster().boot(nodes.machine(3));
+        nodes.until(() -> status(nodes, 1).placement().shares().size() == 4);
+        assertThat(isSettled(nodes, 1)).isFalse();
+        nodes.until(() -> isSettled(nodes, 1));
+        assertThat(status(nodes, 1).placement().misplaced()).isZero();
+    }
+
+    /** Scripts and commands wait for this flag, so a move that cannot start must not hold it back. */
+    @ParameterizedTest
+    @ValueSource(strings = {"full disk", "broken link"})
+    void movesThatAreBlockedLeaveTheClusterSettled(String obstacle) {
+        Scenario nodes = settled(Topology.Rule.BALANCED);
+        nodes.machine(3).disk().full(true);
+        nodes.cluster().boot(nodes.machine(3));
+        nodes.pass(Duration.ofSeconds(10));
+        if (obstacle.equals("broken link")) {
+            nodes.network().cut((from, to) -> from == 2 && to == 3);
+            nodes.pass(Duration.ofSeconds(10));
+            nodes.machine(3).disk().full(false);
+        }
+        nodes.pass(Duration.ofSeconds(30));
+        assertThat(status(nodes, 1).placement().misplaced()).isPositive();
+        assertThat(isSettled(nodes, 1)).isTrue();
+    }
+
+    @Test
+    void aForceRemovedNodeIsNotCountedAsSuspect() {
+        Scenario nodes = settled(Topology.Rule.BALANCED);
+        nodes.machine(2).crash();
+        nodes.pass(Duration.ofSeconds(10));
+        assertThat(counts(nodes, 1)).containsEntry(NodeState.SUSPECT, 1);
+        nodes.join(nodes.machine(0).node().orElseThrow()
+                .recover(new RecoveryOrder(Set.of(nodes.machine(2).member()), RecoveryOrder.Intent.GIVE_UP)));
+        for (int machine = 0; machine < 2; machine++) {
+            assertThat(counts(nodes, machine)).isEqualTo(Map.of(NodeState.ACTIVE, 2, NodeState.GONE, 1));
+            assertThat(isSettled(nodes, machine)).isTrue();
+        }
+    }
+
+    private static Scenario settled(Topology.Rule rule) {
+        Scenario nodes = new Scenario(
+                SimulationOptions.calm(1, 3).withSpares(1, 3).withSlotBits(5).with(new Topology(rule, 3)));
+        nodes.pass(Duration.ofSeconds(5));
+        return nodes;
+    }
+
+    private static Map<NodeState, Integer> counts(Scenario nodes, int machine) {
+        return nodes.join(nodes.machine(machine).node().orElseThrow().measurements()).nodes();
+    }
+
+    private static boolean isSettled(Scenario nodes, int machine) {
+        return ClusterView.of(status(nodes, machine)).settled();
+    }
+
+    private static NodeStatus status(Scenario nodes, int machine) {
+        return nodes.join(nodes.machine(machine).node().orElseThrow().status());
+    }
+}

@@ -1,0 +1,267 @@
+package io.kadmos.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Deliberate protocol bugs. Each mutant names the kind of run that exposes it, a test class, and the production methods
+ * that this class replaces. A simulator that misses these bugs would also miss real ones.
+ */
+enum Mutant {
+    /** A read returns the newest record of a quorum that disagrees. */
+    READ_WITHOUT_IDENTITY_ROUND(Shape.ORDINARY, "register.coordinator.ReadWithoutIdentityRoundMutant",
+            "register.coordinator.QuorumRead#responded"),
+    /** A replica accepts a ballot that it promised to reject. */
+    PROMISE_IGNORED(Shape.ORDINARY, "register.replica.PromiseIgnoredMutant", "register.replica.Acceptor#accept"),
+    /** A gateway does not recognise its own write. */
+    OP_IDS_IGNORED(Shape.ORDINARY, "register.coordinator.OpIdsIgnoredMutant", "record.WriteHistory#find",
+            "register.coordinator.Write#isUntraceable"),
+    /** A gateway applies a write again although the write may merely have left the record's write history. */
+    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.GuardOffMutant", "register.coordinator.Write#isUntraceable"),
+    /** A gateway concludes too early that an ACCEPT can no longer take effect. */
+    LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.coordinator.LeftBehindTooEarlyMutant",
+            "register.coordinator.Write#isLeftBehindBy"),
+    /** A condition is evaluated against what the key held before the write arrived. */
+    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.SeenBeforeMutant", "register.coordinator.KeyQueues#hasWaited"),
+    /** An idempotent write leaves the write history without an idempotency record. */
+    RECEIPT_SKIPPED(Shape.ORDINARY, "register.coordinator.ReceiptSkippedMutant", "register.coordinator.Write#needsReceipt"),
+    /** A write that was never chosen gets an idempotency record. */
+    RECEIPT_TOO_EARLY(Shape.RECEIPT_OF_A_STRAGGLER, "register.coordinator.ReceiptTooEarlyMutant",
+            "register.coordinator.Promises#areChosen"),
+    /** A gateway reuses one round's lookup of idempotency records in all later rounds. */
+    RECEIPT_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.coordinator.ReceiptSoughtOnceMutant",
+            "register.coordinator.KnownIdempotencyRecords#isSoughtIn"),
+    /** A gateway reports a failed condition without an identity round. */
+    FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.FailedFromPrepareAloneMutant",
+            "register.coordinator.Write#decide"),
+    /** A gateway that finds the key absent ignores its own outstanding ACCEPT. */
+    OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.OwnAcceptOverlookedMutant",
+            "register.coordinator.Write#decide"),
+    /** A replica acknowledges a write that is not durable yet. */
+    ANSWER_BEFORE_DURABLE(Shape.ORDINARY, "storage.AnswerBeforeDurableMutant", "storage.Rows#store"),
+    /** A restart loses promises. */
+    CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeMetadata#promiseCeiling"),
+    /** A corrupt row is treated as never written. */
+    DAMAGE_READ_AS_ABSENT(Shape.ORDINARY, "storage.DamageReadAsAbsentMutant", "storage.Row#damaged"),
+    /** A row whose separate value is missing is treated as never written. */
+    MISSING_BODY_IS_ABSENT(Shape.BODY_LOST, "storage.MissingBodyIsAbsentMutant", "storage.BodyTable#content"),
+    /** A feature comes on although a peer runs a version without it. */
+    OLD_PEER_IGNORED(Shape.ONE_MEMBER_BEHIND, "membership.OldPeerIgnoredMutant", "membership.FeatureGate#opponents"),
+    /** A feature comes on although a member has not been heard from. */
+    UNKNOWN_MEMBER_IGNORED(Shape.ONE_MEMBER_BEHIND, "membership.UnknownMemberIgnoredMutant",
+            "membership.FeatureGate#unknownMembers"),
+    /** A replaced disk switches an upgraded cluster to the new format. */
+    NEW_DISK_SWITCHES_FORMAT(Shape.NEW_DISKS_AFTER_UPGRADE, "membership.bootstrap.NewDiskSwitchesFormatMutant",
+            "membership.bootstrap.Bootstrap#learn"),
+    /** A corrupt row accepts any ballot, as if it had promised nothing. */
+    DAMAGED_WITHOUT_PROMISE(Shape.PROMISE_LOST_WITH_A_ROW, "storage.DamagedWithoutPromiseMutant",
+            "storage.Row#damaged"),
+    /** An absent key counts as accepted at the lowest possible ballot, in every epoch. */
+    ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
+    /** An expired value is accepted again by a write whose condition failed. */
+    EXPIRED_KEPT_BY_FAILED_CONDITION(Shape.ORDINARY, "register.coordinator.ExpiredKeptMutant",
+            "register.coordinator.Write#decide"),
+    /** A sealed replica serves requests in the epoch whose rows it hands over. */
+    SEAL_IGNORED(Shape.ORDINARY, "slot.SealIgnoredMutant", "slot.SlotTable#refusal"),
+    /** A member of the next epoch transfers the state from one current member instead of a majority. */
+    TRANSFER_FROM_ONE(Shape.MOVING, "slot.transfer.TransferFromOneMutant", "slot.transfer.StateTransferMerge#add"),
+    /** A row survives a state transfer although it is older than the absence that another member reports. */
+    ABSENCE_IGNORED(Shape.STRAGGLER_HANDED_OVER, "slot.transfer.AbsenceIgnoredMutant",
+            "slot.transfer.StateTransferMerge#merged"),
+    /** Pre-copied rows are kept although no state transfer confirmed them. */
+    WARM_UP_ROWS_KEPT(Shape.WARM_UP_KEPT, "storage.WarmUpRowsKeptMutant", "storage.Rows#replaceState"),
+    /** A read treats what a quorum accepted in an older epoch as chosen. */
+    OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.coordinator.OlderEpochReadMutant",
+            "register.coordinator.QuorumRead#responded"),
+    /** A gateway does not notice that a new chain began after its write was sent. */
+    CREATED_EPOCH_FORGOTTEN(Shape.LATE_RETRY, "record.CreatedEpochForgottenMutant", "record.WriteHistory#createdEpoch"),
+    /** A node with a new disk responds as the member with its old disk. */
+    DISK_IGNORED(Shape.NEW_DISK, "slot.DiskIgnoredMutant", "record.SlotState#first", "slot.DiskTrust#covers"),
+    /** A listing trusts a single member about a key. */
+    LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.ListedByOneMutant", "register.coordinator.ListedKey#judge"),
+    /** A subscriber receives a write that only one member has accepted. */
+    CHOSEN_BY_ONE(Shape.TOLD_BY_ONE_MEMBER, "register.watch.ChosenByOneMutant",
+            "register.watch.HeardChanges#isChosen"),
+    /** A gateway does not notice that a node dropped changes before reporting them. */
+    GAP_UNNOTICED(Shape.FORGOTTEN_BY_ALL_MEMBERS, "register.watch.GapUnnoticedMutant",
+            "register.watch.Feed#told"),
+    /** A replica accepts a ballot that is far older than its node's closed timestamp. */
+    LATE_ACCEPTED(Shape.ACCEPTED_LATE, "storage.LateAcceptedMutant", "storage.ClosedTimestamps#isTooLate"),
+    /** A member acknowledges a decree before it is durable. */
+    DECREE_NOT_DURABLE(Shape.DECREE_LOST, "slot.DecreeNotDurableMutant", "slot.SlotTable#replace"),
+    /** The proposer of a reconfiguration ignores decrees that may already be chosen. */
+    DECREES_IGNORED(Shape.TWO_WILLS, "slot.reconfiguration.DecreesIgnoredMutant",
+            "slot.reconfiguration.ReconfigurationProposal#onPrepareResponse"),
+    /** Tombstones of the current epoch are purged too. */
+    PRESENT_FORGOTTEN(Shape.PRESENT_FORGOTTEN, "register.upkeep.PresentForgottenMutant",
+            "register.upkeep.OldTombstones#isForgettable"),
+    /** A restart loses promises in every epoch but the first. */
+    CEILING_OF_ONE_EPOCH(Shape.PROMISE_LOST_IN_A_RESTART, "record.CeilingOfOneEpochMutant", "record.Ballot#ceiling"),
+    /** A state transfer changes rows after it has finished. */
+    LATE_TRANSFER(Shape.STORED_LATE, "slot.transfer.LateTransferMutant", "slot.transfer.SlotTransfer#mayChangeRows"),
+    /** An epoch begins with a member that is gone. */
+    BEGINS_WITH_THE_GONE(Shape.GONE_BEFORE_A_CHANGE, "slot.reconfiguration.BeginsWithTheGoneMutant",
+            "slot.reconfiguration.SlotReconfiguration#staying"),
+    /** A slot cannot make progress without the joining replica of its current epoch. */
+    NEWCOMER_NEEDED(Shape.NEWCOMER_LOST, "slot.reconfiguration.NewcomerNeededMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
+    /** A drained node leaves without checking whether it was chosen as a member. */
+    LEAVES_UNRELEASED(Shape.NEWCOMER_UNTOLD, "slot.departure.LeavesUnreleasedMutant",
+            "slot.departure.Releases#awaited"),
+    /** Two halves of the members choose different next configurations. */
+    ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.reconfiguration.AnyHalfDecidesMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
+    /** A member accepts an offer from a bootstrap coordinator whose disk has since been replaced. */
+    INITIATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.bootstrap.InitiatorForgottenMutant",
+            "membership.bootstrap.BootstrapMember#follows"),
+    /** Ballot and version numbers are reused after a restart and a clock step. */
+    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant", "register.coordinator.GatewayContext#tick",
+            "register.coordinator.GatewayContext#proposer"),
+    /** A clock adopts any HLC timestamp that it receives. */
+    ANY_READING_ADOPTED(Shape.READING_FROM_THE_FUTURE, "record.AnyReadingAdoptedMutant", "record.HybridClock#reaches"),
+    /** A node does not learn from its peers that the cluster's HLC timestamps are ahead of all wall clocks. */
+    SHOWN_IGNORED(Shape.CLUSTER_SET_BACK, "membership.clock.ShownIgnoredMutant", "membership.clock.ClusterTime#shown"),
+    /** A node trusts its own wall clock, whatever its peers report. */
+    OWN_TIME_BELIEVED(Shape.NODE_YEARS_AHEAD, "membership.clock.OwnTimeBelievedMutant",
+            "membership.clock.ClusterTime#time"),
+    /** A node expires values by its own wall clock. */
+    OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockEndsMutant",
+            "register.coordinator.GatewayContext#trustedTime"),
+    /** A TTL starts at the node's own wall clock time. */
+    OWN_CLOCK_LEASES(Shape.LEASED_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockLeasesMutant",
+            "register.coordinator.RegisterClient#endOf"),
+    /** A node follows every step of its own wall clock. */
+    STEP_BELIEVED(Shape.ALL_CLOCKS_STEP, "membership.clock.StepBelievedMutant", "membership.clock.AgreedTime#at"),
+    /** A disk is trusted although other nodes saw it in a later state. */
+    ROLLBACK_UNNOTICED(Shape.ROLLED_BACK, "slot.RollbackUnnoticedMutant", "slot.DiskTrust#seen"),
+    /** A copy of a running node's disk replaces that node. */
+    COPY_WELCOMED(Shape.COPIED_WHILE_IT_RUNS, "message.CopyWelcomedMutant", "message.Introduction#isOfAnotherProcess"),
+    /** A node is trusted immediately for slots that list it as their only member. */
+    ALONE_BELIEVED(Shape.ALONE_ONCE, "slot.AloneBelievedMutant", "slot.DiskTrust#covers"),
+    /** A vote succeeds before a quorum has granted it. */
+    QUORUM_TOO_SMALL(Shape.ORDINARY, "quorum.QuorumTooSmallMutant", "quorum.Votes#of"),
+    /** Like the previous mutant, but only with more than three members. */
+    LARGE_QUORUM_TOO_SMALL(Shape.FIVE_COPIES, "quorum.LargeQuorumTooSmallMutant", "quorum.Votes#of"),
+    /** An update is computed from an earlier value of the key. */
+    FUNCTION_APPLIED_ONCE(Shape.ORDINARY, "register.coordinator.FunctionAppliedOnceMutant",
+            "register.coordinator.Write#decide"),
+    /** Batched updates count as one write. */
+    JOINT_COUNTS_ONCE(Shape.ORDINARY, "record.JointCountsOnceMutant", "record.AppliedOp#writes"),
+    /** A proposer continues from an arbitrary promise instead of the one with the newest record. */
+    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.FirstPromiseTakenMutant", "register.coordinator.Promises#newest"),
+    /** A gateway reports "not applied" for a write that it has sent. */
+    SENT_FORGOTTEN(Shape.ORDINARY, "register.coordinator.SentForgottenMutant", "register.coordinator.Write#isSent"),
+    /** A promise is lost when its row is evicted from memory. */
+    DEPARTED_FORGOTTEN(Shape.ORDINARY, "storage.DepartedForgottenMutant", "storage.DepartedRows#add"),
+    /** A zone may hold any number of copies of a slot. */
+    ZONE_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.ZoneIgnoredMutant",
+            "slot.placement.Shares#zoneLimit"),
+    /** A node may hold any number of slots. */
+    BOUND_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.BoundIgnoredMutant",
+            "slot.placement.Shares#bound"),
+    /** A joining replica replaces the farthest member, whatever its zone. */
+    LEAVER_OF_ANOTHER_ZONE(Shape.GROWS_IN_THREE_ZONES, "slot.reconfiguration.LeaverOfAnotherZoneMutant",
+            "slot.reconfiguration.TargetMoves#leaverFor"),
+    /** Targets are computed without a member that is restarting. */
+    SUSPECT_LEFT_OUT(Shape.BALANCED_RESTARTS, "slot.reconfiguration.SuspectLeftOutMutant",
+            "slot.reconfiguration.OwnView#suspectHolders"),
+    /** Balanced placement applies before every node has announced it. */
+    RULE_BEFORE_ALL_HAVE_IT(Shape.LAST_NODE_OPTS_IN, "slot.reconfiguration.RuleBeforeAllHaveItMutant",
+            "slot.reconfiguration.OwnView#isBalanced"),
+    /** Epoch 1 is computed by balanced placement. */
+    FORMATION_REPLACED(Shape.FIRST_EPOCH, "record.FormationReplacedMutant",
+            "record.BootstrapRecord#configuration"),
+    /** A member moves a slot whatever the other members see. */
+    VIEWS_NOT_COMPARED(Shape.CUT_FROM_ITS_SLOT, "slot.reconfiguration.ViewsNotComparedMutant",
+            "slot.reconfiguration.PeerViews#agree"),
+    /** A member is replaced although another member still reaches it. */
+    LOSS_DECIDED_ALONE(Shape.ONE_BROKEN_LINK, "slot.reconfiguration.LossDecidedAloneMutant",
+            "slot.reconfiguration.PeerReport#hasLostAll"),
+    /** A member votes before it has finished its state transfer. */
+    SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.reconfiguration.SayOfAnyMemberMutant",
+            "slot.reconfiguration.ReconfigurationAcceptor#hasSay"),
+    /** A node mistakes an older configuration transition for a newer one. */
+    ANY_SUCCESSION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
+    /** After a recovery, not all survivors are asked for their rows. */
+    SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant",
+            "record.ConfigurationTransition#isOfRecovery"),
+    /** An upload commits although a chunk is not stored. */
+    COMMIT_BEFORE_CHUNKS(Shape.CHUNK_REJECTED, "register.large.CommitBeforeChunksMutant",
+            "register.large.UploadRun#isComplete"),
+    /** A commit reads the upload record before its first phase. */
+    OPEN_READ_BEFORE_PREPARE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadBeforePrepareMutant",
+            "register.coordinator.RegisterClient#commit"),
+    /** A commit reads the upload record in its first round only. */
+    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadOnceMutant", "register.coordinator.Write#isSameRound"),
+    /** A collector declares an upload dead after an ordinary read. */
+    DEAD_BY_PLAIN_READ(Shape.PAUSED_COMMIT, "register.coordinator.DeadByPlainReadMutant",
+            "register.coordinator.RegisterClient#settle"),
+    /** A gateway deletes the chunks of a commit whose outcome is unknown. */
+    CHUNKS_DELETED_ON_ERROR(Shape.COMMIT_TIMED_OUT, "register.coordinator.ChunksDeletedOnErrorMutant",
+            "register.coordinator.RegisterClient#commit"),
+    /** An upload writes chunks before its upload record exists. */
+    CHUNK_BEFORE_RECORD(Shape.SLOW_UPLOAD, "register.coordinator.ChunkBeforeRecordMutant",
+            "register.coordinator.RegisterClient#write"),
+    /** A collector trusts one member that has no upload record. */
+    RECORD_READ_LOCALLY(Shape.SLOW_UPLOAD, "register.coordinator.RecordReadLocallyMutant",
+            "register.coordinator.RegisterClient#read"),
+    /** A transfer does not renew its upload record. */
+    RENEWAL_SKIPPED(Shape.SLOW_DOWNLOAD, "register.large.RenewalSkippedMutant", "register.large.UploadRecords#renew"),
+    /** A collector deletes chunks without an upload record although a manifest names them. */
+    OWNER_NOT_CHECKED(Shape.UPLOAD_RECORD_LOST, "register.large.OwnerNotCheckedMutant",
+            "register.large.UploadVisit#unlessNamed"),
+    /** A replica stores values in the reserve of its disk. */
+    RESERVE_IGNORED(Shape.SMALL_VOLUME, "storage.ReserveIgnoredMutant",
+            "storage.Rows#hasSpaceFor"),
+    /** A collector finds garbage only by visiting one upload after another. */
+    COLLECTOR_ONLY_SCANS(Shape.SUSTAINED_UPLOADS, "register.large.CollectorOnlyScansMutant",
+            "register.large.ChunkCollector#changed"),
+    /** A collector that is short of space ignores downloads. */
+    DOWNLOADS_NOT_ASKED(Shape.DOWNLOAD_ON_FULL_DISKS, "register.large.DownloadsNotAskedMutant",
+            "register.large.ActiveDownloads#isUnused"),
+    /** A collector ignores the downloads of a node that only it cannot reach. */
+    SILENT_GATEWAY_IGNORED(Shape.DOWNLOAD_BEHIND_BROKEN_LINK, "register.large.SilentGatewayIgnoredMutant",
+            "register.large.ActiveDownloads#reachesAny"),
+    /** A corrupt value is repaired only by a quorum of other members. */
+    VALUE_NOT_REFETCHED(Shape.CORRUPT_BODY_AND_LOST_MEMBER, "storage.ValueNotRefetchedMutant",
+            "storage.Row#isOnlyValueCorrupt"),
+    /** A member that responds twice is counted twice. */
+    MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.MemberCountedTwiceMutant",
+            "register.coordinator.Proposal#onAcceptResponse",
+            "quorum.Votes#grant", "quorum.Votes#granted");
+
+    private static final String CORE = "io.kadmos.dht.";
+
+    private final Shape shape;
+    private final String type;
+    /** Immutable, although its type does not declare that. */
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final List<Target> targets;
+
+    Mutant(Shape shape, String type, String... targets) {
+        this.shape = shape;
+        this.type = CORE + type;
+        this.targets = Stream.of(targets).map(Target::parse).toList();
+    }
+
+    /** A method of production code. */
+    record Target(String type, String method) {
+
+        private static Target parse(String text) {
+            String[] parts = text.split("#", 2);
+            return new Target(CORE + parts[0], parts[1]);
+        }
+    }
+
+    /** The kind of run that exposes this mutant quickly. */
+    Shape shape() {
+        return shape;
+    }
+
+    /** The class that replaces the target methods. */
+    String type() {
+        return type;
+    }
+
+    List<Target> targets() {
+        return targets;
+    }
+}

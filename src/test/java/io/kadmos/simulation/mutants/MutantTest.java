@@ -1,0 +1,79 @@
+package io.kadmos.simulation.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import io.kadmos.simulation.script.Ending;
+
+/** Tests that each mutant is caught within a few seeds, and that the unmodified protocol passes the same seed. */
+@Tag("seeds")
+class MutantTest {
+
+    /** Every code change alters what a seed does, so the search continues for this many seeds after the known one. */
+    private static final long SEARCH = 400;
+
+    /** A seed that catches a mutant, or is shortly before such a seed. */
+    private static long seed(Mutant mutant) {
+        return switch (mutant) {
+            case ANSWER_BEFORE_DURABLE, CEILING_OF_ONE_EPOCH, DECREE_NOT_DURABLE -> 2;
+            case GUARD_OFF, PRESENT_FORGOTTEN -> 2;
+            case CHOSEN_BY_ONE, FUNCTION_APPLIED_ONCE -> 3;
+            case LEAVES_UNRELEASED, MEMBER_COUNTED_TWICE -> 3;
+            case RECORD_READ_LOCALLY -> 4;
+            case CHUNKS_DELETED_ON_ERROR -> 8;
+            case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED -> 11;
+            case LISTED_BY_ONE -> 29;
+            case DECREES_IGNORED -> 38;
+            case READ_WITHOUT_IDENTITY_ROUND -> 34;
+            case TRANSFER_FROM_ONE -> 150;
+            case FAILED_FROM_PREPARE_ALONE -> 185;
+            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 246;
+            case CEILING_FORGOTTEN -> 934;
+            case DAMAGE_READ_AS_ABSENT -> 1122;
+            case OLDER_EPOCH_READ -> 1400;
+            case ABSENT_AT_ZERO -> 2160;
+            case SEAL_IGNORED -> 2901;
+            case DAMAGED_WITHOUT_PROMISE -> 4665;
+            case FIRST_PROMISE_TAKEN -> 12604171840L;
+            case DEPARTED_FORGOTTEN -> 12604380927L;
+            case SENT_FORGOTTEN -> 12613530211L;
+            case ANY_SUCCESSION -> 12621728507L;
+            case JOINT_COUNTS_ONCE -> 23792732082L;
+            case LEFT_BEHIND_TOO_EARLY -> 23792733480L;
+            default -> 1;
+        };
+    }
+
+    @Test
+    void everyMutantClassIsDeclared() throws IOException {
+        try (Stream<Path> sources = Files.walk(Path.of("src/test/java/io/kadmos/dht"))) {
+            assertThat(sources.map(Path::toString).filter(source -> source.endsWith("Mutant.java"))
+                    .map(source -> source.substring("src/test/java/".length()).replace(".java", "").replace('/', '.')))
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.of(Mutant.values()).map(Mutant::type).toList());
+        }
+    }
+
+    @Test
+    void everyMutantStandsInTheProtocol() throws IOException {
+        String protocol = Files.readString(Path.of("docs/internals/protocol.md"));
+        assertThat(Stream.of(Mutant.values()).filter(mutant -> !protocol.contains("| [" + mutant + "] | ")))
+                .as("mutants without a row in protocol.md §12.2").isEmpty();
+    }
+
+    /** A scenario that does not complete without the mutant proves nothing, and fails the test. */
+    @ParameterizedTest
+    @EnumSource(Mutant.class)
+    void isCaughtAndTheProtocolAsItIsHolds(Mutant mutant) throws Throwable {
+        long seed = MutantHunt.first(mutant, seed(mutant), SEARCH, mutant.shape());
+        assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);
+    }
+}

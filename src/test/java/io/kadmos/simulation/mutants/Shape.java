@@ -1,0 +1,208 @@
+package io.kadmos.simulation.mutants;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongFunction;
+
+import io.kadmos.dht.register.coordinator.ReceiptCases;
+import io.kadmos.dht.register.coordinator.SentCases;
+import io.kadmos.dht.slot.transfer.StoredLate;
+import io.kadmos.dht.slot.transfer.StragglerHandedOver;
+import io.kadmos.simulation.Simulation;
+import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.scenarios.BootstrapCoordinatorScenario;
+import io.kadmos.simulation.scenarios.ClockScenarios;
+import io.kadmos.simulation.scenarios.CompetingWritersScenario;
+import io.kadmos.simulation.scenarios.DiskScenarios;
+import io.kadmos.simulation.scenarios.DiskSpaceScenarios;
+import io.kadmos.simulation.scenarios.LargeValueScenarios;
+import io.kadmos.simulation.scenarios.LeaseScenarios;
+import io.kadmos.simulation.scenarios.PlacementScenarios;
+import io.kadmos.simulation.scenarios.ReconfigurationScenarios;
+import io.kadmos.simulation.scenarios.RecoveryScenarios;
+import io.kadmos.simulation.scenarios.RetryScenarios;
+import io.kadmos.simulation.scenarios.StragglerScenario;
+import io.kadmos.simulation.scenarios.UpgradeScenarios;
+import io.kadmos.simulation.scenarios.WatchScenarios;
+import io.kadmos.simulation.script.Ending;
+
+/** The kinds of run: fully random, biased towards a particular bug, or a scripted scenario. */
+public enum Shape {
+    /** Any faults. */
+    ORDINARY(run(SimulationOptions::of)),
+    /** Any faults, and five copies. */
+    FIVE_COPIES(run(SimulationOptions::withFiveCopies)),
+    /** Restarts only. */
+    RESTARTING(run(SimulationOptions::restarting)),
+    /** Restarts only, mostly in an epoch after the first. */
+    JOINED_AND_RESTARTING(run(SimulationOptions::joinedAndRestarting)),
+    /** Machines join and leave. */
+    MOVING(run(SimulationOptions::moving)),
+    /** A member comes back with an empty disk. */
+    NEW_DISK(DiskScenarios::newDisk),
+    /** A member comes back with a rolled-back disk. */
+    ROLLED_BACK(DiskScenarios::putBackToBeforeAWrite),
+    /** A member comes back with its disk rolled back to a time when it was the only member. */
+    ALONE_ONCE(DiskScenarios::putBackToWhenItWasAlone),
+    /** A copy of a running member's disk is started, too. */
+    COPIED_WHILE_IT_RUNS(DiskScenarios::copiedWhileItRuns),
+    /** A copy of a member's disk replaces the member while it is partitioned. */
+    REPLACED_BY_A_COPY(DiskScenarios::replacedByACopyWhileCutOff),
+    /** A member has lost a value that only one other member has. */
+    BODY_LOST(DiskScenarios::bodyLost),
+    /** Two members opt in to large values while the third runs an older version or is down. */
+    ONE_MEMBER_BEHIND(UpgradeScenarios::oneMemberBehind),
+    /** An upgraded cluster gets a new disk and a new node. */
+    NEW_DISKS_AFTER_UPGRADE(UpgradeScenarios::newDisksAfterTheUpgrade),
+    /** Members forget a decision in a crash. */
+    DECREE_LOST(ReconfigurationScenarios::decreeLost),
+    /** Two members propose different reconfigurations concurrently. */
+    TWO_WILLS(ReconfigurationScenarios::twoWills),
+    /** A joining replica has pre-copied a row that was later deleted. */
+    WARM_UP_KEPT(ReconfigurationScenarios::warmUpKept),
+    /** A member misses a delete just as older tombstones are purged. */
+    PRESENT_FORGOTTEN(ReconfigurationScenarios::presentForgotten),
+    /** A member is lost just before another is replaced, and the joining replica is lost shortly afterwards. */
+    GONE_BEFORE_A_CHANGE(ReconfigurationScenarios::goneBeforeAChange),
+    /** A reconfiguration is proposed before most current members have finished their state transfer. */
+    CHANGE_BEFORE_THE_TAKEOVER(ReconfigurationScenarios::changeBeforeTheTakeover),
+    /** The disk of a joining replica is lost just after the replica was chosen. */
+    NEWCOMER_LOST(ReconfigurationScenarios::newcomerLost),
+    /** A joining replica leaves before it learns that it was chosen. */
+    NEWCOMER_GONE(ReconfigurationScenarios::newcomerGone),
+    /** A joining replica drains while the only member, which has chosen it, is down. */
+    NEWCOMER_UNTOLD(ReconfigurationScenarios::newcomerUntold),
+    /** Two members consider each other lost, and each sees a joining replica. */
+    TWO_HALVES(ReconfigurationScenarios::twoHalves),
+    /** A cluster in three zones grows, and then loses each zone in turn. */
+    GROWS_IN_THREE_ZONES(PlacementScenarios::growsInThreeZones),
+    /** The nodes of a balanced cluster restart. */
+    BALANCED_RESTARTS(PlacementScenarios::restartsMoveNothing),
+    /** One node is the last to switch to balanced placement. */
+    LAST_NODE_OPTS_IN(PlacementScenarios::lastNodeOptsIn),
+    /** Two members cannot reach each other. */
+    ONE_BROKEN_LINK(PlacementScenarios::oneBrokenLink),
+    /** A member cannot send to the other members of a slot, but reaches all other nodes. */
+    CUT_FROM_ITS_SLOT(PlacementScenarios::memberCutFromItsSlot),
+    /** A node joins with a full disk. */
+    FULL_DISK_JOINS(PlacementScenarios::fullDiskJoins),
+    /** Values are written in the first epoch of a cluster of nine. */
+    FIRST_EPOCH(PlacementScenarios::firstEpochIsNearest),
+    /** Only one of the members that accepted a write survives a disaster. */
+    KEPT_BY_ONE_SURVIVOR(RecoveryScenarios::keptByOneSurvivor),
+    /** A gateway retries a write whose value was deleted. */
+    LATE_RETRY(RetryScenarios::lateRetry),
+    /** A gateway retries a write that many others have overwritten. */
+    RETRY_BEHIND_OTHERS(RetryScenarios::retryBehindOthers),
+    /** A write is conditional on a successor of the write that it is queued behind. */
+    SEEN_BEFORE_IT_CAME(RetryScenarios::seenBeforeItCame),
+    /** A gateway evicts a write from the history of a record that only one member holds. */
+    RECEIPT_OF_A_STRAGGLER(rare("a write that was never chosen has a receipt", ReceiptCases::receiptOfAStraggler)),
+    /** A write is applied and forgotten between two rounds of its retry. */
+    APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", ReceiptCases::appliedBetweenTwoRounds)),
+    /** The only member that accepted a write is not among those that respond in its next round. */
+    ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
+    /** A gateway restarts with its clock set back to an earlier time. */
+    CLOCK_SET_BACK(RetryScenarios::clockSetBack),
+    /** A process with the cluster secret sends a timestamp a thousand years in the future. */
+    READING_FROM_THE_FUTURE(ClockScenarios::readingFromTheFuture),
+    /** A node joins a cluster whose clocks were years ahead and have been corrected. */
+    CLUSTER_SET_BACK(ClockScenarios::clusterSetBack),
+    /** A node restarts with a clock that is years ahead. */
+    NODE_YEARS_AHEAD(ClockScenarios::nodeYearsAhead),
+    /** A clock is hours ahead, and its node sweeps. */
+    SWEPT_BY_A_WRONG_CLOCK(LeaseScenarios::sweptByAWrongClock),
+    /** A clock is hours behind, and its node receives a write with a TTL. */
+    LEASED_BY_A_WRONG_CLOCK(LeaseScenarios::leasedByAWrongClock),
+    /** All clocks step by hours at the same moment. */
+    ALL_CLOCKS_STEP(LeaseScenarios::allClocksStep),
+    /** A promise is forgotten in a restart while two gateways write. */
+    PROMISE_LOST_IN_A_RESTART(CompetingWritersScenario::forgottenInARestart),
+    /** A promise is lost with a corrupt row while two gateways write. */
+    PROMISE_LOST_WITH_A_ROW(CompetingWritersScenario::forgottenWithADamagedRow),
+    /** A client reads a record from an older epoch that only a few members hold. */
+    STRAGGLER_READ(StragglerScenario::readWhereItIs),
+    /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
+    STRAGGLER_DENIED(StragglerScenario::deniedWhereItIsNot),
+    /** One member hands over a record from an older epoch that another member lacks. */
+    STRAGGLER_HANDED_OVER(Shape::stragglerHandedOver),
+    /** A record arrives after its state transfer has finished. */
+    STORED_LATE(rare("an old record takes the place of a newer one", StoredLate::replacesANewerOne)),
+    /** All members that could report a write to a subscriber have forgotten it. */
+    FORGOTTEN_BY_ALL_MEMBERS(WatchScenarios::forgottenByAllMembers),
+    /** The only member that accepted a write reports it to a subscriber's gateway. */
+    TOLD_BY_ONE_MEMBER(WatchScenarios::toldByOneMember),
+    /** A write is accepted long after its ballot was generated. */
+    ACCEPTED_LATE(WatchScenarios::acceptedLate),
+    /** A chunk is rejected, and the client commits nevertheless. */
+    CHUNK_REJECTED(LargeValueScenarios::chunkRejected),
+    /** A gateway pauses between the phases of a commit until the chunks are collected. */
+    PAUSED_COMMIT(LargeValueScenarios::pausedCommit),
+    /** A commit times out, and a later read adopts its manifest. */
+    COMMIT_TIMED_OUT(LargeValueScenarios::commitTimedOut),
+    /** A member misses the upload record of an upload that lasts several grace periods. */
+    SLOW_UPLOAD(LargeValueScenarios::slowUpload),
+    /** A large value is replaced during a download that lasts several grace periods. */
+    SLOW_DOWNLOAD(LargeValueScenarios::slowDownload),
+    /** The upload record of a large value is lost. */
+    UPLOAD_RECORD_LOST(LargeValueScenarios::uploadRecordLost),
+    /** One member has a much smaller volume. */
+    SMALL_VOLUME(DiskSpaceScenarios::smallVolume),
+    /** Clients overwrite large values without a pause. */
+    SUSTAINED_UPLOADS(DiskSpaceScenarios::sustainedUploads),
+    /** Space is short during a download. */
+    DOWNLOAD_ON_FULL_DISKS(DiskSpaceScenarios::downloadOnFullDisks),
+    /** Space is short during a download, and one link is broken. */
+    DOWNLOAD_BEHIND_BROKEN_LINK(DiskSpaceScenarios::downloadBehindBrokenLink),
+    /** A value is corrupt on one member, and another member is lost. */
+    CORRUPT_BODY_AND_LOST_MEMBER(DiskSpaceScenarios::corruptBodyAndLostMember),
+    /** The bootstrap coordinator loses its disk after it has decided. */
+    TWO_INITIATORS(BootstrapCoordinatorScenario::lateOffer);
+
+    /** Immutable, although its type does not declare that. */
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final LongFunction<Ending> endings;
+
+    Shape(LongFunction<Ending> endings) {
+        this.endings = endings;
+    }
+
+    private static LongFunction<Ending> run(LongFunction<SimulationOptions> options) {
+        return seed -> ending(new Simulation(options.apply(seed)).run().findings());
+    }
+
+    /** A run whose only finding is a check that was aborted for taking too long proves nothing. */
+    private static Ending ending(List<String> findings) {
+        String what = String.join("\n", findings);
+        if (findings.isEmpty()) {
+            return Ending.HELD;
+        }
+        return findings.stream().allMatch(finding -> finding.contains(Simulation.NOT_CHECKED))
+                ? Ending.didNotHappen(what)
+                : Ending.contradiction(what);
+    }
+
+    /**
+     * Tests a few classes in isolation, in a state that a whole cluster reaches only through a chain of rare faults.
+     */
+    private static LongFunction<Ending> rare(String wrong, LongFunction<Optional<Boolean>> isWrong) {
+        return seed -> isWrong.apply(seed).map(is -> is ? Ending.contradiction(wrong) : Ending.HELD)
+                .orElseGet(() -> Ending.didNotHappen("it comes to the question whether " + wrong));
+    }
+
+    private static Ending stragglerHandedOver(long seed) {
+        OptionalInt survivors = StragglerHandedOver.survivors(seed);
+        if (survivors.isEmpty()) {
+            return Ending.didNotHappen("the merge of two of three members ends");
+        }
+        return survivors.getAsInt() == 0
+                ? Ending.HELD
+                : Ending.contradiction("a row of epoch 1 survives epoch 2, of which a member does not have it");
+    }
+
+    /** Runs a seed and returns the result. */
+    public Ending ending(long seed) {
+        return endings.apply(seed);
+    }
+}

@@ -1,0 +1,421 @@
+package io.kadmos.simulation.runtime;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.runtime.Disk;
+import io.kadmos.simulation.faults.DamageLedger;
+
+/**
+ * The disk of one machine; it outlives the processes that use it. Reads see every batch immediately, but a crash loses
+ * the unsynced batches, either all of them or all from some batch on. Corruption affects only records, and never too
+ * many copies of one record. Unreadable node metadata prevents startup, and is a separate fault.
+ */
+public final class SimulatedDisk {
+
+    private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
+    private static final long LONGEST_READ_NANOS = 300_000;
+    private static final long RETRY_NANOS = 500_000_000;
+    /** A slow sync or a state transfer queues more batches than this. */
+    private static final int QUEUED_BATCHES = 32;
+
+    private final int machine;
+    private final Scheduler scheduler;
+    private final RandomGenerator random;
+    private final DamageLedger ledger;
+    private final Consumer<RowWrite> observer;
+    private final TreeMap<RowName, byte[]> durable = new TreeMap<>();
+    private final TreeMap<RowName, byte[]> visible = new TreeMap<>();
+    private final Deque<Batch> unsynced = new ArrayDeque<>();
+    private DiskHealth health = DiskHealth.GOOD;
+    private final SimulatedVolume volume = new SimulatedVolume();
+    private boolean hanging;
+    private @Nullable RowName worn;
+    private @Nullable RowName spoiled;
+    /** Completions that are delayed while the disk hangs. */
+    private final List<Runnable> held = new ArrayList<>();
+    private long durableEdits;
+    private long reads;
+    private long rangesRead;
+    private int openScans;
+    private int mostOpenScans;
+    private @Nullable Snapshot snapshot;
+    private @Nullable Session session;
+
+    /** Everything that was durable at one moment. */
+    private record Snapshot(Map<RowName, byte[]> rows, long edits) {}
+
+    private record Batch(List<Disk.Edit> edits, Runnable durable) {}
+
+    public SimulatedDisk(int machine, Scheduler scheduler, RandomGenerator random, DamageLedger ledger,
+            Consumer<RowWrite> observer) {
+        this.machine = machine;
+        this.scheduler = scheduler;
+        this.random = random;
+        this.ledger = ledger;
+        this.observer = observer;
+    }
+
+    /** Opens the disk for a process. */
+    public Disk open(SimulatedLoop loop) {
+        session = new Session(loop);
+        volume.count(visible);
+        openScans = 0;
+        mostOpenScans = 0;
+        return session;
+    }
+
+    /** Simulates a crash: a random prefix of the unsynced batches survives. */
+    public void crash() {
+        for (int survivors = random.nextInt(unsynced.size() + 1); survivors > 0; survivors--) {
+            makeDurable(unsynced.removeFirst());
+        }
+        session = null;
+        unsynced.clear();
+        visible.clear();
+        visible.putAll(durable);
+    }
+
+    /** Simulates a graceful exit: all submitted batches become durable. */
+    public void closed() {
+        while (!unsynced.isEmpty()) {
+            makeDurable(unsynced.removeFirst());
+        }
+        session = null;
+    }
+
+    /** Erases the disk. */
+    public void wipe() {
+        durable.clear();
+        visible.clear();
+        durableEdits = 0;
+        snapshot = null;
+        worn = null;
+        spoiled = null;
+        ledger.replaced(machine);
+    }
+
+    /** Takes a snapshot of the durable contents, unless some of them are corrupt. */
+    public void takeSnapshot() {
+        if (ledger.isClean()) {
+            snapshot = new Snapshot(new TreeMap<>(durable), durableEdits);
+        }
+    }
+
+    /** The write sequence number of the snapshot, if there is a snapshot. */
+    public OptionalLong snapshotChanges() {
+        return snapshot == null ? OptionalLong.empty() : OptionalLong.of(snapshot.edits);
+    }
+
+    /** The rows of the snapshot; empty if there is no snapshot. */
+    public Map<RowName, byte[]> snapshotRows() {
+        return snapshot == null ? Map.of() : snapshot.rows;
+    }
+
+    /** Restores the snapshot; no process may be running. */
+    public void rollBack() {
+        Snapshot earlier = Objects.requireNonNull(snapshot);
+        durable.clear();
+        durable.putAll(earlier.rows);
+        visible.clear();
+        visible.putAll(earlier.rows);
+        volume.count(visible);
+        durableEdits = earlier.edits;
+        ledger.replaced(machine);
+    }
+
+    /** Replaces the contents with a copy of what is currently durable on another disk. */
+    public void copy(SimulatedDisk other) {
+        durable.putAll(other.durable);
+        visible.putAll(other.durable);
+        durableEdits = other.durableEdits;
+    }
+
+    /** Sets whether the disk reports that it is above its high watermark. */
+    public void full(boolean isFull) {
+        volume.aboveWatermark(isFull);
+    }
+
+    public SimulatedVolume volume() {
+        return volume;
+    }
+
+    public void health(DiskHealth changed) {
+        health = changed;
+    }
+
+    /** Starts or ends a hang, during which operations neither complete nor fail. Cached reads still succeed. */
+    public void hang(boolean isHanging) {
+        hanging = isHanging;
+        if (!hanging) {
+            List<Runnable> finished = List.copyOf(held);
+            held.clear();
+            finished.forEach(Runnable::run);
+        }
+    }
+
+    private void after(long nanos, Runnable finished) {
+        scheduler.after(nanos, () -> {
+            if (hanging) {
+                held.add(finished);
+            } else {
+                finished.run();
+            }
+        });
+    }
+
+    /** Makes every range that contains this row unreadable; null makes all ranges readable again. */
+    public void wear(@Nullable RowName row) {
+        worn = row;
+    }
+
+    /**
+     * Makes one entry that is not a record read with a flipped bit until it is rewritten. Returns whether the disk has
+     * such an entry.
+     */
+    public boolean spoil() {
+        List<RowName> others = durable.entrySet().stream()
+                .filter(entry -> !entry.getKey().row().isRecord() && entry.getValue().length > 0).map(Map.Entry::getKey)
+                .toList();
+        spoiled = others.isEmpty() ? null : others.get(random.nextInt(others.size()));
+        return spoiled != null;
+    }
+
+    /** The corrupted entry may be empty in a snapshot to which the disk was rolled back. */
+    private byte[] asRead(RowName name, byte[] value) {
+        if (!name.equals(spoiled) || value.length == 0) {
+            return value;
+        }
+        byte[] altered = value.clone();
+        altered[altered.length / 2] ^= 1;
+        return altered;
+    }
+
+    /** Flips one bit of a stored record or loses its separate value if the ledger allows; returns whether it did. */
+    public boolean rot() {
+        List<RowName> records = durable.keySet().stream().filter(RowName::isRecord).toList();
+        if (records.isEmpty()) {
+            return false;
+        }
+        RowName row = records.get(random.nextInt(records.size()));
+        if (!ledger.mayDamage(row, machine)) {
+            return false;
+        }
+        RowName entry = durable.containsKey(row.body()) && random.nextInt(3) > 0 ? row.body() : row;
+        byte[] stored = Objects.requireNonNull(durable.get(entry));
+        byte[] rotten = stored.clone();
+        rotten[random.nextInt(rotten.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        byte[] left = entry.isBody() && random.nextBoolean() ? null : rotten;
+        apply(durable, entry, left);
+        if (unsynced.stream().flatMap(batch -> batch.edits().stream())
+                .noneMatch(edit -> Arrays.equals(edit.key(), row.bytes()))) {
+            apply(visible, entry, left);
+        }
+        return true;
+    }
+
+    /** Flips one bit of a stored record, even if the cluster cannot tolerate that. */
+    public void damage(RowName row) {
+        byte[] rotten = Objects.requireNonNull(durable.get(row)).clone();
+        rotten[rotten.length / 2] ^= 1;
+        put(row, rotten);
+    }
+
+    /** Removes all values that are stored apart from their rows; no process may be running. */
+    public void loseBodies() {
+        Stream.of(durable, visible).forEach(entries -> entries.keySet().removeIf(RowName::isBody));
+    }
+
+    /** Writes a row as if an earlier process had written it; no process may be running. */
+    public void put(RowName row, byte[] value) {
+        durable.put(row, value);
+        apply(visible, row, value);
+    }
+
+    /** The contents that would survive a crash at this moment. */
+    public NavigableMap<RowName, byte[]> durable() {
+        return Collections.unmodifiableNavigableMap(durable);
+    }
+
+    /** How many single entries were read so far. */
+    public long reads() {
+        return reads;
+    }
+
+    /** How many scans there were so far. */
+    public long rangesRead() {
+        return rangesRead;
+    }
+
+    /** The peak number of concurrent scans by the running process. On a real disk, writes queue behind scans. */
+    public int mostOpenScans() {
+        return mostOpenScans;
+    }
+
+    /** The contents that the running process can read. */
+    public NavigableMap<RowName, byte[]> visible() {
+        return Collections.unmodifiableNavigableMap(visible);
+    }
+
+    private void makeDurable(Batch batch) {
+        for (Disk.Edit change : batch.edits()) {
+            RowName name = new RowName(change.key());
+            apply(durable, name, change.value());
+            ledger.mended(name, machine);
+        }
+        durableEdits += batch.edits().size();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // only the visible entries take space
+    private void apply(Map<RowName, byte[]> map, RowName name, byte @Nullable [] value) {
+        byte[] before = value == null ? map.remove(name) : map.put(name, value);
+        if (map == visible) {
+            volume.replaced(name, before, value);
+        }
+    }
+
+    private boolean isWorn(RowName from, RowName to) {
+        return worn != null && worn.compareTo(from) >= 0 && worn.compareTo(to) < 0;
+    }
+
+    private boolean happens(double rate) {
+        return rate > 0 && random.nextDouble() < rate;
+    }
+
+    /** The disk as one process sees it. */
+    private final class Session implements Disk {
+
+        private final SimulatedLoop loop;
+        private boolean syncing;
+
+        private Session(SimulatedLoop loop) {
+            this.loop = loop;
+        }
+
+        @Override
+        public void write(List<Edit> batch, Runnable durable) {
+            if (session != this) {
+                return;
+            }
+            for (Edit change : batch) {
+                RowName name = new RowName(change.key());
+                if (name.isRecord() || name.isSlotState()) {
+                    observer.accept(RowWrite.of(machine, change, batch, visible));
+                }
+                apply(visible, name, change.value());
+                spoiled = name.equals(spoiled) ? null : spoiled;
+            }
+            unsynced.add(new Batch(batch, durable));
+            sync();
+        }
+
+        @Override
+        public void get(byte[] key, Consumer<Reading> reply) {
+            reads++;
+            RowName name = new RowName(key);
+            byte[] value = visible.get(name);
+            Reading reading = value == null ? new Reading.Absent() : new Reading.Found(asRead(name, value));
+            if (name.row().isRecord() && happens(health.readErrorRate()) && ledger.mayDamage(name.row(), machine)) {
+                reading = new Reading.Unreadable("simulated read error");
+            }
+            answerSoon(reading, reply);
+        }
+
+        @Override
+        public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
+            rangesRead++;
+            Scanned found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
+                    .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
+                    .iterator());
+            boolean unreadable = isWorn(new RowName(from), new RowName(to))
+                    || (new RowName(from).isRecord() && happens(health.readErrorRate()));
+            openScans++;
+            mostOpenScans = Math.max(mostOpenScans, openScans);
+            answerSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, scanned -> {
+                openScans--;
+                reply.accept(scanned);
+            });
+        }
+
+        @Override
+        public boolean isFull() {
+            return usage().freeBytes() <= 0;
+        }
+
+        @Override
+        public long bytesUntilReserve() {
+            return volume.bytesUntilReserve();
+        }
+
+        @Override
+        public Usage usage() {
+            return volume.usage();
+        }
+
+        @Override
+        public boolean isBehind() {
+            return unsynced.size() > QUEUED_BATCHES;
+        }
+
+        @Override
+        public long durableEdits() {
+            return durableEdits;
+        }
+
+        /** Half of the reads are served from a cache, before the call returns. */
+        private <T> void answerSoon(T found, Consumer<T> reply) {
+            if (random.nextBoolean()) {
+                reply.accept(found);
+            } else {
+                after(random.nextLong(LONGEST_READ_NANOS), () -> loop.execute(() -> reply.accept(found)));
+            }
+        }
+
+        /** Group commit: every batch submitted before a sync begins is durable when the sync ends. */
+        private void sync() {
+            if (syncing || unsynced.isEmpty()) {
+                return;
+            }
+            syncing = true;
+            int batches = unsynced.size();
+            after(syncNanos(), () -> synced(batches));
+        }
+
+        private void synced(int batches) {
+            if (session != this) {
+                return;
+            }
+            if (volume.refusesWrite()) {
+                after(RETRY_NANOS, () -> synced(batches));
+                return;
+            }
+            for (int i = 0; i < batches; i++) {
+                Batch batch = unsynced.removeFirst();
+                makeDurable(batch);
+                loop.execute(batch.durable());
+            }
+            syncing = false;
+            sync();
+        }
+
+        private long syncNanos() {
+            if (happens(health.slowSyncRate())) {
+                return random.nextLong(LONGEST_SYNC_NANOS);
+            }
+            return (long) (health.sync().toNanos() * (0.25 - Math.log(1 - random.nextDouble())));
+        }
+    }
+}

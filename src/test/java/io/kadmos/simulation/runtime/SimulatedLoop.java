@@ -1,0 +1,178 @@
+package io.kadmos.simulation.runtime;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.runtime.EventLoop;
+
+/**
+ * The single thread of one process. Tasks run in submission order, and timers run when they are due. While the process
+ * is frozen, everything waits; once it is killed, nothing runs again.
+ */
+public final class SimulatedLoop implements EventLoop {
+
+    /** Waking up a thread takes about this long. */
+    private static final long WAKE_UP_NANOS = 2_000;
+
+    private final Scheduler scheduler;
+    private final SimulatedClock clock;
+    private final Consumer<Throwable> bugs;
+    private final long bornNanos;
+    private Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<Runnable> overslept = new ArrayList<>();
+    private boolean turnScheduled;
+    private boolean dead;
+    private boolean isInspected;
+    private long frozenUntilNanos;
+
+    /** Creates a loop that reports every exception from its tasks as a bug. */
+    public SimulatedLoop(Scheduler scheduler, SimulatedClock clock, Consumer<Throwable> bugs) {
+        this.scheduler = scheduler;
+        this.clock = clock;
+        this.bugs = bugs;
+        this.bornNanos = clock.elapsedNanos();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        if (dead) {
+            return;
+        }
+        if (isInspected) {
+            task.run();
+            return;
+        }
+        tasks.add(task);
+        if (!turnScheduled) {
+            turnScheduled = true;
+            scheduler.after(WAKE_UP_NANOS, () -> whenAwake(this::turn));
+        }
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+        Alarm alarm = new Alarm(task);
+        if (!dead) {
+            alarm.event = scheduler.after(clock.worldNanos(delay), () -> whenAwake(alarm::ring));
+        }
+        return alarm;
+    }
+
+    @Override
+    public Instant wallTime() {
+        return clock.wallTime();
+    }
+
+    @Override
+    public Duration uptime() {
+        return Duration.ofNanos(clock.elapsedNanos() - bornNanos);
+    }
+
+    /** Runs a query on the process immediately, even while it is frozen; no simulated time passes. */
+    public void inspect(Runnable question) {
+        isInspected = true;
+        question.run();
+        isInspected = false;
+    }
+
+    /** Pauses the thread for a while, as the kernel or a garbage collector may. */
+    public void freeze(long nanos) {
+        frozenUntilNanos = Math.max(frozenUntilNanos, scheduler.nowNanos() + nanos);
+        scheduler.after(frozenUntilNanos - scheduler.nowNanos(), this::thaw);
+    }
+
+    /** Ends a freeze early. */
+    public void wake() {
+        frozenUntilNanos = scheduler.nowNanos();
+        thaw();
+    }
+
+    /** Stops this loop permanently. */
+    public void kill() {
+        dead = true;
+        tasks.clear();
+        overslept.clear();
+    }
+
+    public boolean isDead() {
+        return dead;
+    }
+
+    /** The number of queued tasks. */
+    int backlog() {
+        return tasks.size();
+    }
+
+    private void thaw() {
+        if (isFrozen() || dead) {
+            return;
+        }
+        List<Runnable> due = List.copyOf(overslept);
+        overslept.clear();
+        due.forEach(this::whenAwake);
+    }
+
+    public boolean isFrozen() {
+        return scheduler.nowNanos() < frozenUntilNanos;
+    }
+
+    private void whenAwake(Runnable action) {
+        if (dead) {
+            return;
+        }
+        if (isFrozen()) {
+            overslept.add(action);
+        } else {
+            action.run();
+        }
+    }
+
+    private void turn() {
+        Queue<Runnable> now = tasks;
+        tasks = new ArrayDeque<>();
+        turnScheduled = false;
+        for (Runnable task = now.poll(); task != null && !dead; task = now.poll()) {
+            run(task);
+        }
+    }
+
+    /** Anything that a task throws is a finding, including errors such as a failed assertion. */
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable bug) {
+            bugs.accept(bug);
+        }
+    }
+
+    private final class Alarm implements Timer {
+
+        private final Runnable task;
+        private Scheduler.@Nullable Event event;
+        private boolean cancelled;
+
+        private Alarm(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void cancel() {
+            cancelled = true;
+            if (event != null) {
+                event.cancel();
+            }
+        }
+
+        private void ring() {
+            if (!cancelled) {
+                run(task);
+            }
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.kadmos.simulation.runtime;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.channel.Link;
+import io.kadmos.dht.id.Endpoint;
+import io.kadmos.dht.runtime.Transport;
+
+/**
+ * Carries encrypted datagrams between the sockets of all machines, and drops, delays, duplicates, reorders and corrupts
+ * them. A datagram is delivered to the process that holds the endpoint on arrival, even if another process held the
+ * endpoint when the datagram was sent.
+ */
+public final class SimulatedNetwork {
+
+    /** The payload that an IPv6 network must carry without fragmentation; the initial limit of all paths. */
+    public static final int MAX_DATAGRAM_BYTES = 1_200;
+    /** How many datagrams the kernel buffers for a process that does not read them. */
+    private static final int SOCKET_BUFFER = 512;
+    /** The time to send 1,200 bytes at 1 Gbit/s. */
+    private static final long NANOS_PER_DATAGRAM = 10_000;
+    private static final double EXTRA_LOSS_OF_DUPLICATES = 0.1;
+
+    private final Scheduler scheduler;
+    private final RandomGenerator random;
+    private final Map<Endpoint, Socket> sockets = new HashMap<>();
+    private final List<Partition> partitions = new ArrayList<>();
+    private final Map<Endpoint, Link> links = new HashMap<>();
+    private Supplier<Link> newLink = Link::wide;
+    private NetworkConditions weather = NetworkConditions.CALM;
+    private int pathBytes = MAX_DATAGRAM_BYTES;
+    private long carried;
+    private BiConsumer<Endpoint, byte[]> recorder = (to, datagram) -> {};
+
+    SimulatedNetwork(Scheduler scheduler, RandomGenerator random) {
+        this.scheduler = scheduler;
+        this.random = random;
+    }
+
+    /** Opens a socket of a process; it takes the endpoint over from the process that held it before. */
+    public Transport open(Endpoint endpoint, int machine, SimulatedLoop loop) {
+        Socket socket = new Socket(endpoint, machine, loop);
+        sockets.put(endpoint, socket);
+        return socket;
+    }
+
+    /** Registers a listener that receives every sent datagram and its destination. */
+    public void onSend(BiConsumer<Endpoint, byte[]> listener) {
+        recorder = listener;
+    }
+
+    public void weather(NetworkConditions changed) {
+        weather = changed;
+    }
+
+    /** From now on, silently drops datagrams above this size, and carries all others. */
+    public void pathBytes(int bytes) {
+        pathBytes = bytes;
+    }
+
+    /** From now on, routes all traffic to each endpoint through one link from the supplier. */
+    public void links(Supplier<Link> each) {
+        links.clear();
+        newLink = each;
+    }
+
+    /** Cuts links until the partition is healed; partitions are cumulative. */
+    public void cut(Partition partition) {
+        partitions.add(partition);
+    }
+
+    public void heal(Partition partition) {
+        partitions.remove(partition);
+    }
+
+    /** Whether no link is cut. */
+    public boolean isWhole() {
+        return partitions.isEmpty();
+    }
+
+    /** Heals all partitions and network faults, and removes all bandwidth limits. */
+    public void calm() {
+        partitions.clear();
+        links(Link::wide);
+        weather = NetworkConditions.CALM;
+    }
+
+    /** The number of datagrams delivered. */
+    public long carried() {
+        return carried;
+    }
+
+    private void send(Socket from, Endpoint to, byte[] datagram) {
+        scheduler.note(hash(datagram));
+        recorder.accept(to, datagram);
+        Socket receiver = sockets.get(to);
+        boolean lost = datagram.length > pathBytes || happens(weather.lossRate())
+                || (receiver != null && isCut(from.machine, receiver.machine));
+        if (!lost) {
+            carry(from, to, datagram);
+        }
+        if (happens(weather.duplicateRate()) && !lost && !happens(EXTRA_LOSS_OF_DUPLICATES)) {
+            carry(from, to, datagram.clone());
+        }
+    }
+
+    private boolean isCut(int from, int to) {
+        return from != to && partitions.stream().anyMatch(partition -> partition.cuts(from, to));
+    }
+
+    private void carry(Socket from, Endpoint to, byte[] datagram) {
+        if (happens(weather.flipRate()) && datagram.length > 0) {
+            datagram[random.nextInt(datagram.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        }
+        from.busyUntilNanos = Math.max(from.busyUntilNanos, scheduler.nowNanos()) + NANOS_PER_DATAGRAM;
+        long queued = links.computeIfAbsent(to, _ -> newLink.get()).pass(datagram.length, scheduler.nowNanos());
+        if (queued != Link.FULL) {
+            long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + weather.delayNanos(random);
+            scheduler.after(delay, () -> arrive(from.endpoint, to, datagram));
+        }
+    }
+
+    private void arrive(Endpoint from, Endpoint to, byte[] datagram) {
+        Socket receiver = sockets.get(to);
+        if (receiver != null && receiver.loop.backlog() < SOCKET_BUFFER) {
+            carried++;
+            receiver.loop.execute(() -> receiver.receive(from, datagram));
+        }
+    }
+
+    private boolean happens(double rate) {
+        return rate > 0 && random.nextDouble() < rate;
+    }
+
+    private static long hash(byte[] datagram) {
+        CRC32C crc = new CRC32C();
+        crc.update(datagram, 0, datagram.length);
+        return crc.getValue();
+    }
+
+    private final class Socket implements Transport {
+
+        private final Endpoint endpoint;
+        private final int machine;
+        private final SimulatedLoop loop;
+        private @Nullable Receiver receiver;
+        private long busyUntilNanos;
+
+        private Socket(Endpoint endpoint, int machine, SimulatedLoop loop) {
+            this.endpoint = endpoint;
+            this.machine = machine;
+            this.loop = loop;
+        }
+
+        @Override
+        public void send(Endpoint to, byte[] datagram) {
+            if (!loop.isDead()) {
+                SimulatedNetwork.this.send(this, to, datagram);
+            }
+        }
+
+        @Override
+        public void onReceive(Receiver first) {
+            receiver = first;
+        }
+
+        private void receive(Endpoint from, byte[] datagram) {
+            if (receiver != null) {
+                receiver.receive(from, datagram);
+            }
+        }
+    }
+}

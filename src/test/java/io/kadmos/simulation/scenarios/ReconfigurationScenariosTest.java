@@ -1,0 +1,36 @@
+package io.kadmos.simulation.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.kadmos.simulation.script.Ending;
+
+/** Tests that slots stay available whatever happens to the most recently chosen joining replica. */
+class ReconfigurationScenariosTest {
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aSlotGoesOnWithoutANewcomerWhoseDiskIsLostAtOnce(long seed) {
+        assertThat(ReconfigurationScenarios.newcomerLost(seed)).isEqualTo(Ending.HELD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aSlotGoesOnWithoutANewcomerThatLeftWhileItsMembersStoodStill(long seed) {
+        assertThat(ReconfigurationScenarios.newcomerGone(seed)).isEqualTo(Ending.HELD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aNewcomerDoesNotLeaveBeforeItHasHeardThatItWasDecidedUpon(long seed) {
+        assertThat(ReconfigurationScenarios.newcomerUntold(seed)).isEqualTo(Ending.HELD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void ofTwoHalvesOneGoesOn(long seed) {
+        assertThat(ReconfigurationScenarios.twoHalves(seed)).isEqualTo(Ending.HELD);
+    }
+}

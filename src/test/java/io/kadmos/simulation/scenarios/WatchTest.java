@@ -1,0 +1,253 @@
+package io.kadmos.simulation.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Ballot;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.Subscriber.End;
+import io.kadmos.dht.register.WatchHandle;
+import io.kadmos.dht.register.WatchedKeys;
+import io.kadmos.dht.register.Written;
+import io.kadmos.simulation.SimulationOptions;
+import io.kadmos.simulation.clients.RecordingSubscriber;
+import io.kadmos.simulation.cluster.Machine;
+import io.kadmos.simulation.cluster.SimulatedNodes;
+import io.kadmos.simulation.runtime.Partition;
+import io.kadmos.simulation.script.Scenario;
+
+/** Tests that a subscriber promptly receives the latest state of each key, whatever happens to the nodes. */
+class WatchTest {
+
+    private static final WatchedKeys USERS = new WatchedKeys.Many(KeyRanges.of(KeyRange.of("users/", ""), List.of("")));
+    private static final Duration SOON = Duration.ofMillis(50);
+
+    private final Scenario cluster = new Scenario(SimulationOptions.calm(13, 5));
+    private final RecordingSubscriber follower = new RecordingSubscriber();
+
+    @AfterEach
+    void nothingWasFound() {
+        assertThat(cluster.world().findings().all()).isEmpty();
+    }
+
+    @Test
+    void hearsWhatHappensToItsKeysAndNoOthers() {
+        cluster.put(1, "users/0", "old");
+        follow(0, USERS, WatchHandle.NOW);
+        cluster.put(1, "users/1", "x");
+        cluster.put(2, "others/1", "x");
+        cluster.put(3, "users/1", "y");
+        cluster.delete(4, "users/0");
+        cluster.pass(SOON);
+        assertThat(follower.told()).containsExactly("put users/1", "put users/1", "delete users/0");
+    }
+
+    @Test
+    void hearsOfOneKeyWithinMilliseconds() {
+        follow(0, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
+        cluster.put(1, "lock2", "x");
+        cluster.put(1, "lock", "x");
+        long responded = cluster.world().scheduler().nowNanos();
+        cluster.until(() -> !follower.told().isEmpty());
+        assertThat(cluster.world().scheduler().nowNanos() - responded).isLessThan(Duration.ofMillis(20).toNanos());
+        assertThat(follower.told()).containsExactly("put lock");
+    }
+
+    /** An identity round would preempt the write and transfer the whole value again. */
+    @Test
+    void leavesTheWriteOfALargeValueItsTime() {
+        Key key = Key.of("users/photo");
+        List<Member> members = cluster.cluster().configurations(SimulationOptions.FEW_SLOTS.slotOf(key.id())).getFirst()
+                .members();
+        List<Machine> holders = cluster.cluster().machines().stream().filter(each -> members.contains(each.member()))
+                .toList();
+        follow(0, USERS, WatchHandle.NOW);
+        cluster.put(1, key.text(), "small");
+        cluster.pass(SOON);
+
+        holders.subList(1, 3).forEach(slow -> slow.disk().hang(true));
+        var write = cluster.machine(1).node().orElseThrow().write(key,
+                cluster.mutation(new Effect.Put(Scenario.body("x".repeat(60_000)), null)),
+                Call.within(Scenario.TIMEOUT));
+        cluster.pass(Duration.ofSeconds(1));
+        Ballot own = cluster.cluster().durable(holders.getFirst(), key).orElseThrow().accepted();
+        holders.forEach(each -> each.disk().hang(false));
+        cluster.pass(Duration.ofSeconds(3));
+
+        assertThat(write.getNow(null)).isInstanceOf(Written.class);
+        assertThat(cluster.cluster().durable(holders.getFirst(), key).orElseThrow().accepted()).isEqualTo(own);
+        assertThat(follower.told()).containsExactly("put users/photo", "put users/photo");
+    }
+
+    @Test
+    void hearsSoonThatAValueHasEnded() {
+        cluster.write(0, "lock", cluster.mutation(new Effect.Put(Scenario.body("x"), Duration.ofSeconds(1))));
+        follow(1, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
+        cluster.pass(Duration.ofSeconds(1).plusMillis(500));
+        assertThat(follower.told()).containsExactly("expire lock");
+    }
+
+    @Test
+    void missesNothingWhileMachinesStartAnewOneByOne() {
+        follow(0, USERS, WatchHandle.NOW);
+        for (int i = 1; i < 5; i++) {
+            cluster.machine(i).crash();
+            cluster.put(0, "users/down-" + i, "x");
+            cluster.pass(Duration.ofSeconds(2));
+            cluster.machine(i).boot(cluster.machine(i).endpoint());
+            cluster.untilReady();
+            cluster.put(0, "users/up-" + i, "x");
+        }
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(follower.told()).contains(IntStream.range(1, 5).boxed()
+                .flatMap(i -> List.of("put users/down-" + i, "put users/up-" + i).stream()).toArray(String[]::new));
+    }
+
+    @Test
+    void goesOnThroughAnotherNodeWhereItStopped() {
+        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
+        cluster.put(1, "users/1", "x");
+        cluster.put(1, "users/2", "x");
+        cluster.pass(Duration.ofSeconds(20));
+        long position = first.position();
+        first.end();
+        cluster.put(1, "users/3", "x");
+        cluster.delete(1, "users/1");
+        cluster.machine(0).crash();
+        follower.forget();
+        follow(2, USERS, position);
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(follower.told()).containsExactlyInAnyOrder("put users/3", "delete users/1");
+    }
+
+    @Test
+    void hearsWhatHappenedWhileItsNodeWasCutOff() {
+        follow(0, USERS, WatchHandle.NOW);
+        Partition partition = cluster.isolate(0);
+        cluster.put(1, "users/1", "x");
+        cluster.pass(Duration.ofSeconds(30));
+        cluster.put(1, "users/2", "x");
+        assertThat(follower.told()).isEmpty();
+        cluster.network().heal(partition);
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(follower.told()).contains("put users/1", "put users/2");
+    }
+
+    @Test
+    void hearsWhatItWasNotReadyForWhenItIs() {
+        WatchHandle following = follow(0, USERS, WatchHandle.NOW);
+        cluster.put(1, "users/1", "x");
+        cluster.pass(Duration.ofSeconds(20));
+        follower.forget();
+        follower.takeChanges(false);
+        cluster.put(1, "users/2", "x");
+        cluster.put(1, "users/2", "y");
+        cluster.delete(1, "users/1");
+        cluster.pass(Duration.ofSeconds(20));
+        long position = following.position();
+        assertThat(follower.told()).isEmpty();
+
+        follower.takeChanges(true);
+        cluster.pass(Duration.ofSeconds(2));
+        assertThat(follower.told()).containsExactlyInAnyOrder("put users/2", "delete users/1");
+        assertThat(following.position()).isGreaterThan(position);
+        follower.forget();
+        cluster.put(1, "users/3", "x");
+        cluster.pass(SOON);
+        assertThat(follower.told()).containsExactly("put users/3");
+    }
+
+    @Test
+    void isToldWhenItWasNotReadyForTooLong() {
+        follow(0, USERS, WatchHandle.NOW);
+        follower.takeChanges(false);
+        cluster.put(1, "users/1", "x");
+        cluster.pass(Duration.ofMinutes(30));
+        assertThat(follower.end()).contains(End.TOO_OLD);
+    }
+
+    @Test
+    void isToldThatItComesTooLate() {
+        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
+        long position = first.position();
+        first.end();
+        cluster.pass(Duration.ofMinutes(30));
+        cluster.machine(0).node().orElseThrow().follow(USERS, position, follower);
+        cluster.until(() -> follower.end().isPresent());
+        assertThat(follower.end()).contains(End.TOO_OLD);
+    }
+
+    /** The member's log is empty after a restart, and no HLC timestamp shows how long the gap is. */
+    @Test
+    void hearsWhatALoneMemberForgotWhileItsClockStandsStill() {
+        Scenario two = new Scenario(SimulationOptions.calm(13, 2).withSpares(0, 1));
+        haveClocksStandStill(two, 20);
+        String key = keyOf(two, two.machine(1));
+        two.machine(0).node().orElseThrow().follow(new WatchedKeys.One(Key.of(key)), WatchHandle.NOW, follower);
+        two.until(follower::isLive);
+        two.pass(Duration.ofSeconds(2));
+        restart(two, two.machine(1));
+        two.put(1, key, "x");
+        two.pass(Duration.ofSeconds(20));
+        assertThat(follower.told()).contains("put " + key);
+    }
+
+    /** The tombstones are purged, so the subscriber must either learn that its position expired or get the deletes. */
+    @Test
+    void missesNoDeleteWhileClocksStandStill() {
+        Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of("users/0").id());
+        List<String> keys = IntStream.iterate(0, i -> i + 1).mapToObj(i -> "users/" + i)
+                .filter(key -> SimulationOptions.FEW_SLOTS.slotOf(Key.of(key).id()).equals(slot))
+                .limit(SimulatedNodes.SLOTS.tombstoneLimit() + 1).toList();
+        haveClocksStandStill(cluster, 120);
+        keys.forEach(key -> cluster.put(1, key, "x"));
+        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
+        long position = first.position();
+        first.end();
+        keys.forEach(key -> cluster.delete(1, key));
+        cluster.pass(SimulatedNodes.SLOTS.forgetAfter().multipliedBy(3));
+        follower.forget();
+        cluster.machine(0).node().orElseThrow().follow(USERS, position, follower);
+        cluster.until(() -> follower.end().isPresent() || follower.told().size() >= keys.size());
+    }
+
+    /** Each restart puts a node's HLC after its earlier promises, and all other nodes adopt its timestamp. */
+    private static void haveClocksStandStill(Scenario cluster, int starts) {
+        int others = cluster.cluster().machines().size() - 1;
+        for (int i = 0; i < starts; i++) {
+            Machine next = cluster.machine(1 + i % others);
+            restart(cluster, next);
+            cluster.put(next.index(), keyOf(cluster, next), "x");
+            cluster.pass(SOON); // until its promise is durable
+        }
+    }
+
+    private static String keyOf(Scenario cluster, Machine member) {
+        return IntStream.iterate(0, i -> i + 1).mapToObj(i -> "others/" + i)
+                .filter(key -> cluster.cluster().members(Key.of(key)).contains(member)).findFirst().orElseThrow();
+    }
+
+    private static void restart(Scenario cluster, Machine machine) {
+        machine.crash();
+        machine.boot(machine.endpoint());
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.untilReady();
+    }
+
+    private WatchHandle follow(int through, WatchedKeys keys, long since) {
+        WatchHandle following = cluster.machine(through).node().orElseThrow().follow(keys, since, follower);
+        cluster.until(follower::isLive);
+        return following;
+    }
+}
