@@ -282,7 +282,7 @@ public final class Operations implements AutoCloseable {
 
     /** Discards the corrupt copies of a key on an operator's request. */
     public ReadOutcome giveUpDamage(Key key) {
-        return await(node.giveUpDamage(key, call), Operations::overloaded);
+        return await(node.discardCorruptCopies(key, call), Operations::overloaded);
     }
 
     public NodeStatus status() {

@@ -55,10 +55,10 @@ public final class ApiServer {
 
     /**
      * Determines whether a terminating pod will return. An API server that is overloaded or restarting is asked again
-     * for as long as {@code patience} allows.
+     * for as long as {@code retryFor} allows.
      */
-    public PodTerminationKind terminationKindOf(Pod pod, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public PodTerminationKind terminationKindOf(Pod pod, Duration retryFor) {
+        long deadline = System.nanoTime() + retryFor.toNanos();
         for (int attempt = 1;; attempt++) {
             PodTerminationKind termination;
             boolean isDenied = false;
@@ -138,10 +138,10 @@ public final class ApiServer {
 
     /**
      * Finds the zone of a Kubernetes node in the EndpointSlices of a Service that selects a pod on that node. A new pod
-     * is listed only after a moment, so this polls for as long as {@code patience} allows.
+     * is listed only after a moment, so this polls for as long as {@code retryFor} allows.
      */
-    public ZoneLookup zoneOf(String node, String service, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public ZoneLookup zoneOf(String node, String service, Duration retryFor) {
+        long deadline = System.nanoTime() + retryFor.toNanos();
         while (true) {
             String problem;
             try {

@@ -25,7 +25,7 @@ public final class NodeZone {
 
     private static final String FILE = "zone";
     /** A new pod is listed within seconds. The chart's startup probe allows two minutes. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private NodeZone() {}
 
@@ -38,7 +38,7 @@ public final class NodeZone {
         }
         ZoneLookup lookup = ApiServers
                 .of(settings.kubernetes(), environment, "kadmos.kubernetes.zone-service requires ")
-                .zoneOf(machine, service, PATIENCE);
+                .zoneOf(machine, service, TIMEOUT);
         return of(lookup, settings.storage().engine() == KadmosSettings.Storage.Engine.MEMORY
                 ? Optional.empty()
                 : Optional.of(settings.node().dataDir().resolve(FILE)));

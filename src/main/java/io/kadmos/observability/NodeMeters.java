@@ -40,13 +40,13 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     private final CallTimers calls;
     private final OperationTimers operations;
     private final MeterTable<BatchEnd, DistributionSummary> batches;
-    private final MeterTable<KeyChange.Kind, Counter> changesTold;
+    private final MeterTable<KeyChange.Kind, Counter> changesReported;
     private final Counter changesFolded;
     private final Counter retransmissions;
     private final Counter readingsRefused;
     private final Timer lookups;
     private final DistributionSummary lookupHops;
-    private final Counter damagedRecords;
+    private final Counter corruptRecords;
     private final MeterTable<Discard, Counter> discardedValues;
     private final Counter missingRows;
     private final Counter rollbacks;
@@ -84,7 +84,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         operations = new OperationTimers(registry);
         batches = new MeterTable<>(BatchEnd.class, end -> DistributionSummary.builder("kadmos.kv.batch.operations")
                 .description("Operations per batch request").tag("outcome", Words.of(end)).register(registry));
-        changesTold = new MeterTable<>(KeyChange.Kind.class, kind -> counter("kadmos.follower.events",
+        changesReported = new MeterTable<>(KeyChange.Kind.class, kind -> counter("kadmos.follower.events",
                 "Change events sent to subscribers", "kind", Words.of(kind)));
         changesFolded = counter("kadmos.follower.events.folded",
                 "Change events that slow subscribers skipped because the key changed again");
@@ -94,7 +94,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
         lookups = Timer.builder("kadmos.lookup").description("Duration of Kademlia lookups").register(registry);
         lookupHops = DistributionSummary.builder("kadmos.lookup.hops").description("Hops per Kademlia lookup")
                 .register(registry);
-        damagedRecords = counter("kadmos.storage.damaged.records", "Records that failed their checksum");
+        corruptRecords = counter("kadmos.storage.damaged.records", "Records that failed their checksum");
         discardedValues = new MeterTable<>(Discard.class, by -> counter("kadmos.discarded.values",
                 "Values of an older epoch that were discarded because a replica had no row for the key", "by",
                 Words.of(by)));
@@ -128,7 +128,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
                 lookupHops.record(hops);
             }
             case NodeEvent.RoundEnded(var phase, var end) -> rounds.of(phase, end).increment();
-            case NodeEvent.RecordDamaged _ -> damagedRecords.increment();
+            case NodeEvent.CorruptionFound _ -> corruptRecords.increment();
             case NodeEvent.ValueDiscarded(_, var by) -> discardedValues.of(by).increment();
             case NodeEvent.RowMissing _ -> missingRows.increment();
             case NodeEvent.DiskRolledBack() -> rollbacks.increment();
@@ -158,7 +158,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
 
     /** Counts a change sent to a subscriber. Callable from any thread. */
     public void changeSent(KeyChange.Kind kind) {
-        changesTold.of(kind).increment();
+        changesReported.of(kind).increment();
     }
 
     /** Counts a change that was superseded before it was sent to a subscriber. Callable from any thread. */
@@ -197,7 +197,7 @@ public final class NodeMeters implements Consumer<NodeEvent> {
     }
 
     /** Registers the gauge for one kind of subscriber. */
-    public void followers(String kind, IntSupplier count) {
+    public void subscribers(String kind, IntSupplier count) {
         Gauge.builder("kadmos.followers", count::getAsInt).description("Clients that watch keys").tag("kind", kind)
                 .strongReference(true).register(registry);
     }

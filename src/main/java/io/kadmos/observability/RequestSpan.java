@@ -61,7 +61,7 @@ public final class RequestSpan implements RequestTrace {
     public TracedRpc asking(Contact to, String type) {
         SpanKind kind = to.id().equals(self) ? SpanKind.INTERNAL : SpanKind.CLIENT;
         return new RpcSpan(tracer.spanBuilder(type).setSpanKind(kind).setParent(Context.root().with(span))
-                .setAttribute(SpanAttributes.SYSTEM, "kadmos").setAttribute(SpanAttributes.QUESTION, type)
+                .setAttribute(SpanAttributes.SYSTEM, "kadmos").setAttribute(SpanAttributes.RPC_METHOD, type)
                 .setAttribute(SpanAttributes.SERVER_ADDRESS, to.endpoint().host())
                 .setAttribute(SpanAttributes.SERVER_PORT, (long) to.endpoint().port()).startSpan());
     }

@@ -10,7 +10,7 @@ final class SpanAttributes {
     static final AttributeKey<Long> STATUS = AttributeKey.longKey("http.response.status_code");
 
     static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("rpc.system.name");
-    static final AttributeKey<String> QUESTION = AttributeKey.stringKey("rpc.method");
+    static final AttributeKey<String> RPC_METHOD = AttributeKey.stringKey("rpc.method");
     static final AttributeKey<String> OUTCOME = AttributeKey.stringKey("rpc.response.status_code");
     static final AttributeKey<String> ERROR = AttributeKey.stringKey("error.type");
     /** The called node, in the caller's span. */

@@ -71,7 +71,7 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
                 && trace.isSampled()) {
             Instant end = Instant.now();
             tracer.spanBuilder(type).setSpanKind(SpanKind.SERVER).setParent(SpanContexts.remote(trace))
-                    .setAttribute(SpanAttributes.SYSTEM, "kadmos").setAttribute(SpanAttributes.QUESTION, type)
+                    .setAttribute(SpanAttributes.SYSTEM, "kadmos").setAttribute(SpanAttributes.RPC_METHOD, type)
                     .setAttribute(SpanAttributes.OUTCOME, response)
                     .setAttribute(SpanAttributes.CLIENT_ADDRESS, caller.endpoint().host())
                     .setAttribute(SpanAttributes.CLIENT_PORT, (long) caller.endpoint().port())

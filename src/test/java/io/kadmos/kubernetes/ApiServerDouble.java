@@ -27,11 +27,11 @@ public final class ApiServerDouble implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Path account;
     private final List<String> requests = new CopyOnWriteArrayList<>();
-    private volatile Answer namespace = exchange -> send(exchange, 403, "");
-    private volatile Answer reply = exchange -> send(exchange, 500, "");
+    private volatile Resolution namespace = exchange -> send(exchange, 403, "");
+    private volatile Resolution reply = exchange -> send(exchange, 500, "");
 
     /** Responds to a request. */
-    interface Answer {
+    interface Resolution {
         void to(HttpExchange exchange) throws IOException;
     }
 
@@ -84,7 +84,7 @@ public final class ApiServerDouble implements AutoCloseable {
         reply = exchange -> send(exchange, status, body);
     }
 
-    void reply(Answer next) {
+    void reply(Resolution next) {
         reply = next;
     }
 

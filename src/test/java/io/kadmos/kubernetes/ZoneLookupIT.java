@@ -12,23 +12,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** Looks up a zone at a fake API server. */
 final class ZoneLookupIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ELSEWHERE = "{\"nodeName\": \"other\", \"zone\": \"zone-a\"}";
 
     @Test
     void waitsForTheEndpointAndReportsEveryFailure(@TempDir Path directory) throws Exception {
         try (ApiServerDouble fake = ApiServerDouble.start(directory)) {
-            ApiServer server = new ApiServer(fake.address(), new ServiceAccount(fake.account()), PATIENCE);
+            ApiServer server = new ApiServer(fake.address(), new ServiceAccount(fake.account()), TIMEOUT);
             AtomicInteger requests = new AtomicInteger();
             fake.reply(exchange -> ApiServerDouble.send(exchange, 200, requests.getAndIncrement() == 0
                     ? slices(ELSEWHERE)
                     : slices(ELSEWHERE + ", {\"nodeName\": \"mine\", \"zone\": \"zone-b\"}")));
-            assertThat(server.zoneOf("mine", "store", PATIENCE)).isEqualTo(new ZoneLookup.Found(Optional.of("zone-b")));
+            assertThat(server.zoneOf("mine", "store", TIMEOUT)).isEqualTo(new ZoneLookup.Found(Optional.of("zone-b")));
             assertThat(fake.requests()).hasSize(2).containsOnly("GET /apis/discovery.k8s.io/v1/namespaces/stores"
                     + "/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dstore Bearer first-token");
 
             fake.reply(200, slices("{\"nodeName\": \"mine\"}"));
-            assertThat(server.zoneOf("mine", "store", PATIENCE)).isEqualTo(new ZoneLookup.Found(Optional.empty()));
+            assertThat(server.zoneOf("mine", "store", TIMEOUT)).isEqualTo(new ZoneLookup.Found(Optional.empty()));
             fake.reply(200, slices(ELSEWHERE));
             assertThat(failure(server)).contains("no endpoint on the Kubernetes node mine");
             fake.reply(403, "");

@@ -23,8 +23,8 @@ final class DrainTimeoutTest {
     @ParameterizedTest
     @CsvSource({"1, 0, 0", "0, 1, 0", "0, 0, 1"})
     void waitsForAsLongAsSlotsMoveOrRowsAreSentOrReadBack(int slots, long sent, long readBack) {
-        for (int look = 0; look < 20; look++) {
-            assertThat(after(TIMEOUT, draining(look * slots, 0, look * readBack), look * sent))
+        for (int check = 0; check < 20; check++) {
+            assertThat(after(TIMEOUT, draining(check * slots, 0, check * readBack), check * sent))
                     .isEqualTo(Verdict.MOVING);
         }
     }

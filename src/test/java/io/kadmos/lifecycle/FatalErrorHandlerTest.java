@@ -23,7 +23,7 @@ import io.kadmos.platform.process.FatalErrorHandler;
 final class FatalErrorHandlerTest {
 
     /** Allows for JVM startup on a busy machine; the exit itself is immediate. */
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
     private static final Pattern CATCHES_ERRORS = Pattern.compile("catch\\s*\\([^)]*\\b(Throwable|\\w*Error)\\b");
     /**
      * Files that may catch errors: the top-level handlers of threads, which all call {@link FatalErrorHandler}; callers
@@ -79,7 +79,7 @@ final class FatalErrorHandlerTest {
 
     private static List<String> errors(Process process) throws IOException, InterruptedException {
         try {
-            assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("it ends").isTrue();
+            assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("it ends").isTrue();
             return new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         } finally {
             process.destroyForcibly();

@@ -60,7 +60,7 @@ final class MetricsPageTest {
         meters.storageBytes(() -> 0);
         meters.inFlightRequests(() -> 0);
         meters.queuedWrites(() -> 0);
-        List.of("stream", "wait").forEach(kind -> meters.followers(kind, () -> 0));
+        List.of("stream", "wait").forEach(kind -> meters.subscribers(kind, () -> 0));
         new NodeGauges(() -> CompletableFuture.failedFuture(new IllegalStateException("no node"))).bindTo(registry);
         CallTimers calls = new CallTimers(registry);
         for (RequestType type : RequestType.values()) {

@@ -32,7 +32,7 @@ final class TracingTest {
     @Test
     void tracesWhatItsClientWantsTraced() {
         RequestSpan request = tracing(0).begin("GET", WANTED);
-        String context = followed(request).context().toString();
+        String context = watched(request).context().toString();
         ask(request, OTHER, "query", CallEnd.ANSWERED);
         request.responded(200);
 
@@ -110,12 +110,12 @@ final class TracingTest {
     }
 
     private static TraceContext ask(RequestSpan request, Contact whom, String type, CallEnd end) {
-        RequestTrace.TracedRpc question = followed(request).asking(whom, type);
-        question.ended(end);
-        return question.context();
+        RequestTrace.TracedRpc rpc = watched(request).asking(whom, type);
+        rpc.ended(end);
+        return rpc.context();
     }
 
-    private static RequestTrace followed(RequestSpan request) {
+    private static RequestTrace watched(RequestSpan request) {
         return Objects.requireNonNull(request.trace(), "it is traced");
     }
 

@@ -43,7 +43,7 @@ final class DamagedRecordIT {
             }
             assertThat(node.put("color", "turquoise")).isEqualTo(201);
             node.terminate();
-            StoredRows.damage(directory.resolve("damaged/data/db"), "turquoise");
+            StoredRows.corruption(directory.resolve("damaged/data/db"), "turquoise");
             node.start();
             node.awaitReady();
 

@@ -56,7 +56,7 @@ class DisasterTest {
                 .withSpares(random.nextInt(1, 3), random.nextInt(1, machines + 1)).withTinyCache());
         cluster = scenario.cluster();
         writeEveryKey();
-        scenario.network().weather(new NetworkConditions(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
+        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
         cluster.machines().forEach(cluster::boot);
         scenario.untilReady();
         scenario.pass(Duration.ofMillis(random.nextInt(4_000)));
@@ -84,12 +84,12 @@ class DisasterTest {
         Key key = Key.of(KEYS.getFirst());
         some(cluster.present(), 1 + random.nextInt(cluster.present().size())).stream()
                 .filter(machine -> cluster.durable(machine, key).isPresent())
-                .forEach(machine -> machine.disk().damage(new RowName(DurableRows.nameOf(slot(key), key))));
+                .forEach(machine -> machine.disk().corruption(new RowName(DurableRows.nameOf(slot(key), key))));
         List<String> left = calmDown();
 
         recover();
         if (scenario.get(anyMachine(), key.text()) instanceof NotApplied) {
-            scenario.join(anyNode().giveUpDamage(key, Call.within(Scenario.TIMEOUT)));
+            scenario.join(anyNode().discardCorruptCopies(key, Call.within(Scenario.TIMEOUT)));
         }
 
         expectWholeWith(left);
@@ -102,9 +102,9 @@ class DisasterTest {
     @Test
     void anyMachinesButOneStartWithDamagedFacts() {
         List<Machine> others = cluster.present().stream().filter(machine -> machine.index() > 0).toList();
-        for (Machine spoiled : some(others, 1 + random.nextInt(others.size()))) {
-            spoiled.spoilDisk(cluster.newDisk());
-            cluster.boot(spoiled);
+        for (Machine corrupted : some(others, 1 + random.nextInt(others.size()))) {
+            corrupted.spoilDisk(cluster.newDisk());
+            cluster.boot(corrupted);
         }
         List<String> left = calmDown();
 
@@ -124,7 +124,7 @@ class DisasterTest {
     private boolean holds(Machine machine, Key key) {
         return cluster.durable(machine, key).isPresent() && cluster.state(machine, slot(key))
                 .map(state -> state.replica() != ReplicaState.INACTIVE)
-                .orElseGet(() -> cluster.formation().configuration(slot(key)).contains(machine.member()));
+                .orElseGet(() -> cluster.bootstrapRecord().configuration(slot(key)).contains(machine.member()));
     }
 
     private void recover() {

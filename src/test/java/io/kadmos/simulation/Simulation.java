@@ -31,7 +31,7 @@ import io.kadmos.simulation.runtime.World;
  */
 public final class Simulation {
 
-    private static final Duration FORMING_BOUND = Duration.ofSeconds(30);
+    private static final Duration BOOTSTRAP_BOUND = Duration.ofSeconds(30);
     private static final Duration SAFETY_BOUND = Duration.ofSeconds(90);
     /** After healing, all nodes must be ready, all keys readable and all copies equal within this time. */
     static final Duration LIVENESS_BOUND = Duration.ofSeconds(60);
@@ -49,7 +49,7 @@ public final class Simulation {
     private final Workload workload;
     private final CounterClients counters;
     private final ListingClients listings;
-    private final WatchClients followers;
+    private final WatchClients subscribers;
     /** The time after healing from which all nodes have a trusted clock. */
     private long certainFrom = Attempt.NEVER;
     /** The reads after healing that have neither succeeded nor been reported as a finding. */
@@ -64,7 +64,7 @@ public final class Simulation {
         this.workload = new Workload(world, cluster, options);
         this.counters = new CounterClients(world, cluster, options);
         this.listings = new ListingClients(world, cluster, workload, options);
-        this.followers = new WatchClients(world, cluster, workload, options);
+        this.subscribers = new WatchClients(world, cluster, workload, options);
     }
 
     /** The result of a run. */
@@ -86,18 +86,18 @@ public final class Simulation {
             cluster.machines().forEach(machine -> machine.disk().takeSnapshot());
         }
         cluster.bootAll();
-        if (options.formsInPeace()) {
-            until(FORMING_BOUND, this::isEachReady);
+        if (options.bootstrapsWithoutFaults()) {
+            until(BOOTSTRAP_BOUND, this::isEachReady);
         }
         if (options.restoresBackup()) {
             cluster.machine(0).node().ifPresent(node -> {
-                var _ = node.announceRestore(FORMING_BOUND);
+                var _ = node.announceRestore(BOOTSTRAP_BOUND);
             });
         }
         workload.start();
         counters.start();
         listings.start();
-        followers.start();
+        subscribers.start();
         nemesis.start();
         cluster.nodes().releases().start();
         until(SAFETY_BOUND, workload::isDone);
@@ -106,7 +106,7 @@ public final class Simulation {
         listings.stop();
         cluster.nodes().releases().heal();
         nemesis.heal();
-        followers.heal();
+        subscribers.heal();
         if (world.findings().isEmpty()) {
             live();
         }
@@ -145,11 +145,11 @@ public final class Simulation {
         cluster.present().stream().findFirst().ifPresent(counters::judge);
         until(READ_TIMEOUT, () -> false);
         if (!until(LIVENESS_BOUND, this::areCopiesEqual)) {
-            tellUnequalCopies();
+            runUnequalCopies();
         }
         List<Key> keys = workload.history().keys();
-        if (!until(LIVENESS_BOUND, () -> followers.mistakes(keys).isEmpty())) {
-            followers.mistakes(keys).forEach(world.findings()::add);
+        if (!until(LIVENESS_BOUND, () -> subscribers.mistakes(keys).isEmpty())) {
+            subscribers.mistakes(keys).forEach(world.findings()::add);
         }
         if (!until(LIVENESS_BOUND, () -> cluster.chunks().garbage().isEmpty()) && world.findings().isEmpty()) {
             world.findings().add("unused chunks remain after " + LIVENESS_BOUND + ": " + cluster.chunks().garbage());
@@ -223,11 +223,11 @@ public final class Simulation {
     /** Ignores corruption that a node has not detected yet because the row is cached in memory. */
     private List<Optional<StoredRecord>> copies(Key key) {
         return cluster.members(key).stream().filter(Machine::isServing)
-                .filter(machine -> options.restartsAtTheEnd() || !cluster.isDamaged(machine, key))
+                .filter(machine -> options.restartsAtTheEnd() || !cluster.isCorrupt(machine, key))
                 .map(machine -> cluster.durable(machine, key)).toList();
     }
 
-    private void tellUnequalCopies() {
+    private void runUnequalCopies() {
         for (Key key : workload.history().keys()) {
             if (!areCopiesEqual(key)) {
                 world.findings().add(key, "copies differ " + LIVENESS_BOUND + " after healing: " + copies(key).stream()

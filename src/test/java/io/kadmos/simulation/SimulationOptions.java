@@ -19,7 +19,7 @@ import io.kadmos.simulation.faults.Fault;
  * @param spares the number of machines that may join later
  * @param copies the replication factor
  * @param slots the slot space; small in most runs, so that startup is fast and repair causes little traffic
- * @param formsInPeace whether the cluster may bootstrap before the first fault
+ * @param bootstrapsWithoutFaults whether the cluster may bootstrap before the first fault
  * @param bigValues whether values of 64 KiB and 1 MiB occur
  * @param trouble the mean time between two faults
  * @param rowCacheBytes the size of each node's row cache
@@ -27,7 +27,7 @@ import io.kadmos.simulation.faults.Fault;
  *     disk has lost
  */
 public record SimulationOptions(long seed, int machines, int spares, int copies, SlotSpace slots, Set<Fault> faults,
-        boolean formsInPeace, int clients, int attempts, boolean bigValues, Duration trouble, long rowCacheBytes,
+        boolean bootstrapsWithoutFaults, int clients, int attempts, boolean bigValues, Duration trouble, long rowCacheBytes,
         boolean restartsAtTheEnd, Topology topology) {
 
     public static final SlotSpace FEW_SLOTS = new SlotSpace(4);
@@ -68,7 +68,7 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
     public static SimulationOptions withFiveCopies(long seed) {
         SimulationOptions any = of(seed);
         return new SimulationOptions(seed, USUAL_MACHINES, any.spares, USUAL_MACHINES, FEW_SLOTS, any.faults,
-                any.formsInPeace, any.clients, any.attempts, any.bigValues, any.trouble, any.rowCacheBytes,
+                any.bootstrapsWithoutFaults, any.clients, any.attempts, any.bigValues, any.trouble, any.rowCacheBytes,
                 any.restartsAtTheEnd, any.topology);
     }
 
@@ -94,21 +94,21 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
 
     /** These options with a row cache that holds almost nothing. */
     public SimulationOptions withTinyCache() {
-        return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
+        return new SimulationOptions(seed, machines, spares, copies, slots, faults, bootstrapsWithoutFaults, clients, attempts,
                 bigValues,
                 trouble, 1, restartsAtTheEnd, topology);
     }
 
     /** These options with machines that may join later, and a different replication factor. */
     public SimulationOptions withSpares(int count, int copiesOfEach) {
-        return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, formsInPeace, clients,
+        return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, bootstrapsWithoutFaults, clients,
                 attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 
     /** These options with another placement rule and other zones. */
     public SimulationOptions with(Topology other) {
-        return new SimulationOptions(seed, machines, spares, copies, slots, faults, formsInPeace, clients, attempts,
+        return new SimulationOptions(seed, machines, spares, copies, slots, faults, bootstrapsWithoutFaults, clients, attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd, other);
     }
 
@@ -119,7 +119,7 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
 
     /** These options with 2^{@code bits} slots. */
     public SimulationOptions withSlotBits(int bits) {
-        return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, formsInPeace, clients,
+        return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, bootstrapsWithoutFaults, clients,
                 attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 
@@ -181,13 +181,13 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
             faults.add(Fault.CRASH_LOOPS);
         }
         if (new SplittableRandom(seed ^ 0x676976657570L).nextInt(6) == 0) {
-            faults.add(Fault.GIVE_UPS);
+            faults.add(Fault.FORCE_REMOVALS);
         }
         if (new SplittableRandom(seed ^ 0x776f726eL).nextInt(6) == 0) {
-            faults.add(Fault.WORN_DISKS);
+            faults.add(Fault.PERSISTENT_READ_ERRORS);
         }
         if (new SplittableRandom(seed ^ 0x73706f696cL).nextInt(6) == 0) {
-            faults.add(Fault.SPOILED_STARTS);
+            faults.add(Fault.CORRUPTED_STARTS);
         }
         if (new SplittableRandom(seed ^ 0x636c6f636b73L).nextInt(6) == 0) {
             faults.add(Fault.CLOCK_JUMPS);

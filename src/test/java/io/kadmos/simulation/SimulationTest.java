@@ -69,8 +69,8 @@ class SimulationTest {
 
     private static long seedOfSources() throws IOException {
         CRC32 sum = new CRC32();
-        for (Path room : SOURCES) {
-            try (Stream<Path> files = Files.walk(room)) {
+        for (Path directory : SOURCES) {
+            try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                     sum.update(Files.readAllBytes(file));
                 }

@@ -77,7 +77,7 @@ class GatewayConfiguration {
 
     @Bean
     Watches follows(Node node) {
-        return node::follow;
+        return node::watch;
     }
 
     @Bean
@@ -92,7 +92,7 @@ class GatewayConfiguration {
 
     private static SubscriberQuota followers(String kind, int limit, KadmosSettings settings, NodeMeters meters) {
         SubscriberQuota followers = new SubscriberQuota(limit, settings.http().ofOneAddress(limit));
-        meters.followers(kind, followers::count);
+        meters.subscribers(kind, followers::count);
         return followers;
     }
 

@@ -23,7 +23,7 @@ final class AddressProofs {
 
     /** Kept separate from unvalidated addresses, so that no number of those can evict a peer. */
     private final Map<Endpoint, Boolean> proven = new LruMap<>(MAX_ADDRESSES);
-    private final Map<Endpoint, Account> strangers = new LruMap<>(MAX_ADDRESSES);
+    private final Map<Endpoint, Account> unauthenticated = new LruMap<>(MAX_ADDRESSES);
 
     /** How many more bytes this node may reply with. */
     private static final class Account {
@@ -32,7 +32,7 @@ final class AddressProofs {
 
     /** Whether the address has sent datagrams since startup but has not been validated. */
     boolean isUnverified(Endpoint address) {
-        return strangers.containsKey(address);
+        return unauthenticated.containsKey(address);
     }
 
     /** Whether the address has responded to a request since startup. */
@@ -45,13 +45,13 @@ final class AddressProofs {
         if (proven.get(from) != null) {
             return true;
         }
-        strangers.computeIfAbsent(from, _ -> new Account()).credit += (long) FACTOR * bytes;
+        unauthenticated.computeIfAbsent(from, _ -> new Account()).credit += (long) FACTOR * bytes;
         return false;
     }
 
     /** Whether a reply of this size is within the address's allowance. If it is, the bytes are deducted. */
     boolean allow(Endpoint to, int bytes) {
-        Account account = strangers.get(to);
+        Account account = unauthenticated.get(to);
         if (account == null) {
             return true;
         }
@@ -64,7 +64,7 @@ final class AddressProofs {
 
     /** Marks an address as validated because it responded to a request sent to it. */
     void prove(Endpoint address) {
-        strangers.remove(address);
+        unauthenticated.remove(address);
         proven.put(address, true);
     }
 }

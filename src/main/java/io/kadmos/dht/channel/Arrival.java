@@ -20,9 +20,9 @@ sealed interface Arrival {
     record Completed(Ack ack, ByteBuffer message) implements Arrival {}
 
     /** Drops the part because the reassembly limits are reached. The sender will retransmit it. */
-    record NoRoom() implements Arrival {
+    record NoCapacity() implements Arrival {
 
-        static final NoRoom INSTANCE = new NoRoom();
+        static final NoCapacity INSTANCE = new NoCapacity();
     }
 
     /** Drops the part because it is inconsistent with earlier parts. */

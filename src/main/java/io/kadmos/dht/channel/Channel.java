@@ -59,11 +59,11 @@ public final class Channel {
     private final InboundMessages inbound;
     private final Alarm alarm;
     private final AddressProofs proofs = new AddressProofs();
-    private final UnauthenticatedRateLimit strangerLimit = new UnauthenticatedRateLimit(
+    private final UnauthenticatedRateLimit unauthenticatedLimit = new UnauthenticatedRateLimit(
             UnauthenticatedRateLimit.MAX_PER_SECOND);
     private final WrongKeyNotices notices = new WrongKeyNotices();
     private Consumer<WrongKey> wrongKeys = datagram -> {};
-    private Consumer<Contact> strangers = contact -> {};
+    private Consumer<Contact> unauthenticated = contact -> {};
     private @Nullable Receiver receiver;
     private boolean closed;
 
@@ -101,7 +101,7 @@ public final class Channel {
      * should send a request to the address; see {@link #prove}.
      */
     public void onUnverifiedSender(Consumer<Contact> listener) {
-        strangers = listener;
+        unauthenticated = listener;
     }
 
     /**
@@ -218,7 +218,7 @@ public final class Channel {
         if (closed) {
             return;
         }
-        if (seal.isOfUnknownInstance(datagram) && !proofs.isProven(from) && !strangerLimit.admit(loop.uptime())) {
+        if (seal.isOfUnknownInstance(datagram) && !proofs.isProven(from) && !unauthenticatedLimit.admit(loop.uptime())) {
             drop(DropReason.OVERLOAD);
             return;
         }
@@ -239,7 +239,7 @@ public final class Channel {
                     receive(sender, addressing, frames);
                 }
                 if (!closed && proofs.isUnverified(from)) {
-                    strangers.accept(sender);
+                    unauthenticated.accept(sender);
                 }
             }
         }
@@ -279,7 +279,7 @@ public final class Channel {
                 ack.writeTo(outboxes.reserve(from, Frame.ACK_BYTES));
                 deliver(from, message, Addressing.ADDRESSED);
             }
-            case Arrival.NoRoom() -> drop(DropReason.OVERLOAD);
+            case Arrival.NoCapacity() -> drop(DropReason.OVERLOAD);
             case Arrival.Contradictory() -> drop(DropReason.MALFORMED);
         }
     }

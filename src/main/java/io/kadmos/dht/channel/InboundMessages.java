@@ -40,7 +40,7 @@ final class InboundMessages {
         InboundMessage large = open.get(key);
         if (large == null) {
             if (!hasCapacity(from, part.totalBytes())) {
-                return Arrival.NoRoom.INSTANCE;
+                return Arrival.NoCapacity.INSTANCE;
             }
             large = new InboundMessage(part);
             open.put(key, large);
@@ -48,13 +48,13 @@ final class InboundMessages {
         } else if (!large.fits(part)) {
             return Arrival.Contradictory.INSTANCE;
         }
-        boolean tell = large.accept(part, nowNanos);
+        boolean shouldAcknowledge = large.accept(part, nowNanos);
         if (large.isComplete()) {
             remove(key);
             finished.put(key, true);
             return new Arrival.Completed(large.ack(), large.message());
         }
-        return tell ? new Arrival.Acknowledged(large.ack()) : Arrival.Kept.INSTANCE;
+        return shouldAcknowledge ? new Arrival.Acknowledged(large.ack()) : Arrival.Kept.INSTANCE;
     }
 
     /** Discards a message that its sender aborted. */

@@ -64,7 +64,7 @@ public sealed interface NodeEvent {
     record RoundEnded(Phase phase, RoundEnd end) implements NodeEvent {}
 
     /** A record on this disk failed its checksum. This node repairs it from the other replicas (protocol.md R14). */
-    record RecordDamaged(int slot) implements NodeEvent {}
+    record CorruptionFound(int slot) implements NodeEvent {}
 
     /** A value of an older epoch was discarded because a replica has no row for its key (protocol.md R6, T3). */
     record ValueDiscarded(int slot, Discard by) implements NodeEvent {}

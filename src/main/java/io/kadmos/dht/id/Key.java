@@ -67,7 +67,7 @@ public final class Key implements Comparable<Key> {
     }
 
     /** The key of a write's idempotency record, with an ID that satisfies the predicate. */
-    public static Key receipt(String write, Predicate<Id> isWanted) {
+    public static Key idempotencyRecord(String write, Predicate<Id> isWanted) {
         return withSuffix(INTERNAL + write, isWanted);
     }
 

@@ -26,7 +26,7 @@ final class Candidate {
         /** Queried but slower than usual, so it no longer counts towards α. A late response still counts. */
         OVERDUE,
         /** Overdue for so long that the lookup may finish without it. A response before then still counts. */
-        GIVEN_UP, ANSWERED, FAILED
+        ABANDONED, ANSWERED, FAILED
     }
 
     Contact contact() {
@@ -43,7 +43,7 @@ final class Candidate {
 
     /** Whether the contact can still become one of the closest responsive contacts. */
     boolean isHopeful() {
-        return progress != Progress.FAILED && progress != Progress.GIVEN_UP;
+        return progress != Progress.FAILED && progress != Progress.ABANDONED;
     }
 
     /** Whether the contact has responded or can still respond in time. */
@@ -52,7 +52,7 @@ final class Candidate {
     }
 
     boolean isUnderWay() {
-        return progress == Progress.WAITING || progress == Progress.OVERDUE || progress == Progress.GIVEN_UP;
+        return progress == Progress.WAITING || progress == Progress.OVERDUE || progress == Progress.ABANDONED;
     }
 
     void ask() {

@@ -102,10 +102,10 @@ public final class Lookup {
     }
 
     /** Reports that a contact has been overdue for so long that it is probably dead: the lookup may end without it. */
-    public void givenUp(Id id) {
+    public void abandoned(Id id) {
         Candidate candidate = shortlist.get(id);
         if (candidate != null && candidate.is(Progress.OVERDUE)) {
-            candidate.become(Progress.GIVEN_UP);
+            candidate.become(Progress.ABANDONED);
         }
     }
 

@@ -91,7 +91,7 @@ final class RunningLookup<F> {
     private Optional<Reply<F>> take(
             Contact contact, CallResult result, Function<Response, Optional<Reply<F>>> reader) {
         Optional<Reply<F>> reply = switch (result) {
-            case CallResult.Answered(Response response, Duration _) -> {
+            case CallResult.Responded(Response response, Duration _) -> {
                 watchers.observer().responded(contact);
                 yield reader.apply(response);
             }
@@ -144,18 +144,18 @@ final class RunningLookup<F> {
         private Watch(Id id) {
             this.id = id;
             RpcTimeouts waitLimit = context.waitLimit().apply(id);
-            Duration rest = waitLimit.hopeless().minus(waitLimit.overdue());
+            Duration rest = waitLimit.abandonAfter().minus(waitLimit.overdue());
             timer = context.loop().schedule(waitLimit.overdue(), () -> overdue(rest));
         }
 
         private void overdue(Duration rest) {
-            timer = context.loop().schedule(rest, this::giveUp);
+            timer = context.loop().schedule(rest, this::abandon);
             lookup.overdue(id);
             advance();
         }
 
-        private void giveUp() {
-            lookup.givenUp(id);
+        private void abandon() {
+            lookup.abandoned(id);
             advance();
         }
 

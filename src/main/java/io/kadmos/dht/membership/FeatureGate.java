@@ -83,8 +83,8 @@ public final class FeatureGate implements Features {
 
     /** Decides again, from the newest introductions. */
     public void check() {
-        BootstrapRecord formation = membership.formation().orElse(null);
-        if (formation == null) {
+        BootstrapRecord bootstrapRecord = membership.bootstrapRecord().orElse(null);
+        if (bootstrapRecord == null) {
             return;
         }
         boolean knowsAllPeers = hasFinishedDiscovery();
@@ -96,7 +96,7 @@ public final class FeatureGate implements Features {
             }
             boolean isUnopposed = isAnnouncedHere(feature) && opponents(feature).isEmpty();
             boolean isAgreed = isUnopposed && unknownMembers().isEmpty() && (!feature.isPermanent() || knowsAllPeers);
-            if (feature.isPermanent() && (isAgreed || isOnElsewhere(feature, formation.clusterId()))) {
+            if (feature.isPermanent() && (isAgreed || isOnElsewhere(feature, bootstrapRecord.clusterId()))) {
                 persist(feature);
             } else if (isAgreed) {
                 on = on.with(feature);
@@ -144,7 +144,7 @@ public final class FeatureGate implements Features {
     }
 
     private FeatureSet defaults() {
-        return membership.formation().map(BootstrapRecord::features).orElse(FeatureSet.NONE);
+        return membership.bootstrapRecord().map(BootstrapRecord::features).orElse(FeatureSet.NONE);
     }
 
     private boolean isGoneOrLost(Peer peer) {

@@ -28,14 +28,14 @@ import io.kadmos.dht.rpc.CallResult;
  * Initiates and responds to handshakes (protocol.md W12). A handshake response proves an address, because the request
  * was sent there. An incoming request proves nothing, so this node starts its own handshake in return. Another process
  * with a known name replaces the known process only when that process no longer responds; see
- * {@link IdentityConflictResolver}. At most {@link #MAX_GREETINGS} handshakes are in flight. Further ones are dropped
+ * {@link IdentityConflictResolver}. At most {@link #MAX_HANDSHAKES} handshakes are in flight. Further ones are dropped
  * and retried at the next opportunity.
  */
 final class Handshake {
 
-    static final int MAX_GREETINGS = 128;
+    static final int MAX_HANDSHAKES = 128;
     /** Limit on handshakes triggered by incoming messages, so that replayed messages cannot crowd out the rest. */
-    static final int MAX_HEARD = MAX_GREETINGS / 2;
+    static final int MAX_HEARD = MAX_HANDSHAKES / 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
@@ -59,7 +59,7 @@ final class Handshake {
         this.context = context;
         this.settings = settings;
         this.met = met;
-        this.contests = new IdentityConflictResolver(book, context, introduction, settings, met, this::greet);
+        this.contests = new IdentityConflictResolver(book, context, introduction, settings, met, this::initiate);
         this.versions = new VersionCheck(book, context.metadata());
     }
 
@@ -79,27 +79,27 @@ final class Handshake {
     }
 
     /** Starts a handshake. An unidentified contact matches any node at that address. */
-    void greet(Contact to) {
-        greet(to, Call.within(settings.callTimeout()));
+    void initiate(Contact to) {
+        initiate(to, Call.within(settings.callTimeout()));
     }
 
     /** Starts a handshake because a message came from this address or named it. */
-    void greetHeard(Contact from) {
+    void initiateWithSender(Contact from) {
         if (underWay.size() < MAX_HEARD) {
-            greet(from, Call.inReaction(settings.callTimeout()));
+            initiate(from, Call.inReaction(settings.callTimeout()));
         }
     }
 
-    private void greet(Contact to, Call call) {
-        if (hasGivenWay || to.id().equals(self.id()) || underWay.size() >= MAX_GREETINGS || !underWay.add(to)) {
+    private void initiate(Contact to, Call call) {
+        if (hasGivenWay || to.id().equals(self.id()) || underWay.size() >= MAX_HANDSHAKES || !underWay.add(to)) {
             return;
         }
-        Introduction told = introduction.get();
-        context.caller().call(to, new Request.Hello(told), call, result -> {
+        Introduction reported = introduction.get();
+        context.caller().call(to, new Request.Hello(reported), call, result -> {
             underWay.remove(to);
             responded(to, result);
-            if (result instanceof CallResult.Answered && differ(told, introduction.get())) {
-                greet(to); // the peer has not received the new state
+            if (result instanceof CallResult.Responded && differ(reported, introduction.get())) {
+                initiate(to); // the peer has not received the new state
             }
         });
     }
@@ -107,11 +107,11 @@ final class Handshake {
     /** Responds to a handshake request. */
     void reply(Request.Hello request, Contact caller, Consumer<Response> reply) {
         Introduction theirs = request.introduction();
-        if (request.rival() != null && !request.rival().equals(introduction.get().advertised())) {
-            met.accept(new HandshakeResult.Rivalled(request.rival()));
+        if (request.competitor() != null && !request.competitor().equals(introduction.get().advertised())) {
+            met.accept(new HandshakeResult.Contested(request.competitor()));
         }
         if (hasGivenWay) {
-            reply.accept(request.rival() == null
+            reply.accept(request.competitor() == null
                     ? new Response.Busy()
                     : new Response.Welcome(introduction.get().ofOneGone()));
         } else if (!self.idOf(theirs.nodeName()).equals(caller.id())) {
@@ -121,7 +121,7 @@ final class Handshake {
             reply.accept(replyToSameName(theirs));
         } else if (!reportsOtherCluster(theirs)) {
             versions.rejection(caller, theirs).ifPresentOrElse(rejection -> reject(caller, rejection, reply),
-                    () -> greetedBy(new Contact(caller.id(), theirs.advertised()), theirs, reply));
+                    () -> onHello(new Contact(caller.id(), theirs.advertised()), theirs, reply));
         } else {
             reply.accept(welcome());
         }
@@ -130,7 +130,7 @@ final class Handshake {
     /** A request proves no address, so a known node is forgotten only if its own response shows an old version. */
     private void reject(Contact caller, Response rejection, Consumer<Response> reply) {
         reply.accept(rejection);
-        book.peer(caller.id()).ifPresent(known -> greetHeard(known.contact()));
+        book.peer(caller.id()).ifPresent(known -> initiateWithSender(known.contact()));
     }
 
     /**
@@ -145,14 +145,14 @@ final class Handshake {
         if (!own.disk().equals(theirs.disk())) {
             return IdentityConflictResolver.nameTaken(own);
         }
-        met.accept(new HandshakeResult.Rivalled(theirs.advertised()));
+        met.accept(new HandshakeResult.Contested(theirs.advertised()));
         boolean wasHereFirst = own.state() != NodeState.JOINING && theirs.state() == NodeState.JOINING;
         return wasHereFirst
                 ? IdentityConflictResolver.diskTaken(new Contact(self.id(), own.advertised()))
                 : new Response.Busy();
     }
 
-    private void greetedBy(Contact advertised, Introduction theirs, Consumer<Response> reply) {
+    private void onHello(Contact advertised, Introduction theirs, Consumer<Response> reply) {
         learnRestore(theirs);
         Peer known = book.peer(advertised.id()).orElse(null);
         if (known != null && known.introduction().isOfAnotherProcess(theirs)) {
@@ -163,15 +163,15 @@ final class Handshake {
         boolean isNews = book.introduced(advertised.id(), theirs, context.now());
         if (known == null || known.isSuspect() || !known.contact().equals(advertised)
                 || known.introduction().incarnation() < theirs.incarnation()) {
-            greetHeard(advertised);
+            initiateWithSender(advertised);
         }
         if (isNews) {
-            book.peer(advertised.id()).ifPresent(peer -> met.accept(new HandshakeResult.GreetedBy(peer)));
+            book.peer(advertised.id()).ifPresent(peer -> met.accept(new HandshakeResult.Incoming(peer)));
         }
     }
 
     private void responded(Contact to, CallResult result) {
-        if (!(result instanceof CallResult.Answered(Response response, Duration roundTrip))) {
+        if (!(result instanceof CallResult.Responded(Response response, Duration roundTrip))) {
             return;
         }
         switch (response) {
@@ -204,17 +204,17 @@ final class Handshake {
         }
         learnRestore(theirs);
         if (mayBeOutdated(theirs, contact.id(), roundTrip)) {
-            greet(contact);
+            initiate(contact);
             return;
         }
         switch (book.responded(contact, theirs, context.now())) {
             case AddressUpdate.New(Peer peer) -> meet(peer, true, theirs, roundTrip);
             case AddressUpdate.Changed(Peer _, Peer peer) -> meet(peer, true, theirs, roundTrip);
             case AddressUpdate.Same(Peer peer) -> meet(peer, false, theirs, roundTrip);
-            case AddressUpdate.Rival(Peer known) -> contest(known, contact, theirs, _ -> {});
+            case AddressUpdate.Competitor(Peer known) -> contest(known, contact, theirs, _ -> {});
             case AddressUpdate.Outdated(Peer known) ->
                 LOG.debug("outdated handshake response peer={}", known.contact());
-            case AddressUpdate.NoRoom() -> LOG.debug("address book full peer={}", contact);
+            case AddressUpdate.NoCapacity() -> LOG.debug("address book full peer={}", contact);
         }
     }
 
@@ -241,7 +241,7 @@ final class Handshake {
     private void meet(Peer peer, boolean isNews, Introduction theirs, Duration roundTrip) {
         met.accept(new HandshakeResult.Met(peer, isNews, theirs.wallMillis(), roundTrip));
         if (isNews && !peer.contact().endpoint().equals(theirs.advertised())) {
-            greet(new Contact(peer.id(), theirs.advertised()));
+            initiate(new Contact(peer.id(), theirs.advertised()));
         }
     }
 

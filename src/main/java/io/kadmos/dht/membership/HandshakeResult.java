@@ -20,7 +20,7 @@ sealed interface HandshakeResult {
     record Met(Peer peer, boolean isNews, long wallMillis, Duration roundTrip) implements HandshakeResult {}
 
     /** A known node sent a handshake request with a new state. The request does not prove its address. */
-    record GreetedBy(Peer peer) implements HandshakeResult {}
+    record Incoming(Peer peer) implements HandshakeResult {}
 
     /** Another node rejected this node's handshake, or has this node's name with another disk. */
     record Refused(Contact by, Disagrees refusal) implements HandshakeResult {}
@@ -29,7 +29,7 @@ sealed interface HandshakeResult {
     record DuplicateName(Peer known) implements HandshakeResult {}
 
     /** Another process claims to be this node. */
-    record Rivalled(Endpoint by) implements HandshakeResult {}
+    record Contested(Endpoint by) implements HandshakeResult {}
 
     /** A node with the same cluster name belongs to another cluster. */
     record OtherCluster(String name, Id theirs) implements HandshakeResult {}

@@ -62,9 +62,9 @@ final class IdentityConflictResolver {
     private final Supplier<Introduction> introduction;
     private final Duration waitLimit;
     /** Number of consecutive unanswered requests after which a process with the same disk is considered gone. */
-    private final int unansweredOfTheGone;
+    private final int unansweredByRemoved;
     private final Consumer<HandshakeResult> met;
-    private final Consumer<Contact> greet;
+    private final Consumer<Contact> initiate;
     /** The nodes for which a check is in progress. The set is never iterated. */
     private final Set<Id> open = new HashSet<>();
     /** Completed checks that wait for the challenger to be heard from again. At most one per known node. */
@@ -73,14 +73,14 @@ final class IdentityConflictResolver {
     private final SequencedMap<Contact, Long> losers = new LinkedHashMap<>();
 
     IdentityConflictResolver(AddressBook book, MembershipContext context, Supplier<Introduction> introduction,
-            MembershipSettings settings, Consumer<HandshakeResult> met, Consumer<Contact> greet) {
+            MembershipSettings settings, Consumer<HandshakeResult> met, Consumer<Contact> initiate) {
         this.book = book;
         this.context = context;
         this.introduction = introduction;
         this.waitLimit = settings.callTimeout().dividedBy(2);
-        this.unansweredOfTheGone = settings.missedPings();
+        this.unansweredByRemoved = settings.missedPings();
         this.met = met;
-        this.greet = greet;
+        this.initiate = initiate;
     }
 
     /**
@@ -131,7 +131,7 @@ final class IdentityConflictResolver {
             if (IncumbentProbe.identifiesItself(result) || !isSameStart(known, challenger)) {
                 open.remove(known.id());
                 decide(known, challenger, result);
-            } else if (silences >= unansweredOfTheGone) {
+            } else if (silences >= unansweredByRemoved) {
                 open.remove(known.id());
                 awaitChallenger(new Silence(known, began, challenger.introduction.start()), challenger);
             } else {
@@ -148,7 +148,7 @@ final class IdentityConflictResolver {
         outlasted.values().removeIf(earlier -> !isStillSilent(earlier));
         outlasted.put(silence.known.id(), silence);
         challenger.reply.accept(new Response.Busy());
-        greet.accept(challenger.contact);
+        initiate.accept(challenger.contact);
     }
 
     private boolean hasOutlasted(Peer known, Challenger challenger) {
@@ -161,7 +161,7 @@ final class IdentityConflictResolver {
     }
 
     private void decide(Peer known, Challenger challenger, CallResult result) {
-        if (result instanceof CallResult.Answered(Response.Welcome(Introduction present), Duration _)
+        if (result instanceof CallResult.Responded(Response.Welcome(Introduction present), Duration _)
                 && keepsThePlace(present, known, challenger)) {
             if (isStillKnown(known)) {
                 book.succeed(book.holderOf(known), present.start());
@@ -200,7 +200,7 @@ final class IdentityConflictResolver {
         }
         losers.remove(challenger.contact);
         challenger.reply.accept(new Response.Welcome(introduction.get()));
-        greet.accept(challenger.contact);
+        initiate.accept(challenger.contact);
     }
 
     /** Two processes at one address run in sequence, so a late message from the earlier one must not count. */

@@ -24,7 +24,7 @@ final class IdentityConflicts {
     /** The nodes that rejected this node because its name is taken, with their reasons, oldest first. */
     private final Map<Endpoint, String> refusals = new LinkedHashMap<>();
     private @Nullable Encounter otherCluster;
-    private @Nullable Encounter rival;
+    private @Nullable Encounter competitor;
 
     IdentityConflicts(Supplier<Moment> now) {
         this.now = now;
@@ -54,11 +54,11 @@ final class IdentityConflicts {
     }
 
     /** Records that another process claims to be this node. Returns the explanation if it is new. */
-    Optional<String> rival(Endpoint where) {
+    Optional<String> competitor(Endpoint where) {
         String explanation = "another process claims to be this node, at " + where
                 + ": it has the same name, or a copy of this data directory; stop that process";
-        Encounter last = rival;
-        rival = new Encounter(explanation, now.get());
+        Encounter last = competitor;
+        competitor = new Encounter(explanation, now.get());
         return news(last, explanation);
     }
 
@@ -69,7 +69,7 @@ final class IdentityConflicts {
 
     /** The explanation of a recent conflict, including what to do about it. */
     Optional<String> lately() {
-        return lately(rival).or(() -> lately(otherCluster));
+        return lately(competitor).or(() -> lately(otherCluster));
     }
 
     private Optional<String> lately(@Nullable Encounter encounter) {

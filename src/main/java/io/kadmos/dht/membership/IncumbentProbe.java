@@ -43,7 +43,7 @@ final class IncumbentProbe {
 
     /** Whether a process at the probed address identified itself. A process that has yielded reports GONE. */
     static boolean identifiesItself(CallResult result) {
-        return result instanceof CallResult.Answered(Response.Welcome _, Duration _);
+        return result instanceof CallResult.Responded(Response.Welcome _, Duration _);
     }
 
     private void repeat(Duration remaining) {

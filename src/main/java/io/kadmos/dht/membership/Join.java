@@ -75,7 +75,7 @@ final class Join {
     }
 
     void start() {
-        context.metadata().peers().forEach(hello::greet);
+        context.metadata().peers().forEach(hello::initiate);
         seek();
     }
 
@@ -105,7 +105,7 @@ final class Join {
     }
 
     private void seek() {
-        context.seeds().resolve(this::greetSeeds);
+        context.seeds().resolve(this::contactSeeds);
         rememberPeers(context.metadata());
         if (book.heardCount() == 0) {
             hasJoined = false;
@@ -137,10 +137,10 @@ final class Join {
         }
     }
 
-    private void greetSeeds(List<Endpoint> seeds) {
+    private void contactSeeds(List<Endpoint> seeds) {
         seeds.stream().distinct().limit(MAX_SEEDS)
                 .filter(seed -> !ownEndpoints.contains(seed) && !book.isKnownAt(seed))
-                .forEach(seed -> hello.greet(Contact.unidentified(seed)));
+                .forEach(seed -> hello.initiate(Contact.unidentified(seed)));
     }
 
     /** The pause is half fixed, half random, so that nodes that start together do not stay in step. */

@@ -8,14 +8,14 @@ import io.kadmos.dht.record.BootstrapRecord;
 /**
  * Callbacks for membership events. {@link Membership} calls them on the event loop.
  *
- * @param formed called once, when the bootstrap record is durable on this node, which need not be an initial member
+ * @param bootstrapped called once, when the bootstrap record is durable on this node, which need not be an initial member
  * @param conflict called with an explanation for operators on contact with another cluster of the same name
  * @param contested called once, with the other process's location, if another live process has this node's disk
  * @param entered called with a node that was discovered or has changed state
  */
-public record Listeners(Consumer<BootstrapRecord> formed, Consumer<String> conflict, Consumer<String> contested,
+public record Listeners(Consumer<BootstrapRecord> bootstrapped, Consumer<String> conflict, Consumer<String> contested,
         Consumer<Peer> entered) {
 
     /** The listeners of a membership that has not started: they do nothing. */
-    static final Listeners NONE = new Listeners(formation -> {}, explanation -> {}, rival -> {}, peer -> {});
+    static final Listeners NONE = new Listeners(bootstrapRecord -> {}, explanation -> {}, competitor -> {}, peer -> {});
 }

@@ -78,7 +78,7 @@ final class Liveness {
         record Silent(Peer peer) implements Sign {}
 
         /** A known node responded to a ping. */
-        record Answered(Peer peer, Response.Pong pong, Duration roundTrip) implements Sign {}
+        record Responded(Peer peer, Response.Pong pong, Duration roundTrip) implements Sign {}
     }
 
     void start() {
@@ -179,10 +179,10 @@ final class Liveness {
     private boolean take(Contact contact, CallResult result) {
         book.peer(contact.id()).filter(peer -> peer.contact().equals(contact)).map(this::watch)
                 .ifPresent(watch -> watch.timedOut = result instanceof CallResult.TimedOut ? watch.timedOut + 1 : 0);
-        if (result instanceof CallResult.Answered(Response.Pong pong, Duration roundTrip)) {
+        if (result instanceof CallResult.Responded(Response.Pong pong, Duration roundTrip)) {
             heard(contact.id());
             book.peer(contact.id())
-                    .ifPresent(peer -> signs.accept(new Sign.Answered(peer, pong, roundTrip)));
+                    .ifPresent(peer -> signs.accept(new Sign.Responded(peer, pong, roundTrip)));
             return true;
         }
         missed(contact.id());

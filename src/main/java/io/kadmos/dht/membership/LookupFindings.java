@@ -37,6 +37,6 @@ record LookupFindings(AddressBook book, RoutingTable table, Handshake hello, Liv
     public void named(List<Contact> contacts) {
         contacts.stream().filter(contact -> book.peer(contact.id()).isEmpty())
                 .filter(contact -> book.size() < FULL_MESH || table.hasCapacityFor(contact.id()))
-                .forEach(hello::greet);
+                .forEach(hello::initiate);
     }
 }

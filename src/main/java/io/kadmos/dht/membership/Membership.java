@@ -65,9 +65,9 @@ public final class Membership {
     private final Liveness liveness;
     private final BucketUpkeep upkeep;
     private final Join join;
-    private final Bootstrap forming;
+    private final Bootstrap bootstrap;
     private final PathProbes paths;
-    private final IdentityConflicts objections;
+    private final IdentityConflicts identityConflicts;
 
     private Listeners listeners = Listeners.NONE;
     private NodeState state = NodeState.JOINING;
@@ -82,7 +82,7 @@ public final class Membership {
         this.context = context;
         this.events = events;
         time = new ClusterTime(book, context::now);
-        objections = new IdentityConflicts(context::now);
+        identityConflicts = new IdentityConflicts(context::now);
         table = new RoutingTable(self.id(), kademlia, context.loop().uptime());
         hello = new Handshake(self, this::introduction, book, context, settings, this::met);
         liveness = new Liveness(book, settings, context, time::isInDoubt, this::sign);
@@ -90,8 +90,8 @@ public final class Membership {
                 new LookupFindings(book, table, hello, liveness, this::heard), events);
         upkeep = new BucketUpkeep(table, lookups, liveness, context, kademlia);
         join = new Join(self.id(), book, hello, lookups, upkeep,
-                new Join.Context(context, settings, new FromForming()));
-        forming = new Bootstrap(self, plan, book, settings,
+                new Join.Context(context, settings, new FromBootstrap()));
+        bootstrap = new Bootstrap(self, plan, book, settings,
                 new Bootstrap.Context(context, this::introduction, this::decided));
         paths = new PathProbes(book, settings, context);
     }
@@ -102,15 +102,15 @@ public final class Membership {
         server.on(Request.Ping.class, this::reply);
         server.on(Request.FindNode.class, this::reply);
         server.on(Request.ProbePath.class, this::reply);
-        server.on(Request.ProposeBootstrap.class, forming::reply);
-        server.on(Request.OfferBootstrapRecord.class, forming::reply);
-        server.on(Request.AskBootstrapRecord.class, forming::reply);
+        server.on(Request.ProposeBootstrap.class, bootstrap::reply);
+        server.on(Request.OfferBootstrapRecord.class, bootstrap::reply);
+        server.on(Request.AskBootstrapRecord.class, bootstrap::reply);
     }
 
     /** Starts the bootstrap or the join, and the listener calls. The caller must load the node metadata first. */
     public void start(Listeners whoActs) {
         listeners = whoActs;
-        forming.start();
+        bootstrap.start();
         join.start();
         liveness.start();
         upkeep.start();
@@ -119,7 +119,7 @@ public final class Membership {
 
     /** Stops every timer. */
     public void close() {
-        forming.close();
+        bootstrap.close();
         join.close();
         liveness.close();
         upkeep.close();
@@ -150,26 +150,26 @@ public final class Membership {
         if (isWhereItShouldBe) {
             liveness.heard(from.id());
         } else {
-            hello.greetHeard(from);
+            hello.initiateWithSender(from);
         }
     }
 
     /** Challenges the node at an address that has not been verified since startup (protocol.md W15). */
     public void challenge(Contact from) {
-        hello.greetHeard(from);
+        hello.initiateWithSender(from);
     }
 
     /**
      * Handles a report that another live process has this node's disk or a copy of it. This process starts no more
      * handshakes until it exits (protocol.md B8).
      *
-     * @param rival the location of that process, for operators
+     * @param competitor the location of that process, for operators
      */
-    private void contested(String rival) {
+    private void contested(String competitor) {
         if (!isContested) {
             isContested = true;
             hello.giveWay();
-            listeners.contested().accept(rival);
+            listeners.contested().accept(competitor);
         }
     }
 
@@ -220,8 +220,8 @@ public final class Membership {
     }
 
     /** The bootstrap record; empty until it is durable on this node. */
-    public Optional<BootstrapRecord> formation() {
-        return forming.formation();
+    public Optional<BootstrapRecord> bootstrapRecord() {
+        return bootstrap.bootstrapRecord();
     }
 
     /** The routing table: the contacts that this node knows, by distance. */
@@ -266,7 +266,7 @@ public final class Membership {
 
     /** How this node introduces itself at this moment. */
     public Introduction introduction() {
-        Id clusterId = forming.formation().map(BootstrapRecord::clusterId).orElse(null);
+        Id clusterId = bootstrap.bootstrapRecord().map(BootstrapRecord::clusterId).orElse(null);
         Introduction own = self.introduction(clusterId, state, context.loop().wallTime());
         return (isRestored() ? own.restored() : own).announcing(context.announcement());
     }
@@ -283,8 +283,8 @@ public final class Membership {
 
     /** The state of membership, for readiness and operators. */
     public MembershipStatus status() {
-        return new MembershipStatus(forming.formation().isPresent(), forming.missing(), forming.disagreement(),
-                objections.nameTaken(), objections.lately(), skew(), time.isOutOfReach(), paths.narrow());
+        return new MembershipStatus(bootstrap.bootstrapRecord().isPresent(), bootstrap.missing(), bootstrap.disagreement(),
+                identityConflicts.nameTaken(), identityConflicts.lately(), skew(), time.isOutOfReach(), paths.narrow());
     }
 
     private void reply(Request.Ping ping, Contact caller, Consumer<Response> reply) {
@@ -305,25 +305,25 @@ public final class Membership {
     }
 
     void introduceEverywhere() {
-        contacts().forEach(hello::greet);
+        contacts().forEach(hello::initiate);
     }
 
     private void met(HandshakeResult meeting) {
         switch (meeting) {
             case HandshakeResult.Met met -> met(met);
-            case HandshakeResult.GreetedBy(Peer peer) -> publishState(peer);
+            case HandshakeResult.Incoming(Peer peer) -> publishState(peer);
             case HandshakeResult.Refused(Contact by, Disagrees(var cause, var reason)) -> refused(by, cause, reason);
             case HandshakeResult.DuplicateName(Peer known) -> LOG.debug("duplicate node name peer={}", known.contact());
             case HandshakeResult.OtherCluster(String name, Id theirs) -> conflict(name, theirs);
-            case HandshakeResult.Rivalled(Endpoint by) -> objections.rival(by).ifPresent(LOG::warn);
+            case HandshakeResult.Contested(Endpoint by) -> identityConflicts.competitor(by).ifPresent(LOG::warn);
             case HandshakeResult.Ourselves(Endpoint endpoint) -> join.foundOurselves(endpoint);
         }
     }
 
     private void met(HandshakeResult.Met met) {
         Peer peer = met.peer();
-        objections.welcomed(peer.contact().endpoint());
-        time.told(peer.id(), met.wallMillis(), met.roundTrip());
+        identityConflicts.welcomed(peer.contact().endpoint());
+        time.reported(peer.id(), met.wallMillis(), met.roundTrip());
         liveness.met(peer);
         upkeep.responded(peer.contact());
         if (met.isNews()) {
@@ -345,11 +345,11 @@ public final class Membership {
                     publishState(peer);
                 }
             }
-            case Liveness.Sign.Answered(Peer peer, Response.Pong pong, Duration roundTrip) -> {
-                time.told(peer.id(), pong, roundTrip);
+            case Liveness.Sign.Responded(Peer peer, Response.Pong pong, Duration roundTrip) -> {
+                time.reported(peer.id(), pong, roundTrip);
                 Duration maxAge = settings.introductionAge().plus(pingDelay().multipliedBy(PINGS_PER_HANDSHAKE));
                 if (context.now().since(peer.introduced()).compareTo(maxAge) >= 0) {
-                    hello.greet(peer.contact());
+                    hello.initiate(peer.contact());
                 }
             }
         }
@@ -369,26 +369,26 @@ public final class Membership {
         if (cause == Cause.DISK_TAKEN) {
             contested(reason);
         } else if (state == NodeState.JOINING && cause == Cause.NAME_TAKEN) {
-            objections.nameTaken(by.endpoint(), reason);
+            identityConflicts.nameTaken(by.endpoint(), reason);
         }
     }
 
     private void conflict(String name, Id theirs) {
-        String ours = forming.formation().map(formation -> formation.clusterId().toString()).orElse("none yet");
+        String ours = bootstrap.bootstrapRecord().map(bootstrapRecord -> bootstrapRecord.clusterId().toString()).orElse("none yet");
         String explanation = "node " + name + " belongs to another cluster of the same name "
                 + self.clusterName() + ": cluster id " + theirs + ", here " + ours
                 + "; separately bootstrapped clusters must not contact each other: change the name or seeds of one";
-        objections.otherCluster(explanation).ifPresent(listeners.conflict());
+        identityConflicts.otherCluster(explanation).ifPresent(listeners.conflict());
     }
 
     private void decided(Bootstrap.Decision decision) {
         switch (decision) {
-            case Bootstrap.Decision.Adopted(BootstrapRecord formation) -> {
-                LOG.info("cluster identified id={} initial-members={}", formation.clusterId(),
-                        formation.members().size());
-                plan.differences(formation, self.clusterName()).forEach(LOG::warn);
-                events.accept(new NodeEvent.BootstrapAdopted(formation.clusterId(), formation.members().size()));
-                listeners.formed().accept(formation);
+            case Bootstrap.Decision.Adopted(BootstrapRecord bootstrapRecord) -> {
+                LOG.info("cluster identified id={} initial-members={}", bootstrapRecord.clusterId(),
+                        bootstrapRecord.members().size());
+                plan.differences(bootstrapRecord, self.clusterName()).forEach(LOG::warn);
+                events.accept(new NodeEvent.BootstrapAdopted(bootstrapRecord.clusterId(), bootstrapRecord.members().size()));
+                listeners.bootstrapped().accept(bootstrapRecord);
                 introduceEverywhere();
             }
             case Bootstrap.Decision.Conflict(Id node, BootstrapRecord theirs) ->
@@ -397,19 +397,19 @@ public final class Membership {
     }
 
     /** The nodes to find: those in the bootstrap record, or the configured initial members until it is known. */
-    private final class FromForming implements Join.Wanted {
+    private final class FromBootstrap implements Join.Wanted {
 
         @Override
         public List<Id> nodes() {
-            Stream<Id> members = forming.formation()
-                    .map(formation -> formation.members().stream().map(Member::node))
+            Stream<Id> members = bootstrap.bootstrapRecord()
+                    .map(bootstrapRecord -> bootstrapRecord.members().stream().map(Member::node))
                     .orElseGet(() -> plan.initialMembers().stream().map(self::idOf));
             return members.filter(node -> !node.equals(self.id())).toList();
         }
 
         @Override
         public boolean isUrgent() {
-            return forming.formation().isEmpty();
+            return bootstrap.bootstrapRecord().isEmpty();
         }
     }
 }

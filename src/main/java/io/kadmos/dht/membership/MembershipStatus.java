@@ -8,7 +8,7 @@ import io.kadmos.dht.membership.clock.Skew;
 /**
  * A snapshot of the membership state, for readiness and operators. Immutable and thread-safe.
  *
- * @param isFormed whether this node has the bootstrap record of its cluster
+ * @param isBootstrapped whether this node has the bootstrap record of its cluster
  * @param missing the names of the initial members that the bootstrap waits for; empty after the bootstrap
  * @param disagreement which node rejects the bootstrap, and why; empty after the bootstrap
  * @param nameTaken why other nodes reject this node: another live node has its name
@@ -17,7 +17,7 @@ import io.kadmos.dht.membership.clock.Skew;
  * @param isOutOfReach whether this node's HLC timestamps are too far ahead for most other nodes
  * @param narrow the paths that drop large datagrams
  */
-public record MembershipStatus(boolean isFormed, List<String> missing, Optional<String> disagreement,
+public record MembershipStatus(boolean isBootstrapped, List<String> missing, Optional<String> disagreement,
         Optional<String> nameTaken, Optional<String> encounter, Skew skew, boolean isOutOfReach,
         NarrowPaths narrow) {
 

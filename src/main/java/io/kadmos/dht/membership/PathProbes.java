@@ -101,7 +101,7 @@ final class PathProbes {
 
     private void judge(Id id, Duration begin, CallResult result) {
         boolean wasNarrow = isNarrow(id);
-        if (result instanceof CallResult.Answered) {
+        if (result instanceof CallResult.Responded) {
             remember(id, 0);
         } else if (result instanceof CallResult.TimedOut && wasHeardSince(id, begin)) {
             remember(id, Math.min(MISSES, misses.getOrDefault(id, 0) + 1));

@@ -44,7 +44,7 @@ final class RestoreAnnouncement {
             done.accept(unaware.isEmpty());
             return;
         }
-        unaware.forEach(hello::greet);
+        unaware.forEach(hello::initiate);
         context.loop().schedule(POLL_INTERVAL, this::notifyPeers);
     }
 }

@@ -39,7 +39,7 @@ import io.kadmos.dht.record.TraceContext;
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint rival, long since, ClosedTimestamp cutoff, boolean isRestored, Announcement announcement,
+        @Nullable Endpoint competitor, long since, ClosedTimestamp closedTimestamp, boolean isRestored, Announcement announcement,
         FeatureSet features) {
 
     private static final int MANDATORY_TAG = 0x80;
@@ -47,9 +47,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_CAUSE = 0x43;
     private static final int TAG_AGREED = 0x41;
     private static final int TAG_START = 0x53;
-    private static final int TAG_RIVAL = 0x52;
+    private static final int TAG_COMPETITOR = 0x52;
     private static final int TAG_SINCE = 0x46;
-    private static final int TAG_CUTOFF = 0x4b;
+    private static final int TAG_CLOSED_TIMESTAMP = 0x4b;
     private static final int TAG_RESTORED = 0x42;
     private static final int TAG_ANNOUNCEMENT = 0x47;
     private static final int TAG_FEATURES = 0x55;
@@ -65,19 +65,19 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Pong(var wallMillis, var agreedMillis) when agreedMillis != wallMillis ->
                 out.u8(TAG_AGREED).u16(Long.BYTES).u64(agreedMillis);
             case Welcome(var who) -> writeIntroduction(who, out);
-            case Hello(var who, var rival) -> {
+            case Hello(var who, var competitor) -> {
                 writeIntroduction(who, out);
-                if (rival != null) {
-                    out.u8(TAG_RIVAL).u16(Byte.BYTES + rival.address().length + Short.BYTES).endpoint(rival);
+                if (competitor != null) {
+                    out.u8(TAG_COMPETITOR).u16(Byte.BYTES + competitor.address().length + Short.BYTES).endpoint(competitor);
                 }
             }
             case Blank(_, var supported) -> writeFeatures(supported, out);
-            case OfferBootstrapRecord(_, var formation) -> writeFeatures(formation.features(), out);
-            case AlreadyBootstrapped(var formation) -> writeFeatures(formation.features(), out);
+            case OfferBootstrapRecord(_, var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
+            case AlreadyBootstrapped(var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
-            case StateTransferPage page -> writeCutoff(page.cutoff(), out);
-            case SlotsListed(var replies) -> writeCutoff(replies.stream()
-                    .map(reply -> reply instanceof StateTransferPage page ? page.cutoff() : ClosedTimestamp.NONE)
+            case StateTransferPage page -> writeClosedTimestamp(page.closedTimestamp(), out);
+            case SlotsListed(var replies) -> writeClosedTimestamp(replies.stream()
+                    .map(reply -> reply instanceof StateTransferPage page ? page.closedTimestamp() : ClosedTimestamp.NONE)
                     .reduce(ClosedTimestamp.NONE, ClosedTimestamp::and), out);
             case Message _ -> {
                 // It has no optional field of its own.
@@ -108,9 +108,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         }
     }
 
-    private static void writeCutoff(ClosedTimestamp cutoff, Writer out) {
-        if (!cutoff.equals(ClosedTimestamp.NONE)) {
-            out.u8(TAG_CUTOFF).u16(2 * Long.BYTES).u64(cutoff.kept()).u64(cutoff.broken());
+    private static void writeClosedTimestamp(ClosedTimestamp closedTimestamp, Writer out) {
+        if (!closedTimestamp.equals(ClosedTimestamp.NONE)) {
+            out.u8(TAG_CLOSED_TIMESTAMP).u16(2 * Long.BYTES).u64(closedTimestamp.kept()).u64(closedTimestamp.broken());
         }
     }
 
@@ -125,9 +125,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         Cause cause = Cause.OTHER;
         Long agreedMillis = null;
         long start = 0;
-        Endpoint rival = null;
+        Endpoint competitor = null;
         long since = 0;
-        ClosedTimestamp cutoff = ClosedTimestamp.NONE;
+        ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
         boolean isRestored = false;
         Announcement announcement = Announcement.NONE;
         FeatureSet features = FeatureSet.NONE;
@@ -148,12 +148,12 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 start = bytes.getLong();
             } else if (tag == TAG_SINCE && length == Long.BYTES) {
                 since = bytes.getLong();
-            } else if (tag == TAG_CUTOFF && length == 2 * Long.BYTES) {
-                cutoff = readCutoff(bytes);
+            } else if (tag == TAG_CLOSED_TIMESTAMP && length == 2 * Long.BYTES) {
+                closedTimestamp = readClosedTimestamp(bytes);
             } else if (tag == TAG_RESTORED && length == 0) {
                 isRestored = true;
-            } else if (tag == TAG_RIVAL) {
-                rival = new Reader(bytes.slice(bytes.position(), length)).endpoint();
+            } else if (tag == TAG_COMPETITOR) {
+                competitor = new Reader(bytes.slice(bytes.position(), length)).endpoint();
             } else if (tag == TAG_ANNOUNCEMENT) {
                 announcement = Announcement.read(bytes.slice(bytes.position(), length));
             } else if (tag == TAG_FEATURES && length == Short.BYTES) {
@@ -161,7 +161,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             }
             bytes.position(end);
         }
-        return new OptionalFields(trace, cause, agreedMillis, start, rival, since, cutoff, isRestored, announcement,
+        return new OptionalFields(trace, cause, agreedMillis, start, competitor, since, closedTimestamp, isRestored, announcement,
                 features);
     }
 
@@ -173,11 +173,11 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return length;
     }
 
-    private static ClosedTimestamp readCutoff(ByteBuffer bytes) {
-        ClosedTimestamp cutoff = new ClosedTimestamp(bytes.getLong(), bytes.getLong());
-        Bounds.reading(cutoff.kept());
-        Bounds.reading(cutoff.broken());
-        return cutoff;
+    private static ClosedTimestamp readClosedTimestamp(ByteBuffer bytes) {
+        ClosedTimestamp closedTimestamp = new ClosedTimestamp(bytes.getLong(), bytes.getLong());
+        Bounds.reading(closedTimestamp.kept());
+        Bounds.reading(closedTimestamp.broken());
+        return closedTimestamp;
     }
 
     /** Returns the message with the optional fields that apply to it filled in. */
@@ -186,13 +186,13 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Disagrees(_, var reason) -> new Disagrees(cause, reason);
             case Pong(var wallMillis, _) when agreedMillis != null -> new Pong(wallMillis, agreedMillis);
             case Welcome(var who) -> new Welcome(complete(who));
-            case Hello(var who, _) -> new Hello(complete(who), rival);
+            case Hello(var who, _) -> new Hello(complete(who), competitor);
             case Blank(var disk, _) -> new Blank(disk, features);
-            case OfferBootstrapRecord(var initiator, var formed) -> new OfferBootstrapRecord(initiator, formed.with(features));
-            case AlreadyBootstrapped(var formed) -> new AlreadyBootstrapped(formed.with(features));
-            case ListKeys(var range, var limit, var believed, _) -> new ListKeys(range, limit, believed, since);
-            case StateTransferPage page -> withCutoff(page);
-            case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withCutoff).toList());
+            case OfferBootstrapRecord(var coordinator, var bootstrapped) -> new OfferBootstrapRecord(coordinator, bootstrapped.with(features));
+            case AlreadyBootstrapped(var bootstrapped) -> new AlreadyBootstrapped(bootstrapped.with(features));
+            case ListKeys(var range, var limit, var expectedDigest, _) -> new ListKeys(range, limit, expectedDigest, since);
+            case StateTransferPage page -> withClosedTimestamp(page);
+            case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withClosedTimestamp).toList());
             case Message other -> other;
         };
     }
@@ -201,9 +201,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         return (isRestored ? who.restored() : who).ofStart(start).announcing(announcement);
     }
 
-    private Response withCutoff(Response reply) {
-        return reply instanceof StateTransferPage(var active, var rows, var damaged, var more, _)
-                ? new StateTransferPage(active, rows, damaged, more, cutoff)
+    private Response withClosedTimestamp(Response reply) {
+        return reply instanceof StateTransferPage(var active, var rows, var corrupt, var more, _)
+                ? new StateTransferPage(active, rows, corrupt, more, closedTimestamp)
                 : reply;
     }
 

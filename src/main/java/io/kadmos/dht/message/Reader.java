@@ -149,8 +149,8 @@ final class Reader {
         return decree;
     }
 
-    BootstrapRecord formation() {
-        return ConfigurationCodec.readFormation(buffer);
+    BootstrapRecord bootstrapRecord() {
+        return ConfigurationCodec.readBootstrapRecord(buffer);
     }
 
     Ballot ballot() {

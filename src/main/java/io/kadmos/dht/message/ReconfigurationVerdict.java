@@ -41,5 +41,5 @@ public sealed interface ReconfigurationVerdict {
     record Moved(Slot slot, ConfigurationTransition newer) implements ReconfigurationVerdict {}
 
     /** The member has no vote in that epoch (protocol.md C7), and knows no later epoch. */
-    record NoSay(Slot slot) implements ReconfigurationVerdict {}
+    record NoVote(Slot slot) implements ReconfigurationVerdict {}
 }

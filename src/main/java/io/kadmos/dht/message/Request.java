@@ -70,9 +70,9 @@ public sealed interface Request extends Message {
      * that address (protocol.md W12). Response: {@link Response.Welcome}, or {@link Response.Disagrees} if another live
      * process has the caller's name, or if the caller's ID does not match its name.
      *
-     * @param rival the address of another process that claims to be the recipient; null if there is none
+     * @param competitor the address of another process that claims to be the recipient; null if there is none
      */
-    record Hello(Introduction introduction, @Nullable Endpoint rival) implements Request {
+    record Hello(Introduction introduction, @Nullable Endpoint competitor) implements Request {
 
         /** A handshake that reports no competing process. */
         public Hello(Introduction introduction) {
@@ -119,9 +119,9 @@ public sealed interface Request extends Message {
      * has the same settings. The member persists the coordinator's disk ID before it responds that it is blank
      * (protocol.md F2). Response: {@link Response.Blank}, {@link Response.AlreadyBootstrapped} or {@link Response.Disagrees}.
      *
-     * @param initiator the coordinator's disk
+     * @param coordinator the coordinator's disk
      */
-    record ProposeBootstrap(DiskId initiator, List<String> initialMembers, int replicationFactor, int slotBits)
+    record ProposeBootstrap(DiskId coordinator, List<String> initialMembers, int replicationFactor, int slotBits)
             implements
                 Request {
 
@@ -137,9 +137,9 @@ public sealed interface Request extends Message {
      * {@link Response.AlreadyBootstrapped} with the record that the member now has, or {@link Response.Disagrees} if the
      * member must not accept the offer (protocol.md F5).
      *
-     * @param initiator the coordinator's disk
+     * @param coordinator the coordinator's disk
      */
-    record OfferBootstrapRecord(DiskId initiator, BootstrapRecord formation) implements Request {}
+    record OfferBootstrapRecord(DiskId coordinator, BootstrapRecord bootstrapRecord) implements Request {}
 
     /**
      * Sent by a blank node to fetch the cluster's bootstrap record. Response: {@link Response.AlreadyBootstrapped}, or
@@ -219,10 +219,10 @@ public sealed interface Request extends Message {
      * are durable. Response: {@link Response.KeysListed}, or {@link Response.NotActive} if the node has no index.
      *
      * @param limit the maximum number of keys with a value, counting each folder as one
-     * @param believed the {@link SlotDigest#of digest} of the slots that the gateway expects the node to serve
+     * @param expectedDigest the {@link SlotDigest#of digest} of the slots that the gateway expects the node to serve
      * @param since rows whose ballot has an earlier timestamp may be omitted (protocol.md R22); 0 for none
      */
-    record ListKeys(KeyRange range, int limit, long believed, long since) implements Request {
+    record ListKeys(KeyRange range, int limit, long expectedDigest, long since) implements Request {
 
         /** Checks the bounds. */
         public ListKeys {
@@ -236,7 +236,7 @@ public sealed interface Request extends Message {
      * (protocol.md R22). The node responds when it has changes, or after {@link KeyChanges#HELD} at the latest.
      * Response: {@link Response.KeysChanged}.
      */
-    record WatchKeys(ChangePoint behind, KeyPrefixes followed, long believed) implements Request {}
+    record WatchKeys(ChangePoint behind, KeyPrefixes watched, long expectedDigest) implements Request {}
 
     /** Maximum number of slots, transitions or disks per message. */
     int MAX_BATCH = 256;
@@ -337,15 +337,15 @@ public sealed interface Request extends Message {
      * Batches listing requests for several slots. Sent by a state transfer, a pre-copy or a draining node. The member
      * handles each subrequest as if it had arrived alone. Response: {@link Response.SlotsListed}.
      */
-    record ListSlots(List<RowsRequest> questions) implements Request {
+    record ListSlots(List<RowsRequest> requests) implements Request {
 
         /** Maximum number of subrequests per message. */
-        public static final int MAX_QUESTIONS = 64;
+        public static final int MAX_REQUESTS = 64;
 
         /** Copies the subrequests and checks their number. */
         public ListSlots {
-            questions = Bounds.atMost(MAX_QUESTIONS, questions, "questions");
-            if (questions.isEmpty()) {
+            requests = Bounds.atMost(MAX_REQUESTS, requests, "questions");
+            if (requests.isEmpty()) {
                 throw new IllegalArgumentException("the list of requests must not be empty");
             }
         }
@@ -370,12 +370,12 @@ public sealed interface Request extends Message {
      * Only a node that has the named verifier disk may confirm, because a verifier must be a member (protocol.md B3).
      * Response: {@link Response.DiskSeen} or {@link Response.Disagrees}.
      *
-     * @param witness the verifier's disk
+     * @param verifier the verifier's disk
      * @param disk the caller's disk
      * @param edits the durable write sequence number of the caller's disk; until its start is confirmed, the number at
      *     the first unconfirmed start (protocol.md B2)
      */
-    record CompareDisk(DiskId witness, DiskId disk, long edits) implements Request {
+    record CompareDisk(DiskId verifier, DiskId disk, long edits) implements Request {
 
         /** Checks the number. */
         public CompareDisk {

@@ -50,9 +50,9 @@ final class RequestCodec {
             case Ping(var wallMillis) -> out.u64(wallMillis);
             case FindNode(var target) -> out.id(target);
             case FindSlot(var slot) -> out.slot(slot);
-            case ProposeBootstrap(var initiator, var names, var factor, var slotBits) ->
-                out.disk(initiator).list(names, Writer::text).u8(factor).u8(slotBits);
-            case OfferBootstrapRecord(var initiator, var formation) -> out.disk(initiator).formation(formation);
+            case ProposeBootstrap(var coordinator, var names, var factor, var slotBits) ->
+                out.disk(coordinator).list(names, Writer::text).u8(factor).u8(slotBits);
+            case OfferBootstrapRecord(var coordinator, var bootstrapRecord) -> out.disk(coordinator).bootstrapRecord(bootstrapRecord);
             case AskBootstrapRecord(), AskRoutingTable() -> {
                 // These have no fields.
             }
@@ -69,7 +69,7 @@ final class RequestCodec {
             case PreCopy(var slots, var members) -> out.list(slots, Writer::where).list(members, Writer::member);
             case ListStateTransfer(var taking, var after) -> out.slotTransition(taking).optional(after, Writer::key);
             case FetchRecords(var where, var keys) -> out.where(where).list(keys, Writer::key);
-            case CompareDisk(var witness, var disk, var edits) -> out.disk(witness).disk(disk).u64(edits);
+            case CompareDisk(var verifier, var disk, var edits) -> out.disk(verifier).disk(disk).u64(edits);
             case SurveySlots(var first) -> out.slot(first);
             case EndRound(var where, var key, var ballot) -> out.where(where).key(key).ballot(ballot);
             case VerifyRow(var where, var key) -> out.where(where).key(key);
@@ -80,11 +80,11 @@ final class RequestCodec {
             case ForceRemoveDisks(var lost) -> out.list(lost, Writer::member);
             case ProbePath(var paddingBytes) -> out.padding(paddingBytes);
             case ListSlots(var requests) -> out.list(requests, new SubrequestCodec()::write);
-            case ListKeys(var range, var limit, var believed, _) ->
+            case ListKeys(var range, var limit, var expectedDigest, _) ->
                 out.bytes(range.prefix()).bytes(range.from()).bytes(range.delimiter()).u16(range.foldedFrom())
-                        .u16(limit).u64(believed);
-            case WatchKeys(var behind, var followed, var believed) ->
-                out.point(behind).list(followed.prefixes(), Writer::bytes).u64(believed);
+                        .u16(limit).u64(expectedDigest);
+            case WatchKeys(var behind, var watched, var expectedDigest) ->
+                out.point(behind).list(watched.prefixes(), Writer::bytes).u64(expectedDigest);
         }
     }
 
@@ -94,23 +94,23 @@ final class RequestCodec {
             case PING -> new Ping(in.u64());
             case FIND_NODE -> new FindNode(in.id());
             case FIND_SLOT -> new FindSlot(in.slot());
-            case PROPOSE_FORMING -> new ProposeBootstrap(in.disk(),
+            case PROPOSE_BOOTSTRAP -> new ProposeBootstrap(in.disk(),
                     in.list(BootstrapRecord.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES)), in.u8(), in.u8());
-            case OFFER_FORMATION -> new OfferBootstrapRecord(in.disk(), in.formation());
+            case OFFER_BOOTSTRAP_RECORD -> new OfferBootstrapRecord(in.disk(), in.bootstrapRecord());
             case QUERY -> new Query(in.where(), in.key(), in.choice(Writer.BODIES));
             case PREPARE -> new Prepare(in.where(), in.key(), in.ballot(), in.choice(Writer.BODIES));
             case ACCEPT -> new Accept(in.where(), in.key(), in.stored());
             case COMPARE_SLOTS -> new CompareSlots(in.list(CompareSlots.MAX_SLOTS, RequestCodec::readDigest));
             case LIST_ROWS -> new ListRows(in.where(), in.optional(Reader::key));
-            case ASK_FORMATION -> new AskBootstrapRecord();
-            case PREPARE_CHANGE -> new PrepareReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
-            case ACCEPT_CHANGE -> new AcceptReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.decree());
-            case TELL_SUCCESSIONS -> new AnnounceTransitions(in.list(Request.MAX_BATCH, Reader::slotTransition));
+            case ASK_BOOTSTRAP_RECORD -> new AskBootstrapRecord();
+            case PREPARE_RECONFIGURATION -> new PrepareReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
+            case ACCEPT_RECONFIGURATION -> new AcceptReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.decree());
+            case ANNOUNCE_TRANSITIONS -> new AnnounceTransitions(in.list(Request.MAX_BATCH, Reader::slotTransition));
             case COMPARE_CONFIGURATIONS ->
                 new CompareConfigurations(in.list(CompareConfigurations.MAX_GROUPS, Reader::u64));
-            case WARM_UP -> new PreCopy(in.list(Request.MAX_BATCH, Reader::where),
+            case PRE_COPY -> new PreCopy(in.list(Request.MAX_BATCH, Reader::where),
                     in.list(Configuration.MAX_MEMBERS, Reader::member));
-            case LIST_TAKEOVER -> new ListStateTransfer(in.slotTransition(), in.optional(Reader::key));
+            case LIST_STATE_TRANSFER -> new ListStateTransfer(in.slotTransition(), in.optional(Reader::key));
             case FETCH_RECORDS -> new FetchRecords(in.where(), in.list(Response.Rows.MAX_ROWS, Reader::key));
             case COMPARE_DISK -> new CompareDisk(in.disk(), in.disk(), in.u64());
             case ASK_ROUTING_TABLE -> new AskRoutingTable();
@@ -122,12 +122,12 @@ final class RequestCodec {
             case CHECK_UPLOADS ->
                 new CheckUploads(in.list(Request.MAX_BATCH, Reader::key), in.list(Request.MAX_BATCH, Reader::id));
             case ASK_RELEASE -> new AskRelease(in.disk());
-            case GIVE_UP_DISKS -> new ForceRemoveDisks(in.list(Request.MAX_BATCH, Reader::member));
+            case FORCE_REMOVE_DISKS -> new ForceRemoveDisks(in.list(Request.MAX_BATCH, Reader::member));
             case PROBE_PATH -> new ProbePath(in.padding());
-            case LIST_SLOTS -> new ListSlots(in.list(ListSlots.MAX_QUESTIONS, new SubrequestCodec()::read));
+            case LIST_SLOTS -> new ListSlots(in.list(ListSlots.MAX_REQUESTS, new SubrequestCodec()::read));
             case LIST_KEYS -> new ListKeys(new KeyRange(in.bytes(KeyRange.MAX_BYTES), in.bytes(KeyRange.MAX_BYTES),
                     in.bytes(KeyRange.MAX_BYTES), in.u16()), in.u16(), in.u64(), 0);
-            case FOLLOW_KEYS -> new WatchKeys(in.point(),
+            case WATCH_KEYS -> new WatchKeys(in.point(),
                     new KeyPrefixes(in.list(KeyPrefixes.MOST, prefix -> prefix.bytes(Key.MAX_BYTES))), in.u64());
         };
     }

@@ -15,29 +15,29 @@ public enum RequestType {
     PING(0x02, "ping"),
     FIND_NODE(0x03, "find-node"),
     FIND_SLOT(0x04, "find-slot"),
-    PROPOSE_FORMING(0x05, "propose-forming"),
-    OFFER_FORMATION(0x06, "offer-formation"),
+    PROPOSE_BOOTSTRAP(0x05, "propose-forming"),
+    OFFER_BOOTSTRAP_RECORD(0x06, "offer-formation"),
     QUERY(0x07, "query"),
     PREPARE(0x08, "prepare"),
     ACCEPT(0x09, "accept"),
     COMPARE_SLOTS(0x0a, "compare-slots"),
     LIST_ROWS(0x0b, "list-rows"),
-    ASK_FORMATION(0x0c, "ask-formation"),
-    PREPARE_CHANGE(0x0d, "prepare-change"),
-    ACCEPT_CHANGE(0x0e, "accept-change"),
-    TELL_SUCCESSIONS(0x0f, "tell-successions"),
+    ASK_BOOTSTRAP_RECORD(0x0c, "ask-formation"),
+    PREPARE_RECONFIGURATION(0x0d, "prepare-change"),
+    ACCEPT_RECONFIGURATION(0x0e, "accept-change"),
+    ANNOUNCE_TRANSITIONS(0x0f, "tell-successions"),
     COMPARE_CONFIGURATIONS(0x10, "compare-configurations"),
-    WARM_UP(0x11, "warm-up"),
-    LIST_TAKEOVER(0x12, "list-takeover"),
+    PRE_COPY(0x11, "warm-up"),
+    LIST_STATE_TRANSFER(0x12, "list-takeover"),
     FETCH_RECORDS(0x13, "fetch-records"),
     COMPARE_DISK(0x14, "compare-disk"),
     ASK_ROUTING_TABLE(0x15, "ask-routing-table"),
     SURVEY_SLOTS(0x16, "survey-slots"),
-    GIVE_UP_DISKS(0x17, "give-up-disks"),
+    FORCE_REMOVE_DISKS(0x17, "give-up-disks"),
     PROBE_PATH(0x18, "probe-path"),
     LIST_SLOTS(0x19, "list-slots"),
     LIST_KEYS(0x1a, "list-keys"),
-    FOLLOW_KEYS(0x1b, "follow-keys"),
+    WATCH_KEYS(0x1b, "follow-keys"),
     ASK_RELEASE(0x1c, "ask-release"),
     ASK_VIEW(0x1d, "ask-view"),
     END_ROUND(0x1e, "end-round"),
@@ -73,9 +73,9 @@ public enum RequestType {
             case Request.Ping _ -> PING;
             case Request.FindNode _ -> FIND_NODE;
             case Request.FindSlot _ -> FIND_SLOT;
-            case Request.ProposeBootstrap _ -> PROPOSE_FORMING;
-            case Request.OfferBootstrapRecord _ -> OFFER_FORMATION;
-            case Request.AskBootstrapRecord _ -> ASK_FORMATION;
+            case Request.ProposeBootstrap _ -> PROPOSE_BOOTSTRAP;
+            case Request.OfferBootstrapRecord _ -> OFFER_BOOTSTRAP_RECORD;
+            case Request.AskBootstrapRecord _ -> ASK_BOOTSTRAP_RECORD;
             case Request.Query _ -> QUERY;
             case Request.Prepare _ -> PREPARE;
             case Request.EndRound _ -> END_ROUND;
@@ -85,23 +85,23 @@ public enum RequestType {
             case Request.Accept _ -> ACCEPT;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;
-            case Request.PrepareReconfiguration _ -> PREPARE_CHANGE;
-            case Request.AcceptReconfiguration _ -> ACCEPT_CHANGE;
-            case Request.AnnounceTransitions _ -> TELL_SUCCESSIONS;
+            case Request.PrepareReconfiguration _ -> PREPARE_RECONFIGURATION;
+            case Request.AcceptReconfiguration _ -> ACCEPT_RECONFIGURATION;
+            case Request.AnnounceTransitions _ -> ANNOUNCE_TRANSITIONS;
             case Request.CompareConfigurations _ -> COMPARE_CONFIGURATIONS;
-            case Request.PreCopy _ -> WARM_UP;
-            case Request.ListStateTransfer _ -> LIST_TAKEOVER;
+            case Request.PreCopy _ -> PRE_COPY;
+            case Request.ListStateTransfer _ -> LIST_STATE_TRANSFER;
             case Request.FetchRecords _ -> FETCH_RECORDS;
             case Request.CompareDisk _ -> COMPARE_DISK;
             case Request.AskRoutingTable _ -> ASK_ROUTING_TABLE;
             case Request.SurveySlots _ -> SURVEY_SLOTS;
             case Request.AskRelease _ -> ASK_RELEASE;
             case Request.AskView _ -> ASK_VIEW;
-            case Request.ForceRemoveDisks _ -> GIVE_UP_DISKS;
+            case Request.ForceRemoveDisks _ -> FORCE_REMOVE_DISKS;
             case Request.ProbePath _ -> PROBE_PATH;
             case Request.ListSlots _ -> LIST_SLOTS;
             case Request.ListKeys _ -> LIST_KEYS;
-            case Request.WatchKeys _ -> FOLLOW_KEYS;
+            case Request.WatchKeys _ -> WATCH_KEYS;
         };
     }
 

@@ -104,7 +104,7 @@ public sealed interface Response extends Message {
     record Blank(DiskId disk, FeatureSet supported) implements Response {}
 
     /** Response to bootstrap requests: the responder belongs to the cluster with this durable bootstrap record. */
-    record AlreadyBootstrapped(BootstrapRecord formation) implements Response {}
+    record AlreadyBootstrapped(BootstrapRecord bootstrapRecord) implements Response {}
 
     /**
      * The responder rejects a handshake, or a request about bootstrap, leaving, recovery or a disk.
@@ -239,11 +239,11 @@ public sealed interface Response extends Message {
     }
 
     /** Response to {@link Request.AnnounceTransitions}: the responder's status for each announced slot. */
-    record SlotStatuses(List<SlotStatus> standings) implements Response {
+    record SlotStatuses(List<SlotStatus> statuses) implements Response {
 
         /** Copies the standings and checks their number. */
         public SlotStatuses {
-            standings = Bounds.atMost(Request.MAX_BATCH, standings, "standings");
+            statuses = Bounds.atMost(Request.MAX_BATCH, statuses, "standings");
         }
     }
 
@@ -275,21 +275,21 @@ public sealed interface Response extends Message {
      *
      * @param active whether the responder is already active in the new epoch, so that its page alone is sufficient
      *     (protocol.md T1)
-     * @param damaged keys in the same range whose rows are corrupt: neither present nor absent (protocol.md T4)
+     * @param corrupt keys in the same range whose rows are corrupt: neither present nor absent (protocol.md T4)
      * @param more whether the responder has more rows after these
-     * @param cutoff the responder's closed timestamp, which also binds the new members (protocol.md R22)
+     * @param closedTimestamp the responder's closed timestamp, which also binds the new members (protocol.md R22)
      */
-    record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> damaged, boolean more, ClosedTimestamp cutoff)
+    record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> corrupt, boolean more, ClosedTimestamp closedTimestamp)
             implements
                 Response {
 
         /** Copies both lists and checks their numbers. */
         public StateTransferPage {
             rows = List.copyOf(rows);
-            damaged = List.copyOf(damaged);
-            if (rows.size() + damaged.size() > Rows.MAX_ROWS || (more && rows.isEmpty() && damaged.isEmpty())) {
+            corrupt = List.copyOf(corrupt);
+            if (rows.size() + corrupt.size() > Rows.MAX_ROWS || (more && rows.isEmpty() && corrupt.isEmpty())) {
                 throw new IllegalArgumentException(
-                        "invalid row count: " + rows.size() + " intact, " + damaged.size() + " corrupt");
+                        "invalid row count: " + rows.size() + " intact, " + corrupt.size() + " corrupt");
             }
         }
     }
@@ -298,11 +298,11 @@ public sealed interface Response extends Message {
      * Response to {@link Request.ListSlots}: the responses to its subrequests, in order, as many as fit. The caller
      * resends the rest.
      */
-    record SlotsListed(List<Response> answers) implements Response {
+    record SlotsListed(List<Response> responses) implements Response {
 
         /** Copies the responses and checks their number. */
         public SlotsListed {
-            answers = Bounds.atMost(Request.ListSlots.MAX_QUESTIONS, answers, "answers");
+            responses = Bounds.atMost(Request.ListSlots.MAX_REQUESTS, responses, "answers");
         }
     }
 
@@ -429,7 +429,7 @@ public sealed interface Response extends Message {
     record NotActive() implements Refusal {}
 
     /** The responder's row for this key is corrupt, and therefore neither present nor absent (protocol.md R14). */
-    record Damaged() implements Refusal {}
+    record Corrupt() implements Refusal {}
 
     /** The responder is overloaded, or not yet ready for the request. */
     record Busy() implements Refusal {}

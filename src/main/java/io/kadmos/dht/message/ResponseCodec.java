@@ -5,8 +5,8 @@ import io.kadmos.dht.message.Response.Accepted;
 import io.kadmos.dht.message.Response.AlreadyBootstrapped;
 import io.kadmos.dht.message.Response.Blank;
 import io.kadmos.dht.message.Response.Busy;
+import io.kadmos.dht.message.Response.Corrupt;
 import io.kadmos.dht.message.Response.Current;
-import io.kadmos.dht.message.Response.Damaged;
 import io.kadmos.dht.message.Response.DifferingSlots;
 import io.kadmos.dht.message.Response.Disagrees;
 import io.kadmos.dht.message.Response.DiskSeen;
@@ -61,7 +61,7 @@ final class ResponseCodec {
             case SlotFound(var transition, var closest) ->
                 out.optional(transition, Writer::transition).list(closest, Writer::contact);
             case Blank(var disk, _) -> out.disk(disk);
-            case AlreadyBootstrapped(var formation) -> out.formation(formation);
+            case AlreadyBootstrapped(var bootstrapRecord) -> out.bootstrapRecord(bootstrapRecord);
             case Disagrees(_, var reason) -> out.text(reason);
             case Current(var header, var body) ->
                 out.optional(header, Writer::header).optional(body, Writer::body);
@@ -72,12 +72,12 @@ final class ResponseCodec {
             case SalvagedRows(var rows, var more) -> out.list(rows, ResponseCodec::writeRow).flag(more);
             case Preempted(var promised) -> out.ballot(promised);
             case ReconfigurationVerdicts(var verdicts) -> out.list(verdicts, VerdictCodec::write);
-            case SlotStatuses(var standings) -> out.list(standings, ResponseCodec::writeStanding);
+            case SlotStatuses(var statuses) -> out.list(statuses, ResponseCodec::writeStatus);
             case Transitions(var transitions, var more) ->
                 out.list(transitions, Writer::slotTransition).flag(more);
             case PreCopied(var slots) -> out.list(slots, Writer::slot);
-            case StateTransferPage(var active, var rows, var damaged, var more, _) ->
-                out.flag(active).list(rows, ResponseCodec::writeRow).list(damaged, Writer::key).flag(more);
+            case StateTransferPage(var active, var rows, var corrupt, var more, _) ->
+                out.flag(active).list(rows, ResponseCodec::writeRow).list(corrupt, Writer::key).flag(more);
             case SlotsListed(var replies) -> out.list(replies, ResponseCodec::writeResponseBody);
             case KeysListed(var served, var rows, var until) ->
                 out.optional(served, (writer, slots) -> writer.list(slots, Writer::where))
@@ -93,7 +93,7 @@ final class ResponseCodec {
             case Accepted(), RoundEnded(), Released(), DisksForceRemoved() -> {
                 // These have no fields.
             }
-            case NotActive(), Damaged(), Busy(), Unsupported() -> {
+            case NotActive(), Corrupt(), Busy(), Unsupported() -> {
                 // These rejections have no fields either.
             }
         }
@@ -108,7 +108,7 @@ final class ResponseCodec {
             case SLOT_FOUND -> new SlotFound(in.optional(Reader::transition),
                     in.list(Response.MAX_CONTACTS, Reader::contact));
             case BLANK -> new Blank(in.disk(), FeatureSet.NONE);
-            case ALREADY_FORMED -> new AlreadyBootstrapped(in.formation());
+            case ALREADY_BOOTSTRAPPED -> new AlreadyBootstrapped(in.bootstrapRecord());
             case DISAGREES -> new Disagrees(in.text(MAX_REASON_BYTES));
             case CURRENT -> new Current(in.optional(Reader::header), in.optional(Reader::body));
             case PROMISED -> new Promised(in.optional(Reader::header), in.optional(Reader::body), in.flag());
@@ -117,14 +117,14 @@ final class ResponseCodec {
             case ROWS -> new Rows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
             case SALVAGED_ROWS ->
                 new SalvagedRows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
-            case CHANGE_VERDICTS -> new ReconfigurationVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
-            case STANDINGS -> new SlotStatuses(in.list(Request.MAX_BATCH, ResponseCodec::readStanding));
-            case SUCCESSIONS -> new Transitions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
-            case WARM -> new PreCopied(in.list(Request.MAX_BATCH, Reader::slot));
-            case TAKEOVER_PAGE -> new StateTransferPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
+            case RECONFIGURATION_VERDICTS -> new ReconfigurationVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
+            case SLOT_STATUSES -> new SlotStatuses(in.list(Request.MAX_BATCH, ResponseCodec::readStatus));
+            case TRANSITIONS -> new Transitions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
+            case PRE_COPIED -> new PreCopied(in.list(Request.MAX_BATCH, Reader::slot));
+            case STATE_TRANSFER_PAGE -> new StateTransferPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
                     in.list(Rows.MAX_ROWS, Reader::key), in.flag(), ClosedTimestamp.NONE);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
-            case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_QUESTIONS, ResponseCodec::readResponseBody));
+            case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_REQUESTS, ResponseCodec::readResponseBody));
             case KEYS_LISTED -> readKeys(in);
             case KEYS_CHANGED -> new KeysChanged(readChanges(in));
             case DISK_SEEN -> new DiskSeen(in.u64());
@@ -135,11 +135,11 @@ final class ResponseCodec {
             case DOWNLOADING -> new Downloading(in.list(Request.MAX_BATCH, Reader::key));
             case RELEASED -> new Released();
             case VIEW -> readView(in);
-            case DISKS_GIVEN_UP -> new DisksForceRemoved();
-            case OUTBID -> new Preempted(in.ballot());
+            case DISKS_FORCE_REMOVED -> new DisksForceRemoved();
+            case PREEMPTED -> new Preempted(in.ballot());
             case WRONG_EPOCH -> new WrongEpoch(in.transition());
             case NOT_ACTIVE -> new NotActive();
-            case DAMAGED -> new Damaged();
+            case CORRUPT -> new Corrupt();
             case BUSY -> new Busy();
             case UNSUPPORTED -> new Unsupported();
         };
@@ -158,7 +158,7 @@ final class ResponseCodec {
     private static Response readResponseBody(Reader in) {
         ResponseType type = ResponseType.ofCode(in.u8());
         return switch (type) {
-            case ROWS, SALVAGED_ROWS, TAKEOVER_PAGE, WRONG_EPOCH, NOT_ACTIVE, BUSY, UNSUPPORTED -> read(type, in);
+            case ROWS, SALVAGED_ROWS, STATE_TRANSFER_PAGE, WRONG_EPOCH, NOT_ACTIVE, BUSY, UNSUPPORTED -> read(type, in);
             default -> throw new IllegalArgumentException(type.typeName() + " is not a response with rows");
         };
     }
@@ -191,11 +191,11 @@ final class ResponseCodec {
                 in.list(KeyChanges.MAX_ROWS, ResponseCodec::readEntry));
     }
 
-    private static void writeStanding(Writer out, SlotStatus standing) {
-        out.where(standing.where()).flag(standing.active());
+    private static void writeStatus(Writer out, SlotStatus status) {
+        out.where(status.where()).flag(status.active());
     }
 
-    private static SlotStatus readStanding(Reader in) {
+    private static SlotStatus readStatus(Reader in) {
         return new SlotStatus(in.where(), in.flag());
     }
 

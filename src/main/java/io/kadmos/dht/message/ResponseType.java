@@ -16,23 +16,23 @@ public enum ResponseType {
     NODES(0x83, "nodes"),
     SLOT_FOUND(0x84, "slot-found"),
     BLANK(0x85, "blank"),
-    ALREADY_FORMED(0x86, "already-formed"),
+    ALREADY_BOOTSTRAPPED(0x86, "already-formed"),
     DISAGREES(0x87, "disagrees"),
     CURRENT(0x88, "current"),
     PROMISED(0x89, "promised"),
     ACCEPTED(0x8a, "accepted"),
     DIFFERING_SLOTS(0x8b, "differing-slots"),
     ROWS(0x8c, "rows"),
-    CHANGE_VERDICTS(0x8d, "change-verdicts"),
-    STANDINGS(0x8e, "standings"),
-    SUCCESSIONS(0x8f, "successions"),
-    WARM(0x90, "warm"),
-    TAKEOVER_PAGE(0x91, "takeover-page"),
+    RECONFIGURATION_VERDICTS(0x8d, "change-verdicts"),
+    SLOT_STATUSES(0x8e, "standings"),
+    TRANSITIONS(0x8f, "successions"),
+    PRE_COPIED(0x90, "warm"),
+    STATE_TRANSFER_PAGE(0x91, "takeover-page"),
     RECORDS(0x92, "records"),
     DISK_SEEN(0x93, "disk-seen"),
     ROUTING_TABLE(0x94, "routing-table"),
     SURVEYED(0x95, "surveyed"),
-    DISKS_GIVEN_UP(0x96, "disks-given-up"),
+    DISKS_FORCE_REMOVED(0x96, "disks-given-up"),
     PATH_PROBED(0x97, "path-probed"),
     SALVAGED_ROWS(0x98, "salvaged-rows"),
     SLOTS_LISTED(0x99, "slots-listed"),
@@ -43,10 +43,10 @@ public enum ResponseType {
     ROUND_ENDED(0x9e, "round-ended"),
     STORAGE(0x9f, "storage"),
     DOWNLOADING(0xa0, "downloading"),
-    OUTBID(0xe0, "outbid"),
+    PREEMPTED(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
-    DAMAGED(0xe3, "damaged"),
+    CORRUPT(0xe3, "damaged"),
     BUSY(0xe5, "busy"),
     UNSUPPORTED(0xe6, "unsupported");
     // @formatter:on
@@ -80,7 +80,7 @@ public enum ResponseType {
             case Response.Nodes _ -> NODES;
             case Response.SlotFound _ -> SLOT_FOUND;
             case Response.Blank _ -> BLANK;
-            case Response.AlreadyBootstrapped _ -> ALREADY_FORMED;
+            case Response.AlreadyBootstrapped _ -> ALREADY_BOOTSTRAPPED;
             case Response.Disagrees _ -> DISAGREES;
             case Response.Current _ -> CURRENT;
             case Response.Promised _ -> PROMISED;
@@ -91,11 +91,11 @@ public enum ResponseType {
             case Response.SlotsListed _ -> SLOTS_LISTED;
             case Response.KeysListed _ -> KEYS_LISTED;
             case Response.KeysChanged _ -> KEYS_CHANGED;
-            case Response.ReconfigurationVerdicts _ -> CHANGE_VERDICTS;
-            case Response.SlotStatuses _ -> STANDINGS;
-            case Response.Transitions _ -> SUCCESSIONS;
-            case Response.PreCopied _ -> WARM;
-            case Response.StateTransferPage _ -> TAKEOVER_PAGE;
+            case Response.ReconfigurationVerdicts _ -> RECONFIGURATION_VERDICTS;
+            case Response.SlotStatuses _ -> SLOT_STATUSES;
+            case Response.Transitions _ -> TRANSITIONS;
+            case Response.PreCopied _ -> PRE_COPIED;
+            case Response.StateTransferPage _ -> STATE_TRANSFER_PAGE;
             case Response.Records _ -> RECORDS;
             case Response.DiskSeen _ -> DISK_SEEN;
             case Response.RoutingTable _ -> ROUTING_TABLE;
@@ -105,11 +105,11 @@ public enum ResponseType {
             case Response.Downloading _ -> DOWNLOADING;
             case Response.Released _ -> RELEASED;
             case Response.View _ -> VIEW;
-            case Response.DisksForceRemoved _ -> DISKS_GIVEN_UP;
-            case Response.Preempted _ -> OUTBID;
+            case Response.DisksForceRemoved _ -> DISKS_FORCE_REMOVED;
+            case Response.Preempted _ -> PREEMPTED;
             case Response.WrongEpoch _ -> WRONG_EPOCH;
             case Response.NotActive _ -> NOT_ACTIVE;
-            case Response.Damaged _ -> DAMAGED;
+            case Response.Corrupt _ -> CORRUPT;
             case Response.Busy _ -> BUSY;
             case Response.Unsupported _ -> UNSUPPORTED;
         };

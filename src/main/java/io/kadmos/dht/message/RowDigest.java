@@ -12,12 +12,12 @@ import io.kadmos.dht.record.Ballot;
 public record RowDigest(Key key, Ballot accepted) {
 
     /** A row that the replica cannot read. */
-    public static RowDigest damaged(Key key) {
+    public static RowDigest corrupt(Key key) {
         return new RowDigest(key, Ballot.absentIn(0));
     }
 
     /** Whether the replica cannot read the row. */
-    public boolean isDamaged() {
+    public boolean isCorrupt() {
         return accepted.equals(Ballot.absentIn(0));
     }
 

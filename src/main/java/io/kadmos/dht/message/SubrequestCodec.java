@@ -50,7 +50,7 @@ final class SubrequestCodec {
         RequestType type = RequestType.ofCode(code);
         return switch (type) {
             case LIST_ROWS -> (RowsRequest) RequestCodec.read(type, in);
-            case LIST_TAKEOVER -> {
+            case LIST_STATE_TRANSFER -> {
                 ListStateTransfer request = (ListStateTransfer) RequestCodec.read(type, in);
                 before = request.taking().transition();
                 yield request;

@@ -4,9 +4,9 @@ package io.kadmos.dht.message;
 final class VerdictCodec {
 
     private static final int GRANTED = 0;
-    private static final int OUTBID = 1;
+    private static final int PREEMPTED = 1;
     private static final int MOVED = 2;
-    private static final int NO_SAY = 3;
+    private static final int NO_VOTE = 3;
 
     private VerdictCodec() {}
 
@@ -14,9 +14,9 @@ final class VerdictCodec {
         out.slot(verdict.slot());
         switch (verdict) {
             case ReconfigurationVerdict.Granted(var _, var accepted) -> out.u8(GRANTED).optional(accepted, Writer::decree);
-            case ReconfigurationVerdict.Preempted(var _, var promised) -> out.u8(OUTBID).ballot(promised);
+            case ReconfigurationVerdict.Preempted(var _, var promised) -> out.u8(PREEMPTED).ballot(promised);
             case ReconfigurationVerdict.Moved(var _, var newer) -> out.u8(MOVED).transition(newer);
-            case ReconfigurationVerdict.NoSay(var _) -> out.u8(NO_SAY);
+            case ReconfigurationVerdict.NoVote(var _) -> out.u8(NO_VOTE);
         }
     }
 
@@ -25,9 +25,9 @@ final class VerdictCodec {
         int tag = in.u8();
         return switch (tag) {
             case GRANTED -> new ReconfigurationVerdict.Granted(slot, in.optional(Reader::decree));
-            case OUTBID -> new ReconfigurationVerdict.Preempted(slot, in.ballot());
+            case PREEMPTED -> new ReconfigurationVerdict.Preempted(slot, in.ballot());
             case MOVED -> new ReconfigurationVerdict.Moved(slot, in.transition());
-            case NO_SAY -> new ReconfigurationVerdict.NoSay(slot);
+            case NO_VOTE -> new ReconfigurationVerdict.NoVote(slot);
             default -> throw new IllegalArgumentException("unknown verdict tag " + tag);
         };
     }

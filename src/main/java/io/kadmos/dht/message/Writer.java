@@ -182,8 +182,8 @@ final class Writer {
         return this;
     }
 
-    Writer formation(BootstrapRecord formation) {
-        ConfigurationCodec.write(formation, ensureCapacity(ConfigurationCodec.size(formation)));
+    Writer bootstrapRecord(BootstrapRecord bootstrapRecord) {
+        ConfigurationCodec.write(bootstrapRecord, ensureCapacity(ConfigurationCodec.size(bootstrapRecord)));
         return this;
     }
 

@@ -140,13 +140,13 @@ public final class Node {
      *
      * @param since the resume position, or {@link WatchHandle#NOW} for future changes only
      */
-    public WatchHandle follow(WatchedKeys keys, long since, Subscriber follower) {
-        Subscription subscription = new Subscription(keys, since, follower, loop);
+    public WatchHandle watch(WatchedKeys keys, long since, Subscriber subscriber) {
+        Subscription subscription = new Subscription(keys, since, subscriber, loop);
         loop.execute(() -> {
             if (running == null || closing != null) {
                 subscription.end(Subscriber.End.CLOSED);
             } else {
-                running.operations().follow(subscription);
+                running.operations().watch(subscription);
             }
         });
         return subscription;
@@ -156,8 +156,8 @@ public final class Node {
      * Discards the corrupt rows of a key at an operator's request. The key then has the value that another member can
      * still read, or no value (protocol.md R18). Completes within the call's timeout.
      */
-    public CompletableFuture<ReadOutcome> giveUpDamage(Key key, Call call) {
-        return operate(refusal -> refusal, (node, done) -> node.giveUpDamage(key, call, done));
+    public CompletableFuture<ReadOutcome> discardCorruptCopies(Key key, Call call) {
+        return operate(refusal -> refusal, (node, done) -> node.discardCorruptCopies(key, call, done));
     }
 
     /** The status of this node. Fails if the node is not running. */
@@ -262,14 +262,14 @@ public final class Node {
 
     /** Announces a new address of this node to the other nodes. */
     public CompletableFuture<Void> advertise(Endpoint endpoint) {
-        CompletableFuture<Void> told = new CompletableFuture<>();
+        CompletableFuture<Void> reported = new CompletableFuture<>();
         loop.execute(() -> {
             if (running != null) {
                 running.advertise(endpoint);
             }
-            told.complete(null);
+            reported.complete(null);
         });
-        return told;
+        return reported;
     }
 
     /** Rejects new operations, waits up to 10 s for in-flight operations, and stops. */

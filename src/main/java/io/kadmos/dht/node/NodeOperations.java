@@ -47,7 +47,7 @@ final class NodeOperations {
     private final SlotParts slots;
     private final RegisterClient registers;
     private final RangeClient ranges;
-    private final Subscribers followers;
+    private final Subscribers subscribers;
     private final StatusReport report;
     private final RegisterParts parts;
 
@@ -59,7 +59,7 @@ final class NodeOperations {
         this.slots = slots;
         this.registers = registers.client();
         this.ranges = registers.ranges();
-        this.followers = registers.followers();
+        this.subscribers = registers.subscribers();
         this.report = report;
         this.parts = registers;
     }
@@ -83,8 +83,8 @@ final class NodeOperations {
         return parts.download(manifest);
     }
 
-    void giveUpDamage(Key key, Call call, Consumer<ReadOutcome> done) {
-        registers.giveUpDamage(key, slots::isGivenUp, call, done);
+    void discardCorruptCopies(Key key, Call call, Consumer<ReadOutcome> done) {
+        registers.discardCorruptCopies(key, slots::isForceRemoved, call, done);
     }
 
     void list(Slot slot, @Nullable Key after, Call call, Consumer<ListOutcome> done) {
@@ -95,8 +95,8 @@ final class NodeOperations {
         ranges.list(asked, limit, call, done);
     }
 
-    void follow(Subscription subscription) {
-        followers.follow(subscription);
+    void watch(Subscription subscription) {
+        subscribers.watch(subscription);
     }
 
     /** Waits only half the timeout for silent members, so that the other members' data is returned in time. */
@@ -161,7 +161,7 @@ final class NodeOperations {
         }
         membership.contact(node).ifPresentOrElse(
                 contact -> caller.call(contact, new AskRoutingTable(), call, result -> done
-                        .accept(result instanceof CallResult.Answered(Response.RoutingTable(var table), _)
+                        .accept(result instanceof CallResult.Responded(Response.RoutingTable(var table), _)
                                 ? Optional.of(table)
                                 : Optional.empty())),
                 () -> done.accept(Optional.empty()));

@@ -13,6 +13,6 @@ import io.kadmos.dht.slot.SlotSettings;
  *
  * @param inlineBodyBytes the largest value that stays in its row when large values are on
  */
-public record NodeSettings(BootstrapPlan forming, KademliaSettings kademlia, MembershipSettings membership,
+public record NodeSettings(BootstrapPlan bootstrap, KademliaSettings kademlia, MembershipSettings membership,
         ChannelSettings channel, RegisterSettings registers, SlotSettings slots, NodeProfile profile,
         int inlineBodyBytes) {}

@@ -40,13 +40,13 @@ final class Participation {
     }
 
     /** The bootstrap record is known and durable. A node that is already draining does not become active. */
-    void formed(BootstrapRecord formation) {
-        table.adopt(formation);
+    void bootstrapped(BootstrapRecord bootstrapRecord) {
+        table.adopt(bootstrapRecord);
         if (membership.introduction().state() == NodeState.JOINING) {
             enter(NodeState.ACTIVE, Readiness.Reason.READY);
         }
-        LOG.info("serving cluster={} id={} slots={} of {}", self.clusterName(), formation.clusterId(),
-                table.served().size(), formation.slots().count());
+        LOG.info("serving cluster={} id={} slots={} of {}", self.clusterName(), bootstrapRecord.clusterId(),
+                table.served().size(), bootstrapRecord.slots().count());
     }
 
     /** Another cluster has the same name. This node keeps running, and an operator must act. */
@@ -58,7 +58,7 @@ final class Participation {
     void rolledBack(Member by, long edits) {
         events.accept(new NodeEvent.DiskRolledBack());
         enter(NodeState.JOINING, Readiness.Reason.ROLLED_BACK);
-        String cause = edits == PeerWriteWatermarks.GIVEN_UP
+        String cause = edits == PeerWriteWatermarks.FORCE_REMOVED
                 ? "node " + name(by.node()) + " reports that an operator force-removed this disk"
                 : "node " + name(by.node()) + " has seen " + edits + " writes to this disk, more than the disk holds:"
                         + " a snapshot of the disk or of the virtual machine was restored, or the log was truncated";
@@ -88,10 +88,10 @@ final class Participation {
     }
 
     /** Another live process has this node's disk, or a copy of it. */
-    void contested(String rival) {
-        table.trust().contested(rival);
+    void contested(String competitor) {
+        table.trust().contested(competitor);
         enter(NodeState.JOINING, Readiness.Reason.DUPLICATE_DISK);
-        LOG.error("{}", ReadinessRule.duplicateDisk(rival).message());
+        LOG.error("{}", ReadinessRule.duplicateDisk(competitor).message());
     }
 
     private void enter(NodeState state, Readiness.Reason reason) {

@@ -43,15 +43,15 @@ final class ReadinessRule {
     /** The readiness of a node with an unhealthy disk; empty if the disk is healthy. */
     static Optional<Readiness> disk(WatchedDisk.Health health) {
         return switch (health) {
-            case SOUND -> Optional.empty();
+            case HEALTHY -> Optional.empty();
             case HANGING -> Optional.of(DISK_STALLED);
-            case WORN -> Optional.of(DISK_WORN);
+            case PERSISTENT_READ_ERRORS -> Optional.of(DISK_WORN);
         };
     }
 
     /** The readiness of a node that another process has replaced (protocol.md B8). Overrides all other reasons. */
-    static Readiness duplicateDisk(String rival) {
-        return new Readiness(Reason.DUPLICATE_DISK, "the other nodes know this node as " + rival + ", which uses"
+    static Readiness duplicateDisk(String competitor) {
+        return new Readiness(Reason.DUPLICATE_DISK, "the other nodes know this node as " + competitor + ", which uses"
                 + " the same data directory or a copy of it, so this process serves none of its slots; stop this"
                 + " process; to keep it instead, stop the other process and restart this one, but only if the other"
                 + " process has written nothing since the copy was made");
@@ -70,16 +70,16 @@ final class ReadinessRule {
         if (status.nameTaken().isPresent()) {
             return new Readiness(Reason.DUPLICATE_NAME, status.nameTaken().get());
         }
-        if (wrongSecret && (!status.isFormed() || !reach.isSufficient())) {
+        if (wrongSecret && (!status.isBootstrapped() || !reach.isSufficient())) {
             return new Readiness(Reason.AUTH_MISMATCH, "received datagrams encrypted with a different secret;"
                     + " kadmos.cluster.secret (or keyring-dir) and kadmos.cluster.name must be the same on all nodes");
         }
         if (status.narrow().areMost()) {
             return new Readiness(Reason.MTU, narrow(status));
         }
-        if (!status.isFormed()) {
+        if (!status.isBootstrapped()) {
             return isInitialMember
-                    ? forming(status)
+                    ? bootstrap(status)
                     : new Readiness(Reason.JOINING, "no node of the cluster has been found"
                             + " yet; check kadmos.peer.seeds and that UDP traffic passes between the nodes");
         }
@@ -94,7 +94,7 @@ final class ReadinessRule {
         return status.isOutOfReach() ? OUT_OF_REACH : skew(status);
     }
 
-    private static Readiness forming(MembershipStatus status) {
+    private static Readiness bootstrap(MembershipStatus status) {
         String waiting = status.missing().isEmpty()
                 ? "all initial members are up; waiting for the bootstrap coordinator to form the cluster"
                 : "waiting for the initial members " + String.join(", ", status.missing());

@@ -21,7 +21,7 @@ import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
 import io.kadmos.dht.register.replica.ReplicaServer;
-import io.kadmos.dht.register.upkeep.DamageRepair;
+import io.kadmos.dht.register.upkeep.CorruptionRepair;
 import io.kadmos.dht.register.upkeep.ExpirySweeper;
 import io.kadmos.dht.register.upkeep.Repair;
 import io.kadmos.dht.register.upkeep.RepairServer;
@@ -41,7 +41,7 @@ final class RegisterParts {
     private final ReplicaServer server;
     private final RangeServer rangeServer;
     private final KeyChangeServer changeServer;
-    private final Subscribers followers;
+    private final Subscribers subscribers;
     private final RepairServer repairServer;
     private final Repair repair;
     private final ExpirySweeper sweeper;
@@ -49,7 +49,7 @@ final class RegisterParts {
     private final ChunkCollector collector;
     private final ActiveDownloads downloads;
     private final Rows rows;
-    private final DamageRepair damageRepair;
+    private final CorruptionRepair corruptionRepair;
     private final Scrub scrub;
     private final StorageReports storage;
     private final StallMonitor stalls;
@@ -68,7 +68,7 @@ final class RegisterParts {
         rangeServer = new RangeServer(replica);
         changeServer = new KeyChangeServer(replica, context.loop(), context.clock(),
                 context.random().nextLong());
-        followers = new Subscribers(client, ranges, context.settings().forgetAfter());
+        subscribers = new Subscribers(client, ranges, context.settings().forgetAfter());
         repairServer = new RepairServer(replica);
         repair = new Repair(replica, members, client, context.loop(), context.random(), settings.repairInterval());
         sweeper = new ExpirySweeper(replica, client, context.loop(), settings.sweepInterval());
@@ -78,11 +78,11 @@ final class RegisterParts {
                         .toList());
         collector = new ChunkCollector(replica, client, largeValues, downloads);
         rows = context.rows();
-        damageRepair = new DamageRepair(replica, client);
+        corruptionRepair = new CorruptionRepair(replica, client);
         scrub = new Scrub(replica, context.loop(), context.random(), settings.repairInterval().multipliedBy(2));
         storage = new StorageReports(membership, client.gateway(), this::ownStorage);
         stalls = new StallMonitor(context.loop(), this::isFailing);
-        rows.onDamage(damageRepair::found);
+        rows.onCorruption(corruptionRepair::found);
         members.use(storage);
         client.throttleExpiringWritesWhile(sweeper::isBehind);
     }
@@ -99,7 +99,7 @@ final class RegisterParts {
             case CHUNK_COLLECTION -> collector.isFailing();
             case COMPACTION -> rows.usage().isCollectionFailing();
             case EXPIRY -> sweeper.isFailing();
-            case CORRUPTION_REPAIR -> damageRepair.hasCorruptRows();
+            case CORRUPTION_REPAIR -> corruptionRepair.hasCorruptRows();
             case SCRUB -> scrub.isFailing();
         };
     }
@@ -153,8 +153,8 @@ final class RegisterParts {
     }
 
     /** The subscribers of this gateway. */
-    Subscribers followers() {
-        return followers;
+    Subscribers subscribers() {
+        return subscribers;
     }
 
     /** The listings of this gateway. */

@@ -78,11 +78,11 @@ final class RunningNode {
         rpc = new Rpc(channel, loop, ports.random(), clock, events);
         MembershipContext around = new MembershipContext(new LookupDriver.Context(rpc, rpc::waitLimit, loop),
                 ports.seeds(), metadata, ports.random(), channel.smallMessageBytes(), settings.profile());
-        membership = new Membership(self, settings.forming(), settings.membership(), settings.kademlia(), around,
+        membership = new Membership(self, settings.bootstrap(), settings.membership(), settings.kademlia(), around,
                 events);
         connectMembership(clock);
         features = new FeatureGate(membership, around, new FeatureGate.Members(this::otherMembers,
-                stored.watermarks()::isGivenUp, settings.slots().replaceAfter()));
+                stored.watermarks()::isForceRemoved, settings.slots().replaceAfter()));
         participation = new Participation(self, membership, table, events);
         MemberCalls calls = new MemberCalls(rpc, loop, membership::contactOrOwn);
         SlotContext context = new SlotContext(table, rows,
@@ -95,7 +95,7 @@ final class RunningNode {
                 new PreferredMembers(self.id(), calls, rpc, membership::isSuspect, membership::isInOwnZone,
                         this::announcesFeatures),
                 ceiling, settings.registers(), membership);
-        StatusReport report = new StatusReport(self, settings.forming(), membership, slots, rpc,
+        StatusReport report = new StatusReport(self, settings.bootstrap(), membership, slots, rpc,
                 new StatusReport.Watches(wrongSecrets, disk, features, registers.storage()));
         operations = new NodeOperations(self, membership, rpc, slots, registers, report);
         membership.registerHandlers(rpc);
@@ -132,7 +132,7 @@ final class RunningNode {
         stored.load(problem -> {
             if (problem.isEmpty()) {
                 rpc.start();
-                membership.start(new Listeners(this::formed, participation::conflict,
+                membership.start(new Listeners(this::bootstrapped, participation::conflict,
                         participation::contested, this::entered));
                 features.start();
                 slots.start();
@@ -144,8 +144,8 @@ final class RunningNode {
         });
     }
 
-    private void formed(BootstrapRecord formation) {
-        participation.formed(formation);
+    private void bootstrapped(BootstrapRecord bootstrapRecord) {
+        participation.bootstrapped(bootstrapRecord);
         features.check();
     }
 
@@ -177,7 +177,7 @@ final class RunningNode {
 
     /** Aborts every call and stops sending and receiving. Other scheduled tasks stop with the loop. */
     void close() {
-        registers.followers().close();
+        registers.subscribers().close();
         membership.close();
         rpc.close();
     }

@@ -44,8 +44,8 @@ final class SlotParts {
     private final ReconfigurationAcceptor acceptor;
     private final TransferServer transfers;
     private final TombstoneCollection tombstones;
-    private final StateTransfers takeovers;
-    private final PreCopies warmUps;
+    private final StateTransfers stateTransfers;
+    private final PreCopies preCopies;
     private final Retirement retirement;
     private final ConfigurationGossip gossip;
     private final SlotLocator locator;
@@ -56,7 +56,7 @@ final class SlotParts {
     private final Rebalancing rebalancing;
     private final Releases releases;
     private final Drain drain;
-    private final RollbackDetector witnesses;
+    private final RollbackDetector verifiers;
     private final SoleReplicaCheck solitude;
     private final RecoveryServer recoveryServer;
     private final Recovery recovery;
@@ -78,32 +78,32 @@ final class SlotParts {
         acceptor = new ReconfigurationAcceptor(table);
         transfers = new TransferServer(context, outgoing);
         tombstones = new TombstoneCollection(context);
-        warmUps = new PreCopies(context, incoming);
-        takeovers = new StateTransfers(context, incoming, this::activated);
-        retirement = new Retirement(context, storage.metadata(), warmUps, outgoing::slotDone);
+        preCopies = new PreCopies(context, incoming);
+        stateTransfers = new StateTransfers(context, incoming, this::activated);
+        retirement = new Retirement(context, storage.metadata(), preCopies, outgoing::slotDone);
         gossip = new ConfigurationGossip(context, membership::contacts, rpc);
         locator = new SlotLocator(context.table(), membership);
         watermarks = storage.watermarks();
         loop = context.loop();
-        OwnView ownView = new OwnView(context, membership, features, watermarks::isGivenUp);
+        OwnView ownView = new OwnView(context, membership, features, watermarks::isForceRemoved);
         peerViews = new PeerViews(context, membership, ownView);
         placement = new PlacementReport(membership, table, ownView, peerViews);
         rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, ownView, peerViews);
         releases = new Releases(context, rebalancing::proposed);
-        drain = new Drain(context, membership, new Drain.Steps(warmUps, retirement, releases), rebalancing::checkSoon);
+        drain = new Drain(context, membership, new Drain.Steps(preCopies, retirement, releases), rebalancing::checkSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
         recovery = new Recovery(context, membership);
-        witnesses = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
+        verifiers = new RollbackDetector(context, storage, membership::isSuspect, contradicted);
         solitude = new SoleReplicaCheck(context, storage.metadata(), gossip);
         context.table().onChange(slot -> {
-            takeovers.changed(slot);
-            witnesses.changed(slot);
+            stateTransfers.changed(slot);
+            verifiers.changed(slot);
         });
     }
 
     private void activated(Slot slot) {
-        int others = takeovers.count();
-        incoming.slotDone(others > 0 ? others : warmUps.pending());
+        int others = stateTransfers.count();
+        incoming.slotDone(others > 0 ? others : preCopies.pending());
         tombstones.activated(slot);
     }
 
@@ -111,31 +111,31 @@ final class SlotParts {
     void register(HandlerRegistry server) {
         acceptor.register(server);
         transfers.register(server);
-        warmUps.register(server);
+        preCopies.register(server);
         gossip.register(server);
         locator.register(server);
         peerViews.register(server);
         releases.register(server);
-        witnesses.register(server);
+        verifiers.register(server);
         recoveryServer.register(server);
     }
 
     /** Starts the parts, which run until the loop stops. */
     void start() {
         tombstones.start();
-        warmUps.start();
+        preCopies.start();
         retirement.start();
         gossip.start();
         peerViews.start();
         placement.watch(loop);
         rebalancing.start();
-        witnesses.start();
+        verifiers.start();
         solitude.start();
     }
 
     /** Another node was discovered or has changed state. */
     void entered(Peer peer) {
-        witnesses.entered(peer.state());
+        verifiers.entered(peer.state());
         solitude.entered(peer.contact(), peer.state());
         if (peer.state() == NodeState.DRAINING) {
             rebalancing.checkSoon();
@@ -153,8 +153,8 @@ final class SlotParts {
     }
 
     /** Whether an operator has force-removed the disk of a member. */
-    boolean isGivenUp(Member member) {
-        return watermarks.isGivenUp(member);
+    boolean isForceRemoved(Member member) {
+        return watermarks.isForceRemoved(member);
     }
 
     /** How the slots are spread over nodes and zones. */
@@ -174,7 +174,7 @@ final class SlotParts {
 
     /** The state transfers to this node. */
     TransferStatus incoming() {
-        return incoming.status(takeovers.count() + warmUps.pending());
+        return incoming.status(stateTransfers.count() + preCopies.pending());
     }
 
     /** The state transfers from this node. */

@@ -78,7 +78,7 @@ final class StatusReport {
         for (Configuration configuration : table.configurations()) {
             configuration.members().forEach(member -> slotsByNode.merge(member.node(), 1, Integer::sum));
         }
-        return new NodeStatus(self.clusterName(), membership.formation().map(BootstrapRecord::clusterId), self(),
+        return new NodeStatus(self.clusterName(), membership.bootstrapRecord().map(BootstrapRecord::clusterId), self(),
                 nodes(slotsByNode), replicationFactor(), slots(),
                 new NodeStatus.Transfers(parts.incoming(), parts.outgoing()), features(), parts.placement().status());
     }
@@ -94,7 +94,7 @@ final class StatusReport {
         Map<NodeState, Integer> nodes = new EnumMap<>(NodeState.class);
         nodes.merge(state(), 1, Integer::sum);
         membership.peers().forEach(peer -> nodes.merge(
-                peer.isSuspect() && parts.isGivenUp(peer.asMember()) ? NodeState.GONE : peer.state(), 1, Integer::sum));
+                peer.isSuspect() && parts.isForceRemoved(peer.asMember()) ? NodeState.GONE : peer.state(), 1, Integer::sum));
         Reach reach = reach();
         int held = table.count(known -> known.contains(self.asMember()));
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),
@@ -105,17 +105,17 @@ final class StatusReport {
     }
 
     Readiness readiness() {
-        Optional<String> rival = table.trust().rival();
+        Optional<String> competitor = table.trust().competitor();
         if (table.trust().isRolledBack()) {
             // A copy lacks the original's later writes, but its remedy is to stop it, not to empty its directory.
-            return rival.map(ReadinessRule::duplicateDisk).orElse(ReadinessRule.ROLLED_BACK);
+            return competitor.map(ReadinessRule::duplicateDisk).orElse(ReadinessRule.ROLLED_BACK);
         }
         Optional<Readiness> disk = ReadinessRule.disk(watches.disk().health());
         if (disk.isPresent()) {
             return disk.get();
         }
-        if (rival.isPresent()) {
-            return ReadinessRule.duplicateDisk(rival.get());
+        if (competitor.isPresent()) {
+            return ReadinessRule.duplicateDisk(competitor.get());
         }
         MembershipStatus status = membership.status();
         DrainStatus drain = parts.drain().status();
@@ -186,7 +186,7 @@ final class StatusReport {
     }
 
     private int replicationFactor() {
-        return membership.formation().map(BootstrapRecord::replicationFactor).orElse(plan.replicationFactor());
+        return membership.bootstrapRecord().map(BootstrapRecord::replicationFactor).orElse(plan.replicationFactor());
     }
 
     private Measurements.Contacts contacts() {

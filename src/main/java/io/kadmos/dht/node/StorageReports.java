@@ -133,7 +133,7 @@ final class StorageReports implements ClusterSpace {
     private void send(Exchange exchange, StorageReport report) {
         sent(exchange, report);
         gateway.members().ask(exchange.peer.asMember(), new ReportStorage(report), CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.Storage(var theirs), _)) {
+            if (result instanceof CallResult.Responded(Response.Storage(var theirs), _)) {
                 exchange.theirs = theirs;
             }
             exchange.isUnsupported = result.equals(CallResult.UNSUPPORTED);

@@ -18,7 +18,7 @@ import io.kadmos.dht.runtime.EventLoop;
 final class WrongSecretWatch {
 
     /** The number of packets that one handshake sends to a silent seed, minus one to allow for loss. */
-    static final int TELLING_PACKETS = 3;
+    static final int CONCLUSIVE_PACKETS = 3;
     /** Number of most recent sources tracked; more than a cluster has nodes with a wrong secret. */
     static final int MAX_SOURCES = 256;
     /**
@@ -49,8 +49,8 @@ final class WrongSecretWatch {
         if (datagram.packetNumber() <= before.number()) {
             return;
         }
-        Trace now = new Trace(Math.min(before.packets() + 1, TELLING_PACKETS), datagram.packetNumber());
-        if (now.packets() < TELLING_PACKETS) {
+        Trace now = new Trace(Math.min(before.packets() + 1, CONCLUSIVE_PACKETS), datagram.packetNumber());
+        if (now.packets() < CONCLUSIVE_PACKETS) {
             unproven.put(source, now);
         } else {
             unproven.remove(source);

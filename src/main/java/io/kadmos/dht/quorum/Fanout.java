@@ -16,7 +16,7 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class Fanout {
 
     private final List<Member> members;
-    private final Gather.Question<CallResult> request;
+    private final Gather.Sender<CallResult> request;
     private final BiConsumer<Member, CallResult> responded;
     private final Runnable overdue;
     private EventLoop.Timer hedge = () -> {};
@@ -31,7 +31,7 @@ public final class Fanout {
      * @param responded called with each member's result, in completion order
      * @param overdue called once if a first-wave response is overdue
      */
-    public Fanout(List<Member> members, Gather.Question<CallResult> request, BiConsumer<Member, CallResult> responded,
+    public Fanout(List<Member> members, Gather.Sender<CallResult> request, BiConsumer<Member, CallResult> responded,
             Runnable overdue) {
         this.members = members;
         this.request = request;

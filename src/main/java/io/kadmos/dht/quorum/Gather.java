@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Member;
 public final class Gather<R> {
 
     private final List<Member> members;
-    private final Question<R> request;
+    private final Sender<R> request;
     private final BiConsumer<Member, R> heard;
     private final Runnable ended;
     private int open;
@@ -28,7 +28,7 @@ public final class Gather<R> {
      * @param heard called with each result, in completion order
      * @param ended called once after the last result, unless the gather was cancelled
      */
-    public Gather(List<Member> members, Question<R> request, BiConsumer<Member, R> heard, Runnable ended) {
+    public Gather(List<Member> members, Sender<R> request, BiConsumer<Member, R> heard, Runnable ended) {
         if (members.isEmpty()) {
             throw new IllegalArgumentException("the list of members must not be empty");
         }
@@ -40,7 +40,7 @@ public final class Gather<R> {
 
     /** Sends the request to one member. */
     @FunctionalInterface
-    public interface Question<R> {
+    public interface Sender<R> {
 
         /** Calls {@code done} exactly once, and never before this returns. */
         void ask(Member member, Consumer<R> done);

@@ -36,22 +36,22 @@ final class ListingCalls {
         this.loop = loop;
     }
 
-    private record Open(RowsRequest question, Duration timeout, Consumer<CallResult> done) {}
+    private record Open(RowsRequest request, Duration timeout, Consumer<CallResult> done) {}
 
     /** Sends a request, batched with other requests for the same member within one millisecond. */
-    void ask(Member member, RowsRequest question, Duration timeout, Consumer<CallResult> done) {
+    void ask(Member member, RowsRequest request, Duration timeout, Consumer<CallResult> done) {
         if (waiting.isEmpty()) {
             loop.schedule(GATHERED_FOR, this::send);
         }
-        waiting.computeIfAbsent(member, _ -> new ArrayList<>()).add(new Open(question, timeout, done));
+        waiting.computeIfAbsent(member, _ -> new ArrayList<>()).add(new Open(request, timeout, done));
     }
 
     private void send() {
         Map<Member, List<Open>> all = new LinkedHashMap<>(waiting);
         waiting.clear();
         all.forEach((member, open) -> {
-            for (int from = 0; from < open.size(); from += ListSlots.MAX_QUESTIONS) {
-                send(member, open.subList(from, Math.min(open.size(), from + ListSlots.MAX_QUESTIONS)));
+            for (int from = 0; from < open.size(); from += ListSlots.MAX_REQUESTS) {
+                send(member, open.subList(from, Math.min(open.size(), from + ListSlots.MAX_REQUESTS)));
             }
         });
     }
@@ -60,23 +60,23 @@ final class ListingCalls {
         if (open.size() == 1) {
             askAlone(member, open.getFirst());
         } else {
-            calls.ask(member, new ListSlots(open.stream().map(Open::question).toList()), open.getFirst().timeout(),
+            calls.ask(member, new ListSlots(open.stream().map(Open::request).toList()), open.getFirst().timeout(),
                     result -> ended(member, open, result));
         }
     }
 
     private void askAlone(Member member, Open open) {
-        calls.ask(member, open.question(), open.timeout(), open.done());
+        calls.ask(member, open.request(), open.timeout(), open.done());
     }
 
     /** Completes each request in its own task, so that an exception in one callback cannot block the others. */
     private void ended(Member member, List<Open> open, CallResult result) {
         switch (result) {
-            case CallResult.Answered(Response.SlotsListed(var replies), var roundTrip) -> {
+            case CallResult.Responded(Response.SlotsListed(var replies), var roundTrip) -> {
                 for (int i = 0; i < open.size(); i++) {
                     Open each = open.get(i);
                     if (i < replies.size()) {
-                        CallResult own = new CallResult.Answered(replies.get(i), roundTrip);
+                        CallResult own = new CallResult.Responded(replies.get(i), roundTrip);
                         loop.execute(() -> each.done().accept(own));
                     } else {
                         askAlone(member, each);
@@ -84,7 +84,7 @@ final class ListingCalls {
                 }
             }
             case CallResult.Refused _ -> open.forEach(each -> askAlone(member, each));
-            case CallResult.TimedOut _, CallResult.Answered _ ->
+            case CallResult.TimedOut _, CallResult.Responded _ ->
                 open.forEach(each -> loop.execute(() -> each.done().accept(result)));
         }
     }

@@ -14,20 +14,20 @@ import io.kadmos.dht.rpc.CallResult;
 /** Sends the same request to several members and requires all of them to respond (protocol.md V1). Event loop only. */
 public final class RollCall {
 
-    private final Map<Member, Response> answers = new LinkedHashMap<>();
+    private final Map<Member, Response> responses = new LinkedHashMap<>();
     private final Consumer<Heard> done;
     private final Gather<CallResult> gather;
 
-    private RollCall(List<Member> members, Gather.Question<CallResult> request, Consumer<Heard> done) {
+    private RollCall(List<Member> members, Gather.Sender<CallResult> request, Consumer<Heard> done) {
         this.done = done;
-        this.gather = new Gather<>(members, request, this::heard, () -> done.accept(new Heard.All(answers)));
+        this.gather = new Gather<>(members, request, this::heard, () -> done.accept(new Heard.All(responses)));
     }
 
     /** The result of a roll call. */
     public sealed interface Heard {
 
         /** Every member responded. */
-        record All(Map<Member, Response> answers) implements Heard {}
+        record All(Map<Member, Response> responses) implements Heard {}
 
         /** This member did not respond, or refused the request. */
         record Silent(Member member) implements Heard {}
@@ -40,8 +40,8 @@ public final class RollCall {
     }
 
     private void heard(Member member, CallResult result) {
-        if (result instanceof CallResult.Answered(Response response, _)) {
-            answers.put(member, response);
+        if (result instanceof CallResult.Responded(Response response, _)) {
+            responses.put(member, response);
         } else {
             gather.cancel();
             done.accept(new Heard.Silent(member));

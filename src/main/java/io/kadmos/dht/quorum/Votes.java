@@ -59,7 +59,7 @@ public final class Votes {
     public static Votes deciding(ConfigurationTransition present) {
         List<Member> members = present.current().members();
         boolean isEven = members.size() % 2 == 0;
-        return new Votes(members, present.current().quorum(), isEven ? 1L << members.indexOf(present.senior()) : 0);
+        return new Votes(members, present.current().quorum(), isEven ? 1L << members.indexOf(present.tieBreaker()) : 0);
     }
 
     /** Starts a count that requires {@code needed} of these members. */

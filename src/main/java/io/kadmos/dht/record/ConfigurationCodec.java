@@ -85,18 +85,18 @@ public final class ConfigurationCodec {
     }
 
     /** The encoded size of a bootstrap record. */
-    public static int size(BootstrapRecord formation) {
-        return 2 + 1 + formation.members().size() * MEMBER_BYTES;
+    public static int size(BootstrapRecord bootstrapRecord) {
+        return 2 + 1 + bootstrapRecord.members().size() * MEMBER_BYTES;
     }
 
     /** Appends a bootstrap record. */
-    public static void write(BootstrapRecord formation, ByteBuffer out) {
-        out.put((byte) formation.replicationFactor()).put((byte) formation.slots().bits());
-        writeMembers(formation.members(), out);
+    public static void write(BootstrapRecord bootstrapRecord, ByteBuffer out) {
+        out.put((byte) bootstrapRecord.replicationFactor()).put((byte) bootstrapRecord.slots().bits());
+        writeMembers(bootstrapRecord.members(), out);
     }
 
     /** Reads a bootstrap record. */
-    public static BootstrapRecord readFormation(ByteBuffer in) {
+    public static BootstrapRecord readBootstrapRecord(ByteBuffer in) {
         int replicationFactor = in.get();
         SlotSpace slots = new SlotSpace(in.get());
         return new BootstrapRecord(readMembers(in), replicationFactor, slots);

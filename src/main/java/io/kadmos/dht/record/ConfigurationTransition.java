@@ -35,7 +35,7 @@ public record ConfigurationTransition(@Nullable Configuration previous, Configur
      * The tie-breaker, whose vote decides an even split in a reconfiguration (protocol.md C11): the nearest member that
      * was also in the previous configuration.
      */
-    public Member senior() {
+    public Member tieBreaker() {
         return current.members().stream().filter(member -> previous == null || previous.contains(member)).findFirst()
                 .orElseGet(() -> current.members().getFirst());
     }

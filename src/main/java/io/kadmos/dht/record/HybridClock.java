@@ -35,7 +35,7 @@ public final class HybridClock {
     private static final Instant END = Instant.ofEpochMilli(MAX_ADOPTED >>> LOGICAL_BITS);
 
     /** The greatest trusted timestamp. Never decreases. */
-    private long believed;
+    private long trusted;
     private long latest;
     private @Nullable Evidence evidence;
 
@@ -52,7 +52,7 @@ public final class HybridClock {
     /** Creates a clock whose first tick exceeds {@code floor}. It trusts the wall clock until it has evidence. */
     public HybridClock(long floor) {
         latest = Math.clamp(floor, 0, MAX_READING);
-        believed = latest;
+        trusted = latest;
     }
 
     /** Trusts this evidence instead of the wall clock from now on. */
@@ -89,7 +89,7 @@ public final class HybridClock {
     public long tick(Instant wall) {
         Optional<Instant> time = evidence == null ? Optional.of(wall) : evidence.time();
         long reading = time.map(HybridClock::at).orElse(0L);
-        believed = Math.max(believed, reading);
+        trusted = Math.max(trusted, reading);
         latest = Math.max(latest + 1, reading);
         return latest;
     }
@@ -135,13 +135,13 @@ public final class HybridClock {
     }
 
     private long horizon() {
-        return Math.min(MAX_ADOPTED, believed + span(MAX_LEAD));
+        return Math.min(MAX_ADOPTED, trusted + span(MAX_LEAD));
     }
 
     private void learn() {
         if (evidence != null) {
-            evidence.time().ifPresent(known -> believed = Math.max(believed, at(known)));
-            believed = Math.max(believed, Math.min(evidence.shown(), MAX_ADOPTED));
+            evidence.time().ifPresent(known -> trusted = Math.max(trusted, at(known)));
+            trusted = Math.max(trusted, Math.min(evidence.shown(), MAX_ADOPTED));
         }
     }
 }

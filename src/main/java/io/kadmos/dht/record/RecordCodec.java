@@ -33,7 +33,7 @@ public final class RecordCodec {
     public static final int VERSION_BYTES = 16;
 
     private static final int APPLIED_OP_BYTES = 16 + VERSION_BYTES + 1;
-    private static final int LINEAGE_HEAD_BYTES = 8 + 4 + 1;
+    private static final int WRITE_HISTORY_HEAD_BYTES = 8 + 4 + 1;
     private static final int TOMBSTONE = 1;
     private static final int EXPIRES = 2;
     private static final int MAX_LABEL = Body.MAX_CONTENT_TYPE + 1 + Body.MAX_CONTENT_ENCODING;
@@ -91,7 +91,7 @@ public final class RecordCodec {
 
     /** The encoded size of a write history. */
     public static int size(WriteHistory history) {
-        return LINEAGE_HEAD_BYTES + history.newest().size() * APPLIED_OP_BYTES;
+        return WRITE_HISTORY_HEAD_BYTES + history.newest().size() * APPLIED_OP_BYTES;
     }
 
     /**

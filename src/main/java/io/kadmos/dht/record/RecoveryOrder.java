@@ -14,10 +14,10 @@ public record RecoveryOrder(Set<Member> lost, Intent intent) {
     public enum Intent {
         /** Report what a recovery would do. */
         PREVIEW,
-        /** Report which slots would prevent {@link #GIVE_UP}. */
-        PREVIEW_GIVE_UP,
+        /** Report which slots would prevent {@link #FORCE_REMOVE}. */
+        PREVIEW_FORCE_REMOVE,
         /** Force-remove these disks on every remaining node, provided that each of their slots has a live majority. */
-        GIVE_UP,
+        FORCE_REMOVE,
         /** Force-remove these disks, and recover the slots that lose their majority as a result. */
         ACT
     }

@@ -12,7 +12,7 @@ import java.util.Objects;
  */
 public record Summary(RecordHeader header, String contentType, int bytes) {
 
-    private static final WriteHistory UNTOLD = new WriteHistory(0, 0, List.of());
+    private static final WriteHistory UNREPORTED = new WriteHistory(0, 0, List.of());
 
     /** Checks the bounds of a body. */
     public Summary {
@@ -25,7 +25,7 @@ public record Summary(RecordHeader header, String contentType, int bytes) {
 
     /** The summary of a record. For a manifest, it describes the large value. */
     public static Summary of(StoredRecord stored) {
-        RecordHeader header = stored.header().with(UNTOLD);
+        RecordHeader header = stored.header().with(UNREPORTED);
         return Manifest.of(stored.body()).map(large -> new Summary(header, large.contentType(), large.length()))
                 .orElseGet(() -> new Summary(header, stored.body().contentType(), stored.body().value().length()));
     }

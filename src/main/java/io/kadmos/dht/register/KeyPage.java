@@ -14,22 +14,22 @@ import io.kadmos.dht.id.Key;
  * deleted or were never chosen; only a read shows what a key holds. Immutable and thread-safe.
  *
  * @param keys client keys, excluding internal keys (protocol.md R19, L1)
- * @param damaged the keys in the range whose rows are corrupt on some member, including internal keys
+ * @param corrupt the keys in the range whose rows are corrupt on some member, including internal keys
  * @param hasGaps whether keys may be missing because too many members cannot read some of their rows
  * @param last the end of the range if the slot may have more keys; otherwise null
  */
-public record KeyPage(List<Key> keys, Set<Key> damaged, boolean hasGaps, @Nullable Key last) implements ListOutcome {
+public record KeyPage(List<Key> keys, Set<Key> corrupt, boolean hasGaps, @Nullable Key last) implements ListOutcome {
 
     /** Copies the keys. */
     public KeyPage {
         keys = List.copyOf(keys);
-        damaged = Set.copyOf(damaged);
+        corrupt = Set.copyOf(corrupt);
     }
 
     /** A page of listed keys, some of which are corrupt. */
-    public static KeyPage of(SequencedCollection<Key> range, Set<Key> damaged, boolean more) {
+    public static KeyPage of(SequencedCollection<Key> range, Set<Key> corrupt, boolean more) {
         return new KeyPage(range.stream().filter(key -> !key.isInternal()).toList(),
-                range.stream().filter(damaged::contains).collect(Collectors.toSet()), false,
+                range.stream().filter(corrupt::contains).collect(Collectors.toSet()), false,
                 more ? range.getLast() : null);
     }
 
@@ -40,6 +40,6 @@ public record KeyPage(List<Key> keys, Set<Key> damaged, boolean hasGaps, @Nullab
 
     /** The same page, in which keys may be missing. */
     public KeyPage withGaps() {
-        return new KeyPage(keys, damaged, true, last);
+        return new KeyPage(keys, corrupt, true, last);
     }
 }

@@ -11,7 +11,7 @@ public sealed interface CallResult {
     CallResult UNSUPPORTED = new Refused("unsupported");
 
     /** The peer responded. The round-trip time includes the peer's processing time. */
-    record Answered(Response response, Duration roundTrip) implements CallResult {}
+    record Responded(Response response, Duration roundTrip) implements CallResult {}
 
     /** No response arrived before the deadline. The peer may still have executed the request. */
     record TimedOut() implements CallResult {}

@@ -58,8 +58,8 @@ final class ListedSlots {
         return switch (reply) {
             case Response.Rows(var rows, _) -> bytes(rows);
             case Response.SalvagedRows(var rows, _) -> bytes(rows);
-            case Response.StateTransferPage(_, var rows, var damaged, _, _) ->
-                bytes(rows) + damaged.stream().mapToInt(Key::length).sum() + Short.BYTES * damaged.size();
+            case Response.StateTransferPage(_, var rows, var corrupt, _, _) ->
+                bytes(rows) + corrupt.stream().mapToInt(Key::length).sum() + Short.BYTES * corrupt.size();
             case Response _ -> OTHER_BYTES;
         };
     }

@@ -25,12 +25,12 @@ final class ResponseCache {
     /** Maximum total size of cached responses; the oldest is evicted first. */
     static final int MAX_BYTES = 4 << 20;
 
-    private final SequencedMap<ExchangeId, Answer> oldestFirst = new LinkedHashMap<>();
+    private final SequencedMap<ExchangeId, CachedResponse> oldestFirst = new LinkedHashMap<>();
     private int bytes;
 
     /** Looks up the response to a request. */
     Found find(ExchangeId id, long nowNanos) {
-        Answer reply = oldestFirst.get(id);
+        CachedResponse reply = oldestFirst.get(id);
         if (reply == null || reply.isPast(nowNanos)) {
             return Found.Unknown.INSTANCE;
         }
@@ -45,7 +45,7 @@ final class ResponseCache {
     void remember(ExchangeId id, Bytes reply, Sending sending, long nowNanos) {
         forget(oldestFirst.remove(id));
         Bytes kept = sending.state() == Sending.State.SENT ? reply : Bytes.EMPTY;
-        oldestFirst.putLast(id, new Answer(kept, sending, nowNanos));
+        oldestFirst.putLast(id, new CachedResponse(kept, sending, nowNanos));
         bytes += kept.length();
         while (isTooMuch() || oldestFirst.firstEntry().getValue().isPast(nowNanos)) {
             forget(oldestFirst.pollFirstEntry().getValue());
@@ -64,7 +64,7 @@ final class ResponseCache {
         return oldestFirst.size() > MAX_COUNT || bytes > MAX_BYTES;
     }
 
-    private void forget(@Nullable Answer reply) {
+    private void forget(@Nullable CachedResponse reply) {
         if (reply != null) {
             bytes -= reply.kept().length();
         }
@@ -89,7 +89,7 @@ final class ResponseCache {
         record Repeat(Bytes reply) implements Found {}
     }
 
-    private record Answer(Bytes kept, Sending sending, long sentAtNanos) {
+    private record CachedResponse(Bytes kept, Sending sending, long sentAtNanos) {
 
         boolean isPast(long nowNanos) {
             return nowNanos - sentAtNanos > KEPT_FOR.toNanos();

@@ -195,7 +195,7 @@ final class RpcClient {
         end(call, switch (response) {
             case Response.Busy() -> BUSY;
             case Response.Unsupported() -> CallResult.UNSUPPORTED;
-            default -> new CallResult.Answered(response, elapsed(call));
+            default -> new CallResult.Responded(response, elapsed(call));
         });
     }
 
@@ -296,7 +296,7 @@ final class RpcClient {
 
     private static CallEnd kind(CallResult result) {
         return switch (result) {
-            case CallResult.Answered _ -> CallEnd.ANSWERED;
+            case CallResult.Responded _ -> CallEnd.ANSWERED;
             case CallResult.TimedOut _ -> CallEnd.TIMED_OUT;
             case CallResult.Refused _ -> CallEnd.REFUSED;
         };

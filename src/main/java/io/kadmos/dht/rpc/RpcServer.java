@@ -129,11 +129,11 @@ final class RpcServer {
     }
 
     private void list(ListSlots request, Contact caller, Consumer<Response> responder) {
-        List<RowsRequest> questions = request.questions();
-        ListedSlots replies = new ListedSlots(questions.size(), responder);
-        for (int i = 0; i < questions.size(); i++) {
+        List<RowsRequest> requests = request.requests();
+        ListedSlots replies = new ListedSlots(requests.size(), responder);
+        for (int i = 0; i < requests.size(); i++) {
             int query = i;
-            handleOwn(caller, questions.get(i), listed -> replies.responded(query, listed));
+            handleOwn(caller, requests.get(i), listed -> replies.responded(query, listed));
         }
     }
 

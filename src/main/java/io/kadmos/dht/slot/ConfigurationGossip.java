@@ -62,7 +62,7 @@ public final class ConfigurationGossip {
     public void ask(Contact contact, Runnable compared) {
         CompareConfigurations query = new CompareConfigurations(digests());
         rpc.call(contact, query, Call.within(CALL_TIMEOUT), result -> {
-            if (result instanceof CallResult.Answered(Response.Transitions(var transitions, var more), _)) {
+            if (result instanceof CallResult.Responded(Response.Transitions(var transitions, var more), _)) {
                 context.table().learn(transitions, () -> {});
                 if (more && !digests().equals(query.digests())) { // progress, from any response
                     ask(contact, compared);

@@ -37,7 +37,7 @@ public final class DiskTrust {
     /** Joining replicas that need not verify the disk, but may still report a rollback. Never iterated. */
     private final Set<Member> excused = new HashSet<>();
     private boolean isRolledBack;
-    private @Nullable String rival;
+    private @Nullable String competitor;
     private boolean isTrustedAsSoleReplica;
     private long revision;
 
@@ -71,19 +71,19 @@ public final class DiskTrust {
     }
 
     /** The address of the process that has replaced this one with the same disk or a copy, if there is one. */
-    public Optional<String> rival() {
-        return Optional.ofNullable(rival);
+    public Optional<String> competitor() {
+        return Optional.ofNullable(competitor);
     }
 
     /** Whether the disk is untrusted for all slots until the process exits. */
     public boolean isContradicted() {
-        return isRolledBack || rival != null;
+        return isRolledBack || competitor != null;
     }
 
     /** Records that another live process uses the same disk or a copy of it. */
     public void contested(String by) {
         revision++;
-        rival = by;
+        competitor = by;
     }
 
     /** The disk's write count at the start. */
@@ -100,9 +100,9 @@ public final class DiskTrust {
      * Stops waiting for a joining replica in a configuration of two members, where nobody else could verify the disk if
      * that replica were lost (protocol.md B1, C11). The replica is still asked.
      */
-    public void excuse(Member newcomer) {
+    public void excuse(Member joiner) {
         revision++;
-        excused.add(newcomer);
+        excused.add(joiner);
     }
 
     /**

@@ -92,7 +92,7 @@ public final class SlotTable {
     public void load(Consumer<Optional<StorageException>> loaded) {
         storage.load(found -> {
             switch (found) {
-                case Loaded.Damaged(var problem) -> loaded.accept(Optional.of(problem));
+                case Loaded.Corrupt(var problem) -> loaded.accept(Optional.of(problem));
                 case Loaded.Intact(var states) -> {
                     durable = states;
                     loaded.accept(Optional.empty());
@@ -102,10 +102,10 @@ public final class SlotTable {
     }
 
     /** Uses the configurations of epoch 1 for all slots that have no newer durable state (protocol.md F8). */
-    public void adopt(BootstrapRecord formation) {
-        space = formation.slots();
+    public void adopt(BootstrapRecord bootstrapRecord) {
+        space = bootstrapRecord.slots();
         states = IntStream.range(0, space.count()).mapToObj(Slot::new).map(slot -> durable.getOrDefault(slot,
-                SlotState.first(formation.configuration(slot), self))).toArray(SlotState[]::new);
+                SlotState.first(bootstrapRecord.configuration(slot), self))).toArray(SlotState[]::new);
         durable = Map.of();
         configurationsChanged();
         IntStream.range(0, space.count()).mapToObj(Slot::new).forEach(listener);
@@ -249,9 +249,9 @@ public final class SlotTable {
      * Applies the transitions that are newer than the known ones (protocol.md C8). Runs {@code whenDurable} when all of
      * them are durable (protocol.md C5).
      */
-    public void learn(List<SlotTransition> told, Runnable whenDurable) {
+    public void learn(List<SlotTransition> reported, Runnable whenDurable) {
         Map<Slot, SlotState> news = new LinkedHashMap<>();
-        for (SlotTransition each : told) {
+        for (SlotTransition each : reported) {
             SlotState known = news.getOrDefault(each.slot(), known(each.slot()));
             if (known != null && each.transition().isNewerThan(known.transition())) {
                 news.put(each.slot(), known.learning(each.transition()));

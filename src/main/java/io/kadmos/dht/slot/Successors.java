@@ -54,13 +54,13 @@ public final class Successors {
     }
 
     private void heard(Member member, CallResult result) {
-        if (result instanceof CallResult.Answered(Response.SlotStatuses(var standings), _)) {
-            standings.stream().filter(SlotStatus::active).forEach(standing -> grant(member, standing));
+        if (result instanceof CallResult.Responded(Response.SlotStatuses(var statuses), _)) {
+            statuses.stream().filter(SlotStatus::active).forEach(status -> grant(member, status));
         }
     }
 
-    private void grant(Member member, SlotStatus standing) {
-        Votes votes = active.get(standing.where().slot());
+    private void grant(Member member, SlotStatus status) {
+        Votes votes = active.get(status.where().slot());
         if (votes != null) {
             votes.grant(member);
         }

@@ -104,7 +104,7 @@ public final class BodyTable {
 
     /** Records the result of the latest read of a key's value. */
     void found(Key key, RowContent content) {
-        if (!content.isDamaged()) {
+        if (!content.isCorrupt()) {
             corrupt.remove(key);
         } else if (corrupt.add(key) && corrupt.size() > MAX_CORRUPT) {
             corrupt.removeFirst();

@@ -55,7 +55,7 @@ public final class ClosedTimestamps {
 
     /** What the next members of a slot inherit from this node. */
     public ClosedTimestamp handOver() {
-        return new ClosedTimestamp(Math.max(kept, beforeStart), metadata.brokenCutoff());
+        return new ClosedTimestamp(Math.max(kept, beforeStart), metadata.brokenClosedTimestamp());
     }
 
     /**
@@ -66,7 +66,7 @@ public final class ClosedTimestamps {
         if (inherited.kept() > clock.latest()) {
             noteBroken(inherited.kept());
         }
-        if (inherited.broken() > metadata.brokenCutoff()) {
+        if (inherited.broken() > metadata.brokenClosedTimestamp()) {
             noteBroken(inherited.broken());
         }
         long reached = Math.min(inherited.kept(), clock.latest());
@@ -77,10 +77,10 @@ public final class ClosedTimestamps {
         }
     }
 
-    private void noteBroken(long cutoff) {
+    private void noteBroken(long closedTimestamp) {
         brokenAt = loop.uptime();
-        if (cutoff > metadata.brokenCutoff()) {
-            metadata.rememberBrokenCutoff(cutoff);
+        if (closedTimestamp > metadata.brokenClosedTimestamp()) {
+            metadata.rememberBrokenClosedTimestamp(closedTimestamp);
         }
     }
 
@@ -100,7 +100,7 @@ public final class ClosedTimestamps {
      * ahead, with all later positions below it.
      */
     public boolean isBrokenAt(long reading) {
-        long below = metadata.brokenCutoff() - reading;
+        long below = metadata.brokenClosedTimestamp() - reading;
         boolean isRecent = loop.uptime().minus(brokenAt).compareTo(forgetAfter) < 0;
         return reading > clock.latest() || (below >= 0 && (isRecent || below <= HybridClock.span(forgetAfter)));
     }

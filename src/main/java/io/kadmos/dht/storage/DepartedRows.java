@@ -25,7 +25,7 @@ final class DepartedRows {
      *
      * @param bound the timestamp up to which the row counts as promised, because it is or was corrupt
      */
-    record Departed(Ballot promised, boolean damaged, long bound) {
+    record Departed(Ballot promised, boolean corrupt, long bound) {
 
         private long upTo() {
             return Math.max(promised.hlc(), bound);

@@ -56,7 +56,7 @@ public final class Expiries {
         rows.load(expiry.slot(), expiry.key(), row -> {
             StoredRecord record = row.recordOrNull();
             boolean isConfirmed = record != null && record.header().expiresAtMillis() == expiry.atMillis();
-            if (!isConfirmed && !row.isDamaged()) {
+            if (!isConfirmed && !row.isCorrupt()) {
                 disk.write(List.of(new Edit(expiry.entry(), null)), () -> {});
             }
             confirmed.accept(isConfirmed);

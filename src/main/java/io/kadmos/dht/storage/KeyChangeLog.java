@@ -28,11 +28,11 @@ import io.kadmos.dht.record.Summary;
 public final class KeyChangeLog {
 
     /** Gateways already know a record that another replica accepted longer ago than this. */
-    static final Duration YOUNG = Duration.ofSeconds(30);
+    static final Duration RECENT = Duration.ofSeconds(30);
     /** About ten seconds of changes at a thousand writes a second. */
     static final int MAX_BYTES = 4 << 20;
     /** The approximate maximum size of a response. */
-    static final int MAX_ANSWER_BYTES = 64 << 10;
+    static final int MAX_RESPONSE_BYTES = 64 << 10;
     private static final int BYTES_OF_CHANGE = 350;
 
     private final SequencedMap<Key, Change> latest = new LinkedHashMap<>();
@@ -54,7 +54,7 @@ public final class KeyChangeLog {
      *
      * @param isAll whether the log has no further changes
      */
-    public record Told(List<KeyEntry> rows, ChangePoint upTo, boolean isAll) {}
+    public record Page(List<KeyEntry> rows, ChangePoint upTo, boolean isAll) {}
 
     /** Whether changes are logged. */
     public boolean isOpen() {
@@ -78,8 +78,8 @@ public final class KeyChangeLog {
     }
 
     /** Whether a record from another replica may still be new to gateways. */
-    boolean isYoung(StoredRecord record) {
-        return clock == null || record.accepted().hlc() >= clock.latest() - HybridClock.span(YOUNG);
+    boolean isRecent(StoredRecord record) {
+        return clock == null || record.accepted().hlc() >= clock.latest() - HybridClock.span(RECENT);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class KeyChangeLog {
     }
 
     /** The changes of some keys after a point, oldest first; empty if the log does not reach back to the point. */
-    public Optional<Told> behind(ChangePoint point, KeyPrefixes followed) {
+    public Optional<Page> behind(ChangePoint point, KeyPrefixes watched) {
         if (point.log() != id || point.number() < forgotten || point.number() > newest) {
             return Optional.empty();
         }
@@ -141,20 +141,20 @@ public final class KeyChangeLog {
             if (change.number() <= point.number()) {
                 break;
             }
-            if (followed.cover(change.row().key())) {
+            if (watched.cover(change.row().key())) {
                 wanted.addFirst(change);
             }
         }
         List<KeyEntry> rows = new ArrayList<>();
         int size = 0;
         for (Change change : wanted) {
-            if (size > MAX_ANSWER_BYTES) {
-                return Optional.of(new Told(rows, new ChangePoint(id, change.number() - 1), false));
+            if (size > MAX_RESPONSE_BYTES) {
+                return Optional.of(new Page(rows, new ChangePoint(id, change.number() - 1), false));
             }
             rows.add(change.row());
             size += bytes(change.row().key());
         }
-        return Optional.of(new Told(rows, end(), true));
+        return Optional.of(new Page(rows, end(), true));
     }
 
     /** An HLC timestamp such that every write that started before it is in the log; 0 while none is known. */

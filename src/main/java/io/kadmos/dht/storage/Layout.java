@@ -17,12 +17,12 @@ final class Layout {
 
     static final byte BODIES = 'b';
 
-    private static final byte FACTS = 'n';
+    private static final byte METADATA = 'n';
     private static final byte ROWS = 'r';
     private static final byte DIGESTS = 'd';
     private static final byte EXPIRIES = 'e';
     private static final byte SLOT_STATES = 'c';
-    private static final byte MARKS = 'm';
+    private static final byte WATERMARKS = 'm';
     private static final byte INDEX = 'k';
     private static final int ROW_PREFIX = 1 + Short.BYTES + Id.BYTES;
     private static final int EXPIRY_PREFIX = 1 + Long.BYTES + Short.BYTES;
@@ -32,7 +32,7 @@ final class Layout {
     /** The key of a node metadata entry. */
     static byte[] fact(String name) {
         byte[] text = name.getBytes(StandardCharsets.US_ASCII);
-        return ByteBuffer.allocate(1 + text.length).put(FACTS).put(text).array();
+        return ByteBuffer.allocate(1 + text.length).put(METADATA).put(text).array();
     }
 
     /** The name of a node metadata entry. */
@@ -42,7 +42,7 @@ final class Layout {
 
     /** The key range of the node metadata; the end is exclusive. */
     static byte[][] metadata() {
-        return new byte[][]{{FACTS}, {FACTS + 1}};
+        return new byte[][]{{METADATA}, {METADATA + 1}};
     }
 
     /** The key of a row: slot, key id, key. */
@@ -184,14 +184,14 @@ final class Layout {
 
     /** The key of another disk's write watermark. */
     static byte[] mark(Member member) {
-        ByteBuffer buffer = ByteBuffer.allocate(1 + Id.BYTES + 2 * Long.BYTES).put(MARKS);
+        ByteBuffer buffer = ByteBuffer.allocate(1 + Id.BYTES + 2 * Long.BYTES).put(WATERMARKS);
         member.node().writeTo(buffer);
         return buffer.put(MetadataFormat.disk(member.disk())).array();
     }
 
     /** The key range of the watermarks; the end is exclusive. */
     static byte[][] watermarks() {
-        return new byte[][]{{MARKS}, {MARKS + 1}};
+        return new byte[][]{{WATERMARKS}, {WATERMARKS + 1}};
     }
 
     /** The member to which a watermark belongs. */

@@ -10,7 +10,7 @@ import io.kadmos.dht.record.RecordHeader;
  * A page of a slot's rows in row order, with the keys of corrupt rows in the same range, and whether more rows
  * follow.
  */
-public record Listing(List<Item> items, List<Key> damaged, boolean more) {
+public record Listing(List<Item> items, List<Key> corrupt, boolean more) {
 
     /** An empty page at the end of a slot. */
     public static final Listing NOTHING = new Listing(List.of(), List.of(), false);
@@ -18,7 +18,7 @@ public record Listing(List<Item> items, List<Key> damaged, boolean more) {
     /** Copies both lists. */
     public Listing {
         items = List.copyOf(items);
-        damaged = List.copyOf(damaged);
+        corrupt = List.copyOf(corrupt);
     }
 
     /** A key and the header of its record. */
@@ -26,6 +26,6 @@ public record Listing(List<Item> items, List<Key> damaged, boolean more) {
 
     /** The last key in row order. The page must not be empty. */
     public Key last() {
-        return Stream.concat(items.stream().map(Item::key), damaged.stream()).max(Key.BY_ID).orElseThrow();
+        return Stream.concat(items.stream().map(Item::key), corrupt.stream()).max(Key.BY_ID).orElseThrow();
     }
 }

@@ -36,18 +36,18 @@ final class MetadataFormat {
         return new DiskId(buffer.getLong(), buffer.getLong());
     }
 
-    static byte[] formation(BootstrapRecord formation) {
-        ByteBuffer buffer = ByteBuffer.allocate(3 + formation.members().size() * (Id.BYTES + DISK_BYTES));
-        buffer.put((byte) formation.replicationFactor()).put((byte) formation.slots().bits());
-        buffer.put((byte) formation.members().size());
-        for (Member member : formation.members()) {
+    static byte[] bootstrapRecord(BootstrapRecord bootstrapRecord) {
+        ByteBuffer buffer = ByteBuffer.allocate(3 + bootstrapRecord.members().size() * (Id.BYTES + DISK_BYTES));
+        buffer.put((byte) bootstrapRecord.replicationFactor()).put((byte) bootstrapRecord.slots().bits());
+        buffer.put((byte) bootstrapRecord.members().size());
+        for (Member member : bootstrapRecord.members()) {
             member.node().writeTo(buffer);
             buffer.put(disk(member.disk()));
         }
         return buffer.array();
     }
 
-    static BootstrapRecord readFormation(ByteBuffer buffer) {
+    static BootstrapRecord readBootstrapRecord(ByteBuffer buffer) {
         int replicationFactor = buffer.get();
         SlotSpace slots = new SlotSpace(buffer.get());
         int count = buffer.get() & 0xff;

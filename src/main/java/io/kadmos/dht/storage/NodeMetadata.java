@@ -40,29 +40,29 @@ public final class NodeMetadata {
 
     private static final byte[] INCARNATION = Layout.fact("incarnation");
     /** The name on the disk must stay the one that version 0.1.0 wrote. */
-    private static final byte[] INITIATOR = Layout.fact("former");
-    private static final byte[] FORMATION = Layout.fact("formation");
+    private static final byte[] COORDINATOR = Layout.fact("former");
+    private static final byte[] BOOTSTRAP_RECORD = Layout.fact("formation");
     private static final byte[] CONFIRMED = Layout.fact("formation-confirmed");
     private static final byte[] CEILING = Layout.fact("promise-ceiling");
-    private static final byte[] BROKEN_CUTOFF = Layout.fact("broken-cutoff");
+    private static final byte[] BROKEN_CLOSED_TIMESTAMP = Layout.fact("broken-cutoff");
     private static final byte[] UNCONFIRMED = Layout.fact("unconfirmed-changes");
     private static final byte[] PEERS = Layout.fact("peers");
     private static final byte[] KEPT = Layout.fact("kept-slots");
     private static final byte[] RESTORED = Layout.fact("restored");
-    private static final byte[] FORMATION_FEATURES = Layout.fact("formation-features");
+    private static final byte[] BOOTSTRAP_FEATURES = Layout.fact("formation-features");
     private static final byte[] PERMANENT_FEATURES = Layout.fact("permanent-features");
     /** More than the number of entries, so that one scan reads them all. */
     private static final int SCAN_LIMIT = 64;
 
     private final Disk disk;
     private long incarnation;
-    private @Nullable DiskId initiator;
-    private @Nullable BootstrapRecord formation;
-    private boolean formationConfirmed;
+    private @Nullable DiskId coordinator;
+    private @Nullable BootstrapRecord bootstrapRecord;
+    private boolean bootstrapConfirmed;
     private boolean restored;
     private FeatureSet permanentFeatures = FeatureSet.NONE;
     private long promiseCeiling;
-    private long brokenCutoff;
+    private long brokenClosedTimestamp;
     private @Nullable Long unconfirmed;
     private List<Contact> peers = List.of();
     private Set<Slot> kept = Set.of();
@@ -97,30 +97,30 @@ public final class NodeMetadata {
     }
 
     /** The disk of the bootstrap coordinator, as last reported to this node. */
-    public Optional<DiskId> initiator() {
-        return Optional.ofNullable(initiator);
+    public Optional<DiskId> coordinator() {
+        return Optional.ofNullable(coordinator);
     }
 
     /** Stores the coordinator's disk, which must be durable before this node responds to it (protocol.md F2). */
-    public void rememberInitiator(DiskId initiatorsDisk, Runnable durable) {
-        initiator = initiatorsDisk;
-        remember(INITIATOR, MetadataFormat.disk(initiatorsDisk), durable);
+    public void rememberCoordinator(DiskId initiatorsDisk, Runnable durable) {
+        coordinator = initiatorsDisk;
+        remember(COORDINATOR, MetadataFormat.disk(initiatorsDisk), durable);
     }
 
     /** The bootstrap record, if this node has it. */
-    public Optional<BootstrapRecord> formation() {
-        return Optional.ofNullable(formation);
+    public Optional<BootstrapRecord> bootstrapRecord() {
+        return Optional.ofNullable(bootstrapRecord);
     }
 
     /** Stores the bootstrap record permanently. The same batch turns on its permanent features (protocol.md U2). */
-    public void rememberFormation(BootstrapRecord formed, Runnable durable) {
-        formation = formed;
-        Edit record = fact(FORMATION, MetadataFormat.formation(formed));
-        if (formed.features().isEmpty()) {
+    public void rememberBootstrapRecord(BootstrapRecord bootstrapped, Runnable durable) {
+        bootstrapRecord = bootstrapped;
+        Edit record = fact(BOOTSTRAP_RECORD, MetadataFormat.bootstrapRecord(bootstrapped));
+        if (bootstrapped.features().isEmpty()) {
             disk.write(List.of(record), durable);
         } else {
-            turnOn(formed.features().permanent(),
-                    List.of(record, fact(FORMATION_FEATURES, MetadataFormat.features(formed.features()))), durable);
+            turnOn(bootstrapped.features().permanent(),
+                    List.of(record, fact(BOOTSTRAP_FEATURES, MetadataFormat.features(bootstrapped.features()))), durable);
         }
     }
 
@@ -151,13 +151,13 @@ public final class NodeMetadata {
     }
 
     /** Whether another node is known to have the same bootstrap record, which makes it final (protocol.md F4). */
-    public boolean isFormationConfirmed() {
-        return formationConfirmed;
+    public boolean isBootstrapConfirmed() {
+        return bootstrapConfirmed;
     }
 
     /** Records that another node has the same bootstrap record. The caller does not wait for the write. */
-    public void rememberFormationConfirmed() {
-        formationConfirmed = true;
+    public void rememberBootstrapConfirmed() {
+        bootstrapConfirmed = true;
         remember(CONFIRMED, MetadataFormat.number(1), () -> {});
     }
 
@@ -229,14 +229,14 @@ public final class NodeMetadata {
     }
 
     /** The inherited closed timestamp that this node could not honour; 0 if there is none. */
-    long brokenCutoff() {
-        return brokenCutoff;
+    long brokenClosedTimestamp() {
+        return brokenClosedTimestamp;
     }
 
     /** Records a broken closed timestamp. The caller does not wait for the write. */
-    void rememberBrokenCutoff(long hlc) {
-        brokenCutoff = hlc;
-        remember(BROKEN_CUTOFF, MetadataFormat.number(hlc), () -> {});
+    void rememberBrokenClosedTimestamp(long hlc) {
+        brokenClosedTimestamp = hlc;
+        remember(BROKEN_CLOSED_TIMESTAMP, MetadataFormat.number(hlc), () -> {});
     }
 
     private void remember(byte[] fact, byte[] value, Runnable durable) {
@@ -249,7 +249,7 @@ public final class NodeMetadata {
 
     private Optional<StorageException> take(Scanned scanned) {
         return switch (scanned) {
-            case Scanned.Unreadable(var reason) -> Optional.of(StorageException.damaged("facts: " + reason));
+            case Scanned.Unreadable(var reason) -> Optional.of(StorageException.corrupt("facts: " + reason));
             case Scanned.Entries(var entries, _) ->
                 entries.stream().map(this::take).flatMap(Optional::stream).findFirst();
         };
@@ -268,13 +268,13 @@ public final class NodeMetadata {
         String name = Layout.nameOfFact(entry.key());
         Optional<ByteBuffer> intact = Checksum.verify(entry.value());
         if (intact.isEmpty()) {
-            return Optional.of(StorageException.damaged(name + ": its checksum is wrong"));
+            return Optional.of(StorageException.corrupt(name + ": its checksum is wrong"));
         }
         try {
             take(entry.key(), intact.get());
             return Optional.empty();
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            return Optional.of(StorageException.damaged(
+            return Optional.of(StorageException.corrupt(
                     name + ": " + (e instanceof BufferUnderflowException ? "the entry is truncated" : e.getMessage())));
         }
     }
@@ -282,22 +282,22 @@ public final class NodeMetadata {
     private void take(byte[] fact, ByteBuffer value) {
         if (Arrays.equals(fact, INCARNATION)) {
             incarnation = value.getLong();
-        } else if (Arrays.equals(fact, INITIATOR)) {
-            initiator = MetadataFormat.readDisk(value);
-        } else if (Arrays.equals(fact, FORMATION)) {
-            formation = MetadataFormat.readFormation(value);
-        } else if (Arrays.equals(fact, FORMATION_FEATURES) && formation != null) { // its key sorts after FORMATION
-            formation = formation.with(MetadataFormat.readFeatures(value));
+        } else if (Arrays.equals(fact, COORDINATOR)) {
+            coordinator = MetadataFormat.readDisk(value);
+        } else if (Arrays.equals(fact, BOOTSTRAP_RECORD)) {
+            bootstrapRecord = MetadataFormat.readBootstrapRecord(value);
+        } else if (Arrays.equals(fact, BOOTSTRAP_FEATURES) && bootstrapRecord != null) { // its key sorts after FORMATION
+            bootstrapRecord = bootstrapRecord.with(MetadataFormat.readFeatures(value));
         } else if (Arrays.equals(fact, PERMANENT_FEATURES)) {
             permanentFeatures = MetadataFormat.readFeatures(value);
         } else if (Arrays.equals(fact, CONFIRMED)) {
-            formationConfirmed = true;
+            bootstrapConfirmed = true;
         } else if (Arrays.equals(fact, RESTORED)) {
             restored = true;
         } else if (Arrays.equals(fact, CEILING)) {
             promiseCeiling = value.getLong();
-        } else if (Arrays.equals(fact, BROKEN_CUTOFF)) {
-            brokenCutoff = value.getLong();
+        } else if (Arrays.equals(fact, BROKEN_CLOSED_TIMESTAMP)) {
+            brokenClosedTimestamp = value.getLong();
         } else if (Arrays.equals(fact, UNCONFIRMED)) {
             unconfirmed = value.getLong();
         } else if (Arrays.equals(fact, KEPT)) {

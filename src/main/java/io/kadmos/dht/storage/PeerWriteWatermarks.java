@@ -28,9 +28,9 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class PeerWriteWatermarks {
 
     /** The watermark of a force-removed disk, which is higher than any write count (protocol.md B7). */
-    public static final long GIVEN_UP = Long.MAX_VALUE;
+    public static final long FORCE_REMOVED = Long.MAX_VALUE;
 
-    static final int MAX_MARKS = 1_024;
+    static final int MAX_WATERMARKS = 1_024;
     static final Duration WRITE_AFTER = Duration.ofSeconds(2);
 
     private final Disk disk;
@@ -52,12 +52,12 @@ public final class PeerWriteWatermarks {
      */
     public void load(Consumer<Optional<StorageException>> loaded) {
         byte[][] range = Layout.watermarks();
-        disk.scan(range[0], range[1], Bounds.of(MAX_MARKS), scanned -> loaded.accept(switch (scanned) {
+        disk.scan(range[0], range[1], Bounds.of(MAX_WATERMARKS), scanned -> loaded.accept(switch (scanned) {
             case Scanned.Unreadable(var reason) ->
-                Optional.of(StorageException.damaged("write watermarks: " + reason));
+                Optional.of(StorageException.corrupt("write watermarks: " + reason));
             case Scanned.Entries(var entries, _) -> entries.stream().allMatch(this::take)
                     ? Optional.empty()
-                    : Optional.of(StorageException.damaged("write watermarks: a checksum is wrong"));
+                    : Optional.of(StorageException.corrupt("write watermarks: a checksum is wrong"));
         }));
     }
 
@@ -67,8 +67,8 @@ public final class PeerWriteWatermarks {
     }
 
     /** Whether a disk was force-removed (protocol.md B7). */
-    public boolean isGivenUp(Member member) {
-        return of(member) == GIVEN_UP;
+    public boolean isForceRemoved(Member member) {
+        return of(member) == FORCE_REMOVED;
     }
 
     /** Records a disk's write count. The caller does not wait for the write. */
@@ -79,7 +79,7 @@ public final class PeerWriteWatermarks {
         if (edits > known) {
             write(member);
         }
-        if (watermarks.size() > MAX_MARKS) {
+        if (watermarks.size() > MAX_WATERMARKS) {
             Iterator<Member> oldest = watermarks.keySet().iterator();
             write(oldest.next());
             oldest.remove();
@@ -90,12 +90,12 @@ public final class PeerWriteWatermarks {
      * Force-removes disks, so that this node never trusts them again (protocol.md B7). Runs {@code durable} when that
      * is durable.
      */
-    public void giveUp(List<Member> lost, Runnable durable) {
+    public void forceRemove(List<Member> lost, Runnable durable) {
         List<Edit> batch = new ArrayList<>(lost.size());
         for (Member member : lost) {
             watermarks.remove(member);
-            watermarks.put(member, GIVEN_UP);
-            batch.add(new Edit(Layout.mark(member), Checksum.append(MetadataFormat.number(GIVEN_UP))));
+            watermarks.put(member, FORCE_REMOVED);
+            batch.add(new Edit(Layout.mark(member), Checksum.append(MetadataFormat.number(FORCE_REMOVED))));
         }
         writtenEdits += batch.size();
         disk.write(batch, durable);

@@ -27,7 +27,7 @@ public final class Row {
     private Ballot promised;
     /** The uptime of the latest promise, while competing proposers wait for its round to finish. */
     private @Nullable Duration awaitedSince;
-    private boolean damaged;
+    private boolean corrupt;
     /** The row on the disk, if that is intact but its separate value was skipped or is corrupt. */
     private StoredRow.@Nullable Separate withoutValue;
     private @Nullable PendingWrite newestWrite;
@@ -41,9 +41,9 @@ public final class Row {
     }
 
     /** A row whose copy on the disk is corrupt. The node knows only that none of its ballots exceeded the ceiling. */
-    static Row damaged(Slot slot, Key key, long ceiling) {
+    static Row corrupt(Slot slot, Key key, long ceiling) {
         Row row = new Row(slot, key, null, Ballot.absentIn(0), ceiling);
-        row.damaged = true;
+        row.corrupt = true;
         return row;
     }
 
@@ -63,15 +63,15 @@ public final class Row {
      * @throws IllegalStateException if the row is corrupt, because it is then neither present nor absent
      */
     public Optional<StoredRecord> record() {
-        if (damaged) {
+        if (corrupt) {
             throw new IllegalStateException("a corrupt row is neither present nor absent: " + key);
         }
         return Optional.ofNullable(record);
     }
 
     /** Whether the copy on the disk is corrupt and has not been replaced yet. */
-    public boolean isDamaged() {
-        return damaged;
+    public boolean isCorrupt() {
+        return corrupt;
     }
 
     /** The lowest ballot that this register still accepts in an epoch (protocol.md R2, R15). */
@@ -120,7 +120,7 @@ public final class Row {
     PendingWrite replace(@Nullable StoredRecord accepted) {
         record = accepted;
         promised = accepted == null ? promised : Ballot.max(promised, accepted.accepted());
-        damaged = false;
+        corrupt = false;
         withoutValue = null;
         awaitedSince = null;
         newestWrite = new PendingWrite(this);
@@ -139,18 +139,18 @@ public final class Row {
 
     /** Whether the value in {@link #record} is only an empty placeholder; see {@link Rows#loadHeader}. */
     public boolean isValueSkipped() {
-        return !damaged && withoutValue != null;
+        return !corrupt && withoutValue != null;
     }
 
     /** Whether only the separate value is corrupt, so that {@link Rows#restoreValue} can repair the row. */
     public boolean isOnlyValueCorrupt() {
-        return damaged && withoutValue != null;
+        return corrupt && withoutValue != null;
     }
 
     /** This row's own record, if its value is corrupt and a copy has the same version and checksum. */
     Optional<StoredRecord> completedBy(StoredRecord copy) {
         return Optional.ofNullable(withoutValue)
-                .filter(own -> damaged && own.header().version().equals(copy.header().version()))
+                .filter(own -> corrupt && own.header().version().equals(copy.header().version()))
                 .flatMap(own -> own.with(copy.body().value().array()));
     }
 
@@ -164,7 +164,7 @@ public final class Row {
 
     /** Whether the body table may hold a value of this row that the record does not show. */
     boolean mayHaveUnreadValue() {
-        return damaged || withoutValue != null;
+        return corrupt || withoutValue != null;
     }
 
     /** Whether the row may be evicted, because none of its writes is pending. */
@@ -180,8 +180,8 @@ public final class Row {
     Optional<Departed> unwritten(long bound) {
         Ballot known = record == null ? Ballot.absentIn(0) : record.accepted();
         boolean isBoundItself = forgottenUpTo > bound && forgottenUpTo >= known.hlc();
-        return damaged || isBoundItself || known.isBelow(promised)
-                ? Optional.of(new Departed(promised, damaged, forgottenUpTo))
+        return corrupt || isBoundItself || known.isBelow(promised)
+                ? Optional.of(new Departed(promised, corrupt, forgottenUpTo))
                 : Optional.empty();
     }
 

@@ -10,7 +10,7 @@ import io.kadmos.dht.record.StoredRecord;
  * @param record null if the key is absent or its row is corrupt
  * @param isReadError whether the disk reported an error, which may be temporary
  */
-record RowContent(@Nullable StoredRecord record, boolean isDamaged, boolean isReadError) {
+record RowContent(@Nullable StoredRecord record, boolean isCorrupt, boolean isReadError) {
 
     static final RowContent ABSENT = new RowContent(null, false, false);
     static final RowContent CORRUPT = new RowContent(null, true, false);

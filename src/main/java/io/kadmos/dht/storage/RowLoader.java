@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.dht.event.NodeEvent.RecordDamaged;
+import io.kadmos.dht.event.NodeEvent.CorruptionFound;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Slot;
@@ -32,7 +32,7 @@ final class RowLoader {
     private final Map<Key, List<Runnable>> loading = new HashMap<>();
     private final DepartedRows departed = new DepartedRows();
     private final long promisedBeforeStart;
-    private Consumer<Key> damageListener = key -> {};
+    private Consumer<Key> corruptionListener = key -> {};
 
     RowLoader(Disk disk, RowCache cached, BodyTable bodies, PromiseCeiling ceiling, Consumer<NodeEvent> events) {
         this.disk = disk;
@@ -43,8 +43,8 @@ final class RowLoader {
         this.promisedBeforeStart = ceiling.durable();
     }
 
-    void onDamage(Consumer<Key> listener) {
-        damageListener = listener;
+    void onCorruption(Consumer<Key> listener) {
+        corruptionListener = listener;
     }
 
     /** See {@link Rows#load}. */
@@ -96,7 +96,7 @@ final class RowLoader {
                 if (cached.get(key) == null) {
                     bodies.found(key, content);
                 }
-                arrived(slot, key, content, content.isDamaged() ? separate : null);
+                arrived(slot, key, content, content.isCorrupt() ? separate : null);
             });
         }
     }
@@ -116,11 +116,11 @@ final class RowLoader {
             handOver(key);
             return;
         }
-        Row row = content.isDamaged() ? damaged(slot, key, content.isReadError()) : row(slot, key, content.record());
+        Row row = content.isCorrupt() ? corrupt(slot, key, content.isReadError()) : row(slot, key, content.record());
         row.lacksValueOf(withoutValue);
         cached.add(row);
         handOver(key);
-        if (content.isReadError() && row.isDamaged() && cached.remove(row)) {
+        if (content.isReadError() && row.isCorrupt() && cached.remove(row)) {
             left(row); // the error may be temporary, so the next use reads the disk again
         }
         trim();
@@ -142,13 +142,13 @@ final class RowLoader {
     }
 
     /** A row that is found corrupt again has made no promise since, except the recorded one (protocol.md R15). */
-    private Row damaged(Slot slot, Key key, boolean isReadError) {
-        Optional<Departed> left = departed.remove(key).filter(Departed::damaged);
+    private Row corrupt(Slot slot, Key key, boolean isReadError) {
+        Optional<Departed> left = departed.remove(key).filter(Departed::corrupt);
         if (left.isEmpty() || !isReadError) { // otherwise each repair's read would start another repair
-            events.accept(new RecordDamaged(slot.index()));
-            damageListener.accept(key);
+            events.accept(new CorruptionFound(slot.index()));
+            corruptionListener.accept(key);
         }
-        Row row = Row.damaged(slot, key,
+        Row row = Row.corrupt(slot, key,
                 left.map(Departed::bound).orElseGet(() -> Math.max(ceiling.durable(), forgottenUpTo())));
         left.map(Departed::promised).ifPresent(row::promiseAtLeast);
         return row;
@@ -156,7 +156,7 @@ final class RowLoader {
 
     /** Reports a corrupt row again, in case the repair had no capacity for it when it was found. */
     void requestRepair(Key key) {
-        damageListener.accept(key);
+        corruptionListener.accept(key);
     }
 
     private long forgottenUpTo() {

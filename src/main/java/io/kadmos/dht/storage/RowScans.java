@@ -51,17 +51,17 @@ final class RowScans {
 
     private Listing listing(Slot slot, List<Entry> entries, boolean more) {
         List<Listing.Item> items = new ArrayList<>(entries.size());
-        List<Key> damaged = new ArrayList<>();
+        List<Key> corrupt = new ArrayList<>();
         for (Entry entry : entries) {
             Key key = Layout.keyOfRow(entry.key());
             RowFormat.read(entry.value()).filter(_ -> !hasCorruptValue.test(key)).map(StoredRow::header)
                     .or(() -> rows.rewriteFromMemory(key))
                     .ifPresentOrElse(header -> items.add(new Listing.Item(key, header)), () -> {
-                        damaged.add(key);
+                        corrupt.add(key);
                         rows.load(slot, key, row -> {}); // triggers the repair of the row
                     });
         }
         rows.listed(slot);
-        return new Listing(items, damaged, more);
+        return new Listing(items, corrupt, more);
     }
 }

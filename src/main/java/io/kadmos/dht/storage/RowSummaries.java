@@ -39,14 +39,14 @@ final class RowSummaries {
 
     /** Delivers the listing up to {@code until}, where the scan ended; null means the end of the range. */
     void read(@Nullable Bytes until, Consumer<KeyListing> listed) {
-        Runnable told = () -> {
+        Runnable reported = () -> {
             if (--open == 0) {
                 listed.accept(listing(until));
             }
         };
         for (int i = 0; i < entries.length; i++) {
             Found each = found.get(i);
-            if (!isInMemory(i, told)) {
+            if (!isInMemory(i, reported)) {
                 entries[i] = new KeyEntry(each.key(), each.summary());
                 if (each.summary() == null) {
                     unread.add(i);
@@ -56,11 +56,11 @@ final class RowSummaries {
         disk.getAll(unread.stream().map(i -> Layout.row(found.get(i).slot(), found.get(i).key())).toList(),
                 readings -> {
                     for (int i = 0; i < readings.size(); i++) {
-                        if (!isInMemory(unread.get(i), told)) {
+                        if (!isInMemory(unread.get(i), reported)) {
                             entries[unread.get(i)] = entry(found.get(unread.get(i)), readings.get(i));
                         }
                     }
-                    told.run();
+                    reported.run();
                 });
     }
 
@@ -70,7 +70,7 @@ final class RowSummaries {
             return false;
         }
         StoredRecord record = row.recordOrNull();
-        if (record != null || row.isDamaged()) {
+        if (record != null || row.isCorrupt()) {
             entries[place] = new KeyEntry(row.key(), record == null ? null : Summary.of(record));
         } else {
             entries[place] = null;
@@ -88,7 +88,7 @@ final class RowSummaries {
                 ? RowFormat.read(bytes)
                 : Optional.empty();
         if (stored.isEmpty()) {
-            rows.load(row.slot(), row.key(), damaged -> {}); // triggers the repair of the row
+            rows.load(row.slot(), row.key(), corrupt -> {}); // triggers the repair of the row
         }
         return new KeyEntry(row.key(), stored.map(StoredRow::summary).orElse(null));
     }

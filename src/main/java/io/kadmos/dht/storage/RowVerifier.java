@@ -77,7 +77,7 @@ public final class RowVerifier {
 
     private void verifyValue(Slot slot, Key key, StoredRow.Separate listed, Runnable done) {
         rows.bodies().read(slot, key, listed, content -> {
-            if (content.isDamaged()) { // or the row was replaced after it was listed
+            if (content.isCorrupt()) { // or the row was replaced after it was listed
                 repair(slot, key, listed.header()::equals);
             }
             done.run();
@@ -86,7 +86,7 @@ public final class RowVerifier {
 
     private void repair(Slot slot, Key key, Predicate<RecordHeader> isAffected) {
         rows.load(slot, key, row -> {
-            if (row.isDamaged()) {
+            if (row.isCorrupt()) {
                 loader.requestRepair(key);
             } else if (row.record().map(StoredRecord::header).filter(isAffected).isPresent()) {
                 var _ = rows.rewriteFromMemory(key);

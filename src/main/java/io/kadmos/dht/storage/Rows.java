@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.dht.event.NodeEvent.RecordDamaged;
+import io.kadmos.dht.event.NodeEvent.CorruptionFound;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.RecordHeader;
@@ -84,8 +84,8 @@ public final class Rows {
     }
 
     /** Sets the listener that is called for every corrupt row that is found. */
-    public void onDamage(Consumer<Key> listener) {
-        loader.onDamage(listener);
+    public void onCorruption(Consumer<Key> listener) {
+        loader.onCorruption(listener);
     }
 
     /** Sets the listener that is called when this replica accepts an upload record, or replaces a manifest. */
@@ -99,7 +99,7 @@ public final class Rows {
         disk.scan(range[0], range[1], Bounds.of(SlotSpace.MAX_COUNT), scanned -> {
             switch (scanned) {
                 case Scanned.Unreadable(var reason) -> started.accept(Optional.of(
-                        StorageException.damaged("slot digests: " + reason)));
+                        StorageException.corrupt("slot digests: " + reason)));
                 case Scanned.Entries(var entries, _) -> {
                     boolean isIntact = entries.stream().allMatch(digests::take);
                     started.accept(isIntact
@@ -167,7 +167,7 @@ public final class Rows {
 
     /** Stores a record that another replica has accepted. Gateways are notified only if it may be new to them. */
     public void takeOver(Row row, StoredRecord record) {
-        write(row, record, changes.isYoung(record) ? record : null, () -> {});
+        write(row, record, changes.isRecent(record) ? record : null, () -> {});
     }
 
     /** Writes a row again if its value is stored apart from it, which replaces undetected corruption on the disk. */
@@ -193,7 +193,7 @@ public final class Rows {
      */
     public void eraseIf(Slot slot, Key key, BooleanSupplier isUseless, Runnable done) {
         loadHeader(slot, key, row -> {
-            if ((row.isDamaged() || row.recordOrNull() != null) && isUseless.getAsBoolean()) {
+            if ((row.isCorrupt() || row.recordOrNull() != null) && isUseless.getAsBoolean()) {
                 erase(row);
             }
             done.run();
@@ -225,7 +225,7 @@ public final class Rows {
     public void replaceState(Slot slot, SlotState state, List<Row> erased, Runnable durable) {
         List<Edit> batch = new ArrayList<>();
         batch.add(SlotStates.edit(slot, state));
-        boolean repaired = erased.stream().map(loader::inMemory).anyMatch(Row::isDamaged);
+        boolean repaired = erased.stream().map(loader::inMemory).anyMatch(Row::isCorrupt);
         List<Row.PendingWrite> writes = erased.stream().map(row -> replace(loader.inMemory(row), null, batch)).toList();
         disk.write(batch, () -> {
             writes.forEach(Row.PendingWrite::durable);
@@ -258,7 +258,7 @@ public final class Rows {
         if (record != null && record.accepted().hlc() > ceiling.durable()) {
             throw new IllegalStateException(record.accepted() + " is above the promise ceiling");
         }
-        boolean repaired = row.isDamaged();
+        boolean repaired = row.isCorrupt();
         List<Edit> batch = new ArrayList<>(4);
         Row.PendingWrite write = replace(row, record, batch);
         row.whenDurable(durable);
@@ -373,7 +373,7 @@ public final class Rows {
         Row row = cached(key);
         StoredRecord record = row == null ? null : row.recordOrNull();
         if (row != null && record != null && hasSpaceFor(row, record)) {
-            events.accept(new RecordDamaged(row.slot().index()));
+            events.accept(new CorruptionFound(row.slot().index()));
             write(row, record, null, () -> {});
         }
         return Optional.ofNullable(RowEdits.header(record));

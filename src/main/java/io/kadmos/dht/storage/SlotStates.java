@@ -38,7 +38,7 @@ public final class SlotStates {
         record Intact(Map<Slot, SlotState> states) implements Loaded {}
 
         /** A state is corrupt or the disk is unreadable, so the node must not start. */
-        record Damaged(StorageException problem) implements Loaded {}
+        record Corrupt(StorageException problem) implements Loaded {}
     }
 
     /** Reads the states of all slots. */
@@ -46,7 +46,7 @@ public final class SlotStates {
         byte[][] range = Layout.slotStates();
         disk.scan(range[0], range[1], Bounds.of(SlotSpace.MAX_COUNT), scanned -> loaded.accept(switch (scanned) {
             case Scanned.Unreadable(var reason) ->
-                new Loaded.Damaged(StorageException.damaged("slot states: " + reason));
+                new Loaded.Corrupt(StorageException.corrupt("slot states: " + reason));
             case Scanned.Entries(var entries, _) -> read(entries);
         }));
     }
@@ -69,8 +69,8 @@ public final class SlotStates {
             Slot slot = Layout.slotOf(entry.key());
             Optional<SlotState> state = SlotStateFormat.read(entry.value());
             if (state.isEmpty()) {
-                return new Loaded.Damaged(
-                        StorageException.damaged("the state of slot " + slot.index() + " fails its checksum"));
+                return new Loaded.Corrupt(
+                        StorageException.corrupt("the state of slot " + slot.index() + " fails its checksum"));
             }
             states.put(slot, state.get());
         }

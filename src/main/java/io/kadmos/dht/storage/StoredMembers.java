@@ -16,7 +16,7 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 /** Determines before a node starts whether it shares its slots with other nodes. Writes nothing. Event loop only. */
 public final class StoredMembers {
 
-    private static final byte[] FORMATION = Layout.fact("formation");
+    private static final byte[] BOOTSTRAP_RECORD = Layout.fact("formation");
 
     private StoredMembers() {}
 
@@ -32,16 +32,16 @@ public final class StoredMembers {
                 return;
             }
             // A slot without a stored state is still in its first configuration.
-            disk.scan(FORMATION, Layout.next(FORMATION), Bounds.of(1), scanned -> result.accept(formation(scanned)
+            disk.scan(BOOTSTRAP_RECORD, Layout.next(BOOTSTRAP_RECORD), Bounds.of(1), scanned -> result.accept(bootstrapRecord(scanned)
                     .stream().anyMatch(first -> states.size() < first.slots().count()
                             && hasOthers(first.members(), self))));
         });
     }
 
-    private static List<BootstrapRecord> formation(Scanned scanned) {
+    private static List<BootstrapRecord> bootstrapRecord(Scanned scanned) {
         return scanned instanceof Scanned.Entries(var entries, _)
                 ? entries.stream().flatMap(entry -> Checksum.verify(entry.value()).stream())
-                        .map(MetadataFormat::readFormation).toList()
+                        .map(MetadataFormat::readBootstrapRecord).toList()
                 : List.of();
     }
 

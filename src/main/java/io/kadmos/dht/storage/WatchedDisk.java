@@ -11,18 +11,18 @@ import io.kadmos.dht.runtime.EventLoop;
 
 /**
  * Wraps a disk and monitors its health. The disk is stalled when its oldest read or write has been pending for
- * {@link #PATIENCE}. It reports no error then, so without this check the node would look healthy and respond to
+ * {@link #TIMEOUT}. It reports no error then, so without this check the node would look healthy and respond to
  * nothing. The disk is worn when a range stays unreadable for longer than a node may be down. The monitor counts the
  * seconds in which the loop ran, so a pause of the process is not mistaken for a stalled disk. Event loop only.
  */
 public final class WatchedDisk implements Disk {
 
     /** Longer than one fsync on a busy disk, and short enough for readiness to report it within 5 s. */
-    public static final Duration PATIENCE = Duration.ofSeconds(4);
+    public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
     /** How often an unreadable range is retried before the disk counts as worn. */
-    private static final int LOOKS = 10;
+    private static final int CHECKS = 10;
 
     private final Disk disk;
     private final EventLoop loop;
@@ -31,16 +31,16 @@ public final class WatchedDisk implements Disk {
     private final long wornAfterSeconds;
     private final UnreadableRanges unreadable;
     private long seconds;
-    private Health health = Health.SOUND;
+    private Health health = Health.HEALTHY;
 
     /** The health of a disk. */
     public enum Health {
         /** It completes its operations. */
-        SOUND,
+        HEALTHY,
         /** It completes nothing and reports no error. */
         HANGING,
         /** A part of it stays unreadable. */
-        WORN
+        PERSISTENT_READ_ERRORS
     }
 
     /** A read or write that was submitted to the disk. */
@@ -57,12 +57,12 @@ public final class WatchedDisk implements Disk {
     /**
      * Wraps a disk. Monitoring starts with {@link #watch}.
      *
-     * @param wornAfter how long a range must stay unreadable before the disk counts as worn
+     * @param readErrorTolerance how long a range must stay unreadable before the disk counts as worn
      */
-    public WatchedDisk(Disk disk, EventLoop loop, Duration wornAfter) {
+    public WatchedDisk(Disk disk, EventLoop loop, Duration readErrorTolerance) {
         this.disk = disk;
         this.loop = loop;
-        this.wornAfterSeconds = wornAfter.toSeconds();
+        this.wornAfterSeconds = readErrorTolerance.toSeconds();
         this.unreadable = new UnreadableRanges(disk);
     }
 
@@ -70,7 +70,7 @@ public final class WatchedDisk implements Disk {
     public void watch(Consumer<Health> changed) {
         loop.schedule(SECOND, () -> {
             seconds++;
-            if (seconds % Math.max(1, wornAfterSeconds / LOOKS) == 0) {
+            if (seconds % Math.max(1, wornAfterSeconds / CHECKS) == 0) {
                 unreadable.readAgain();
             }
             Health now = judge();
@@ -182,10 +182,10 @@ public final class WatchedDisk implements Disk {
         if (isOverdue()) {
             return Health.HANGING;
         }
-        return unreadable.hasOneSince(seconds - wornAfterSeconds) ? Health.WORN : Health.SOUND;
+        return unreadable.hasOneSince(seconds - wornAfterSeconds) ? Health.PERSISTENT_READ_ERRORS : Health.HEALTHY;
     }
 
     private boolean isOverdue() {
-        return !unfinished.isEmpty() && seconds - unfinished.getFirst().began >= PATIENCE.toSeconds();
+        return !unfinished.isEmpty() && seconds - unfinished.getFirst().began >= TIMEOUT.toSeconds();
     }
 }

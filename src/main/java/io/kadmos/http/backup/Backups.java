@@ -168,7 +168,7 @@ public final class Backups {
             public KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException {
                 return retries.retry(() -> switch (operations.list(slot, after)) {
                     case KeyPage page -> new KeyPage(
-                            page.keys().stream().filter(key -> key.text().startsWith(prefix)).toList(), page.damaged(),
+                            page.keys().stream().filter(key -> key.text().startsWith(prefix)).toList(), page.corrupt(),
                             page.hasGaps(), page.last());
                     case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
                 });

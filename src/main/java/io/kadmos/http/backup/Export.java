@@ -115,7 +115,7 @@ final class Export {
 
     private void read(KeyPage page, Pipeline<Found> values) throws IOException {
         for (Key key : page.keys()) {
-            boolean isDamaged = page.damaged().contains(key);
+            boolean isDamaged = page.corrupt().contains(key);
             values.add(() -> isDamaged ? readDamaged(key) : new Found(key, source.get(key), false));
         }
     }

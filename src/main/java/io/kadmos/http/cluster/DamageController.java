@@ -107,7 +107,7 @@ final class DamageController {
         boolean hasGaps = false;
         while (listed instanceof KeyPage page) {
             hasGaps |= page.hasGaps();
-            page.damaged().stream().map(Key::text).sorted().forEach(found::add);
+            page.corrupt().stream().map(Key::text).sorted().forEach(found::add);
             if (!page.more()) {
                 return !hasGaps;
             }

@@ -65,10 +65,10 @@ final class RecoveryController {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
         Id node = node(id);
         NodeStatus status = operations.status();
-        Intent intent = isConfirmed(confirmed, status) ? Intent.GIVE_UP : Intent.PREVIEW_GIVE_UP;
-        Set<Member> disks = run(Set.of(), Intent.PREVIEW_GIVE_UP).missing().stream()
+        Intent intent = isConfirmed(confirmed, status) ? Intent.FORCE_REMOVE : Intent.PREVIEW_FORCE_REMOVE;
+        Set<Member> disks = run(Set.of(), Intent.PREVIEW_FORCE_REMOVE).missing().stream()
                 .filter(member -> member.node().equals(node)).collect(Collectors.toSet());
-        if (disks.isEmpty() && intent == Intent.GIVE_UP) {
+        if (disks.isEmpty() && intent == Intent.FORCE_REMOVE) {
             throw new Problem(Kind.NODE_NOT_FOUND, "node " + node.hex() + " is not an unreachable member: it is alive,"
                     + " has left, or never was a member");
         }

@@ -67,7 +67,7 @@ public final class EventFeed implements Consumer<NodeEvent> {
         return switch (event) {
             case NodeEvent.StateEntered _, NodeEvent.BootstrapAdopted _, NodeEvent.PeerEntered _ -> true;
             case NodeEvent.Reconfigured _, NodeEvent.SlotActivated _, NodeEvent.RowsMoved _ -> true;
-            case NodeEvent.RecordDamaged _, NodeEvent.DiskRolledBack _, NodeEvent.BugCaught _ -> true;
+            case NodeEvent.CorruptionFound _, NodeEvent.DiskRolledBack _, NodeEvent.BugCaught _ -> true;
             case NodeEvent.SlotPaused _ -> false;
             case NodeEvent.DatagramSent _, NodeEvent.DatagramReceived _, NodeEvent.DatagramDropped _ -> false;
             case NodeEvent.CallEnded _, NodeEvent.Retransmitted _, NodeEvent.RequestServed _ -> false;

@@ -72,7 +72,7 @@ record EventMessage(String name, Object content) {
             case NodeEvent.Reconfigured(var reason, var slots, var decided, var elapsed) ->
                 new EventMessage("reconfiguration",
                         new Reconfiguration(word(reason), slots, decided, elapsed.toMillis()));
-            case NodeEvent.RecordDamaged(var slot) -> trouble("damaged-record", "in slot " + slot);
+            case NodeEvent.CorruptionFound(var slot) -> trouble("damaged-record", "in slot " + slot);
             case NodeEvent.DiskRolledBack() -> trouble("rolled-back", "the disk was rolled back to an earlier state");
             case NodeEvent.BugCaught(var where) -> trouble("bug", where);
             default -> throw new IllegalArgumentException("event is too frequent for the event stream: " + event);

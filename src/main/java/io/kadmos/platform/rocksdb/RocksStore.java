@@ -91,7 +91,7 @@ final class RocksStore implements AutoCloseable {
     private volatile long measuredNanos;
     /** The target size of a compacted table. */
     private final long tableBytes;
-    private final DamagedTables damage;
+    private final CorruptTables corruption;
     private final BlobCollector blobs;
     private boolean usesBlobs;
     private volatile long blobBytes;
@@ -103,8 +103,8 @@ final class RocksStore implements AutoCloseable {
         tableBytes = Math.clamp(Files.getFileStore(path).getTotalSpace() / TABLES_OF_A_VOLUME, MIN_TABLE_BYTES,
                 MAX_TABLE_BYTES);
         blockCache = new LRUCache(cacheBytes);
-        damage = new DamagedTables(path);
-        canCompact = !damage.check();
+        corruption = new CorruptTables(path);
+        canCompact = !corruption.check();
         options = options().setDisableAutoCompactions(!canCompact);
         writing = new WriteOptions().setSync(sync);
         Path consent = path.toAbsolutePath().normalize().resolve(LOSS_CONSENT);
@@ -133,7 +133,7 @@ final class RocksStore implements AutoCloseable {
             return new RocksStore(path, sync, cacheBytes);
         } catch (RocksDBException e) {
             throw new StorageException(
-                    cannotOpen(path, describe(e)) + (isDamage(e) ? StorageException.WHEN_DAMAGED : TROUBLE));
+                    cannotOpen(path, describe(e)) + (isCorruption(e) ? StorageException.WHEN_CORRUPT : TROUBLE));
         } catch (IOException e) {
             throw new StorageException(cannotOpen(path, e.toString()) + TROUBLE);
         }
@@ -144,7 +144,7 @@ final class RocksStore implements AutoCloseable {
     }
 
     /** Whether the error is file corruption rather than a problem with the volume. */
-    private static boolean isDamage(RocksDBException e) {
+    private static boolean isCorruption(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     }
 
@@ -186,8 +186,8 @@ final class RocksStore implements AutoCloseable {
             }
             database.write(writing, all);
         } catch (RocksDBException e) {
-            if (isDamage(e)) {
-                damage.mark();
+            if (isCorruption(e)) {
+                corruption.mark();
             }
             throw e;
         }
@@ -239,7 +239,7 @@ final class RocksStore implements AutoCloseable {
         return blobBytes > 0;
     }
 
-    /** False for a database with {@link DamagedTables}. */
+    /** False for a database with {@link CorruptTables}. */
     boolean canCompact() {
         return canCompact;
     }

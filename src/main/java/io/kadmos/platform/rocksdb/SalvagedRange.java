@@ -20,7 +20,7 @@ import io.kadmos.dht.runtime.Disk.Entry;
  */
 final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
 
-    private static final byte[] DAMAGED = new byte[0];
+    private static final byte[] CORRUPT = new byte[0];
     /** The bytes of a key by which the next block is searched: more than two neighbouring keys share. */
     private static final int WIDTH = 23;
 
@@ -71,7 +71,7 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
         try {
             return Optional.ofNullable(database.get(key)).map(value -> new Entry(key, value));
         } catch (RocksDBException _) { // reported as an empty value
-            return Optional.of(new Entry(key, DAMAGED));
+            return Optional.of(new Entry(key, CORRUPT));
         }
     }
 
@@ -94,19 +94,19 @@ final class SalvagedRange implements Iterator<Entry>, AutoCloseable {
 
     /** Finds the first readable key after the last key, by exponential and then binary search. */
     private byte[] nextIntact() {
-        BigInteger damaged = new BigInteger(1, Arrays.copyOf(last, WIDTH));
+        BigInteger corrupt = new BigInteger(1, Arrays.copyOf(last, WIDTH));
         BigInteger step = BigInteger.ONE;
-        while (!isReadableAt(key(damaged.add(step)))) {
-            damaged = damaged.add(step);
+        while (!isReadableAt(key(corrupt.add(step)))) {
+            corrupt = corrupt.add(step);
             step = step.shiftLeft(1);
         }
-        BigInteger intact = damaged.add(step);
-        while (intact.subtract(damaged).bitLength() > 1) {
-            BigInteger middle = damaged.add(intact).shiftRight(1);
+        BigInteger intact = corrupt.add(step);
+        while (intact.subtract(corrupt).bitLength() > 1) {
+            BigInteger middle = corrupt.add(intact).shiftRight(1);
             if (isReadableAt(key(middle))) {
                 intact = middle;
             } else {
-                damaged = middle;
+                corrupt = middle;
             }
         }
         return key(intact);

@@ -9,7 +9,7 @@ import io.kadmos.dht.id.Endpoint;
 class AddressProofsTest {
 
     private static final Endpoint PEER = address(1, 7400);
-    private static final Endpoint STRANGER = address(2, 7400);
+    private static final Endpoint OUTSIDER = address(2, 7400);
 
     private final AddressProofs proofs = new AddressProofs();
 
@@ -21,12 +21,12 @@ class AddressProofsTest {
 
     @Test
     void aStrangerGetsThreeTimesWhatCameFromItAndNoMore() {
-        assertThat(proofs.received(STRANGER, 100)).isFalse();
-        assertThat(proofs.isUnverified(STRANGER)).isTrue();
-        assertThat(proofs.allow(STRANGER, 200)).isTrue();
-        assertThat(proofs.allow(STRANGER, 101)).isFalse();
-        assertThat(proofs.allow(STRANGER, 100)).isTrue();
-        assertThat(proofs.allow(STRANGER, 1)).isFalse();
+        assertThat(proofs.received(OUTSIDER, 100)).isFalse();
+        assertThat(proofs.isUnverified(OUTSIDER)).isTrue();
+        assertThat(proofs.allow(OUTSIDER, 200)).isTrue();
+        assertThat(proofs.allow(OUTSIDER, 101)).isFalse();
+        assertThat(proofs.allow(OUTSIDER, 100)).isTrue();
+        assertThat(proofs.allow(OUTSIDER, 1)).isFalse();
     }
 
     @Test

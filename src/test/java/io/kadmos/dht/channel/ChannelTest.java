@@ -146,10 +146,10 @@ class ChannelTest {
 
     @Test
     void dropsWhatItCannotTrustAndAnswersNothing() {
-        Station stranger = new Station(stage, 3, ChannelSettings.DEFAULT, Station.CLUSTER,
+        Station outsider = new Station(stage, 3, ChannelSettings.DEFAULT, Station.CLUSTER,
                 Keyring.of("not the secret of the others"));
         Station foreigner = new Station(stage, 4, ChannelSettings.DEFAULT, "foreign", Station.KEYRING);
-        stranger.channel().send(bob.contact(), message(10).array());
+        outsider.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);
         foreigner.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);
@@ -164,26 +164,26 @@ class ChannelTest {
 
     @Test
     void aFirstHandshakeUnderAnotherSecretGetsOneShortNoticeWithoutKeyMaterial() {
-        Station stranger = new Station(stage, 3, ChannelSettings.DEFAULT, Station.CLUSTER,
+        Station outsider = new Station(stage, 3, ChannelSettings.DEFAULT, Station.CLUSTER,
                 Keyring.of("not the secret of the others"));
-        stranger.channel().send(Contact.unidentified(bob.contact().endpoint()), message(10).array());
+        outsider.channel().send(Contact.unidentified(bob.contact().endpoint()), message(10).array());
         stage.run(SECOND);
         assertThat(stage.sent()).hasSize(2);
         byte[] expected = Arrays.copyOf(Arrays.copyOf(stage.sent().getFirst(), DatagramCipher.HEADER_BYTES),
                 DatagramCipher.OVERHEAD_BYTES);
         expected[0] = (byte) DatagramCipher.MAGIC_ADDRESSED;
         assertThat(stage.sent().getLast()).isEqualTo(expected);
-        assertThat(stranger.drops()).containsExactly(DropReason.NOT_AUTHENTIC);
+        assertThat(outsider.drops()).containsExactly(DropReason.NOT_AUTHENTIC);
     }
 
     @Test
     void noticesAreRateLimited() {
-        Station stranger = new Station(stage, 3, ChannelSettings.DEFAULT, "foreign", Station.KEYRING);
+        Station outsider = new Station(stage, 3, ChannelSettings.DEFAULT, "foreign", Station.KEYRING);
         for (int i = 0; i < 3 * WrongKeyNotices.MAX_PER_SECOND; i++) {
-            stranger.channel().send(Contact.unidentified(bob.contact().endpoint()), message(1_000).array());
+            outsider.channel().send(Contact.unidentified(bob.contact().endpoint()), message(1_000).array());
         }
         stage.run(SECOND);
-        assertThat(stranger.drops()).hasSize(WrongKeyNotices.MAX_PER_SECOND);
+        assertThat(outsider.drops()).hasSize(WrongKeyNotices.MAX_PER_SECOND);
     }
 
     @Test
@@ -191,10 +191,10 @@ class ChannelTest {
         alice.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);
         byte[] junk = stage.sent().getFirst().clone();
-        Endpoint stranger = Endpoint.of(new byte[]{127, 0, 9, 9}, 7400);
+        Endpoint outsider = Endpoint.of(new byte[]{127, 0, 9, 9}, 7400);
         for (int instance = 0; instance < 2 * UnauthenticatedRateLimit.MAX_PER_SECOND; instance++) {
             ByteBuffer.wrap(junk).putLong(DatagramCipher.KEY_ID_OFFSET + Short.BYTES, instance);
-            stage.wire(bob.contact().endpoint()).arrive(stranger, junk);
+            stage.wire(bob.contact().endpoint()).arrive(outsider, junk);
         }
         alice.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);

@@ -82,15 +82,15 @@ class DatagramCipherTest {
 
     @Test
     void refusesAnotherClusterUnderTheSameKey() {
-        DatagramCipher stranger = seal("another", ALICE, KEYRING);
-        byte[] datagram = stranger.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
+        DatagramCipher outsider = seal("another", ALICE, KEYRING);
+        byte[] datagram = outsider.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
         assertThat(reason(bob, datagram)).isEqualTo(DropReason.NOT_AUTHENTIC);
     }
 
     @Test
     void refusesAKeyItDoesNotHold() {
-        DatagramCipher stranger = seal(CLUSTER, ALICE, Keyring.of("another secret.."));
-        byte[] datagram = stranger.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
+        DatagramCipher outsider = seal(CLUSTER, ALICE, Keyring.of("another secret.."));
+        byte[] datagram = outsider.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO);
         assertThat(reason(bob, datagram)).isEqualTo(DropReason.UNKNOWN_KEY);
     }
 

@@ -27,20 +27,20 @@ class KeyTest {
 
     @Test
     void ofAReceiptLiesWhereItIsWanted() {
-        Key receipt = Key.receipt("b", id -> id.high() >>> 52 == 5);
-        assertThat(receipt.id().high() >>> 52).isEqualTo(5);
-        assertThat(receipt).isEqualTo(Key.receipt("b", id -> id.high() >>> 52 == 5))
-                .isNotEqualTo(Key.receipt("c", id -> id.high() >>> 52 == 5));
-        assertThat(receipt.isInternal()).isTrue();
+        Key idempotencyRecord = Key.idempotencyRecord("b", id -> id.high() >>> 52 == 5);
+        assertThat(idempotencyRecord.id().high() >>> 52).isEqualTo(5);
+        assertThat(idempotencyRecord).isEqualTo(Key.idempotencyRecord("b", id -> id.high() >>> 52 == 5))
+                .isNotEqualTo(Key.idempotencyRecord("c", id -> id.high() >>> 52 == 5));
+        assertThat(idempotencyRecord.isInternal()).isTrue();
         assertThat(Key.of("a").isInternal()).isFalse();
     }
 
     /** Older versions place every key by its SHA-1 hash, and do not serve a key that is placed elsewhere. */
     @Test
     void ofAReceiptIsPlacedLikeAnyOther() throws NoSuchAlgorithmException {
-        Key receipt = Key.receipt("b", id -> id.bit(0));
-        assertThat(receipt.id().toBytes())
-                .isEqualTo(MessageDigest.getInstance("SHA-1").digest(receipt.text().getBytes(StandardCharsets.UTF_8)));
+        Key idempotencyRecord = Key.idempotencyRecord("b", id -> id.bit(0));
+        assertThat(idempotencyRecord.id().toBytes())
+                .isEqualTo(MessageDigest.getInstance("SHA-1").digest(idempotencyRecord.text().getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

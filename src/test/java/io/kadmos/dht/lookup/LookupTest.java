@@ -73,7 +73,7 @@ class LookupTest {
         assertThat(lookup.next()).isEqualTo(ask(3, 1));
         lookup.responded(node(3).id(), List.of());
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
-        lookup.givenUp(node(1).id());
+        lookup.abandoned(node(1).id());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(2), node(3)), 1, 3, LookupEnd.CONVERGED));
     }
 
@@ -81,7 +81,7 @@ class LookupTest {
     void anAnswerOfAContactGivenUpStillCounts() {
         Lookup lookup = lookup(2, 2, List.of(node(1), node(2), node(3)));
         askAll(lookup);
-        giveUp(lookup, 1);
+        forceRemove(lookup, 1);
         lookup.responded(node(1).id(), List.of());
         lookup.responded(node(2).id(), List.of());
         assertThat(lookup.next()).isEqualTo(done(List.of(node(1), node(2)), 1, 2, LookupEnd.CONVERGED));
@@ -91,8 +91,8 @@ class LookupTest {
     void waitsForThoseGivenUpAsLongAsMostAreSilent() {
         Lookup lookup = lookup(3, 3, List.of(node(1), node(2), node(3)));
         askAll(lookup);
-        giveUp(lookup, 1);
-        giveUp(lookup, 2);
+        forceRemove(lookup, 1);
+        forceRemove(lookup, 2);
         lookup.responded(node(3).id(), List.of());
         assertThat(lookup.next()).isEqualTo(new LookupStep.Wait());
         lookup.failed(node(1).id());
@@ -166,9 +166,9 @@ class LookupTest {
         assertThat(lookup.next()).isEqualTo(done(List.of(node(2)), 1, 3, LookupEnd.FOUND));
     }
 
-    private static void giveUp(Lookup lookup, int node) {
+    private static void forceRemove(Lookup lookup, int node) {
         lookup.overdue(node(node).id());
-        lookup.givenUp(node(node).id());
+        lookup.abandoned(node(node).id());
     }
 
     private static List<Contact> askAll(Lookup lookup) {

@@ -80,7 +80,7 @@ final class StaticOverlay {
         List<LookupStep.Ask> inFlight = new ArrayList<>();
         while (true) {
             switch (lookup.next()) {
-                case LookupStep.Ask question -> inFlight.add(question);
+                case LookupStep.Ask request -> inFlight.add(request);
                 case LookupStep.Wait() -> feed(lookup, inFlight.remove(random.nextInt(inFlight.size())));
                 case LookupStep.Done(LookupResult result) -> {
                     return result;
@@ -92,12 +92,12 @@ final class StaticOverlay {
         }
     }
 
-    private void feed(Lookup lookup, LookupStep.Ask question) {
-        Id asked = question.contact().id();
+    private void feed(Lookup lookup, LookupStep.Ask request) {
+        Id asked = request.contact().id();
         if (dead.contains(asked)) {
             lookup.failed(asked);
         } else {
-            lookup.responded(asked, table(asked).closest(question.point(), SETTINGS.k()));
+            lookup.responded(asked, table(asked).closest(request.point(), SETTINGS.k()));
         }
     }
 

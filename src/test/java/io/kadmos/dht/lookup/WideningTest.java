@@ -31,14 +31,14 @@ class WideningTest {
     @Test
     void asksForNothingButTheTargetWhereAllAnswer() {
         assertThat(distancesFound(Set.of(), node(99))).isEqualTo(range(1, 20));
-        assertThat(asked).allMatch(question -> question.point().equals(TARGET));
+        assertThat(asked).allMatch(request -> request.point().equals(TARGET));
     }
 
     @Test
     void findsThoseBehindTheDead() {
         assertThat(distancesFound(Set.of(3, 5), node(99)))
                 .containsExactlyElementsOf(without(range(1, 22), Set.of(3, 5)));
-        assertThat(asked).filteredOn(question -> !question.point().equals(TARGET)).hasSize(ALPHA);
+        assertThat(asked).filteredOn(request -> !request.point().equals(TARGET)).hasSize(ALPHA);
     }
 
     @Test
@@ -57,10 +57,10 @@ class WideningTest {
     void waitsForNoneWhoIsOverdue() {
         Lookup lookup = new Lookup(SELF, TARGET, NODES.subList(0, K), K, ALPHA);
         List<LookupStep.Ask> around = new ArrayList<>();
-        while (lookup.next() instanceof LookupStep.Ask question) {
-            Id id = question.contact().id();
-            if (!question.point().equals(TARGET)) {
-                around.add(question);
+        while (lookup.next() instanceof LookupStep.Ask request) {
+            Id id = request.contact().id();
+            if (!request.point().equals(TARGET)) {
+                around.add(request);
             } else if (id.equals(node(7).id())) {
                 lookup.failed(id);
             } else {
@@ -68,7 +68,7 @@ class WideningTest {
             }
         }
         assertThat(around).hasSize(ALPHA);
-        around.forEach(question -> lookup.overdue(question.contact().id()));
+        around.forEach(request -> lookup.overdue(request.contact().id()));
         assertThat(lookup.next()).isInstanceOf(LookupStep.Ask.class);
     }
 
@@ -76,7 +76,7 @@ class WideningTest {
         Lookup lookup = new Lookup(SELF, TARGET, List.of(start), K, ALPHA);
         while (true) {
             switch (lookup.next()) {
-                case LookupStep.Ask question -> feed(lookup, question, dead);
+                case LookupStep.Ask request -> feed(lookup, request, dead);
                 case LookupStep.Wait() -> throw new AssertionError("the lookup waits although no question is open");
                 case LookupStep.Done(LookupResult result) -> {
                     return result.closest().stream().map(contact -> contact.id().low()).toList();
@@ -85,14 +85,14 @@ class WideningTest {
         }
     }
 
-    private void feed(Lookup lookup, LookupStep.Ask question, Set<Integer> dead) {
-        asked.add(question);
-        Id id = question.contact().id();
+    private void feed(Lookup lookup, LookupStep.Ask request, Set<Integer> dead) {
+        asked.add(request);
+        Id id = request.contact().id();
         if (dead.contains(id.low())) {
             lookup.failed(id);
         } else {
             lookup.responded(id, NODES.stream()
-                    .sorted(Comparator.comparing(Contact::id, question.point().nearestFirst()))
+                    .sorted(Comparator.comparing(Contact::id, request.point().nearestFirst()))
                     .limit(Response.MAX_CONTACTS).toList());
         }
     }

@@ -36,24 +36,24 @@ class BootstrapMemberTest {
     private final MembershipFixture town = new MembershipFixture(1);
     private final String initiatorsName = nodeId("ada").compareTo(nodeId("bob")) < 0 ? "ada" : "bob";
     private final Resident member = town.settle(initiatorsName.equals("ada") ? "bob" : "ada", 2, NAMES, List.of());
-    private final LossyNetwork.Plug initiator = town.network.plug(new Contact(nodeId(initiatorsName), INITIATORS_HOME));
+    private final LossyNetwork.Plug coordinator = town.network.plug(new Contact(nodeId(initiatorsName), INITIATORS_HOME));
     private DiskId present = OLD_DISK;
 
     BootstrapMemberTest() {
-        initiator.on(Request.Hello.class, (hello, caller, reply) -> reply.accept(new Response.Welcome(
+        coordinator.on(Request.Hello.class, (hello, caller, reply) -> reply.accept(new Response.Welcome(
                 new Introduction(initiatorsName, present, 1, INITIATORS_HOME, null, NodeState.JOINING, 0, "", 7,
                         false, Announcement.NONE))));
-        initiator.connect();
+        coordinator.connect();
         member.start();
         town.loop.run(SOON);
     }
 
     @Test
     void saysThatItIsBlankOnlyWhenTheInitiatorIsDurable() {
-        List<Response> answers = call(propose(OLD_DISK, NAMES));
+        List<Response> responses = call(propose(OLD_DISK, NAMES));
         member.crash();
         town.loop.run(SOON);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         member.start();
         town.loop.run(SOON);
@@ -66,7 +66,7 @@ class BootstrapMemberTest {
         member.crash();
         member.start();
         town.loop.run(SOON);
-        assertThat(ask(offer(OLD_DISK))).isEqualTo(new Response.AlreadyBootstrapped(formation(OLD_DISK)));
+        assertThat(ask(offer(OLD_DISK))).isEqualTo(new Response.AlreadyBootstrapped(bootstrapRecord(OLD_DISK)));
     }
 
     @Test
@@ -74,8 +74,8 @@ class BootstrapMemberTest {
         ask(propose(OLD_DISK, NAMES));
         loseTheDisk();
         assertThat(ask(offer(OLD_DISK))).isInstanceOf(Response.Disagrees.class);
-        assertThat(member.formed).isEmpty();
-        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(formation(NEW_DISK)));
+        assertThat(member.bootstrapped).isEmpty();
+        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(bootstrapRecord(NEW_DISK)));
     }
 
     @Test
@@ -83,7 +83,7 @@ class BootstrapMemberTest {
         ask(propose(OLD_DISK, NAMES));
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
-        assertThat(ask(offer(OLD_DISK))).isEqualTo(new Response.AlreadyBootstrapped(formation(OLD_DISK)));
+        assertThat(ask(offer(OLD_DISK))).isEqualTo(new Response.AlreadyBootstrapped(bootstrapRecord(OLD_DISK)));
     }
 
     @Test
@@ -100,7 +100,7 @@ class BootstrapMemberTest {
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Blank.class);
         assertThat(ask(propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Blank.class);
-        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(formation(NEW_DISK)));
+        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(bootstrapRecord(NEW_DISK)));
     }
 
     @Test
@@ -110,18 +110,18 @@ class BootstrapMemberTest {
         present = OLD_DISK;
         ask(propose(OLD_DISK, NAMES));
         assertThat(ask(propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
-        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(formation(NEW_DISK)));
+        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(bootstrapRecord(NEW_DISK)));
     }
 
     @Test
     void followsTheNewDiskWhenTheInitiatorWasSilentAtFirst() {
         ask(propose(OLD_DISK, NAMES));
-        initiator.pull();
+        coordinator.pull();
         call(propose(NEW_DISK, NAMES));
         town.loop.run(MembershipSettings.DEFAULT.callTimeout());
-        initiator.connect();
+        coordinator.connect();
         loseTheDisk();
-        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(formation(NEW_DISK)));
+        assertThat(ask(offer(NEW_DISK))).isEqualTo(new Response.AlreadyBootstrapped(bootstrapRecord(NEW_DISK)));
     }
 
     private void loseTheDisk() {
@@ -137,53 +137,53 @@ class BootstrapMemberTest {
                 List.of(new Member(nodeId(initiatorsName), OLD_DISK), new Member(member.local().id(), NEW_DISK)), 3,
                 SlotSpace.DEFAULT);
         assertThat(ask(new Request.OfferBootstrapRecord(OLD_DISK, wrong))).isInstanceOf(Response.Disagrees.class);
-        assertThat(member.formed).isEmpty();
+        assertThat(member.bootstrapped).isEmpty();
     }
 
     @Test
     void doesNotGoAlongWithAnotherListOrAnotherInitiator() {
         assertThat(ask(propose(OLD_DISK, List.of("ada", "bob", "cyd")))).isInstanceOf(Response.Disagrees.class);
         assertThat(member.membership().status().disagreement()).isPresent();
-        LossyNetwork.Plug stranger = town.network.plug(new Contact(nodeId("zoe"), MembershipFixture.endpoint(9)));
-        stranger.connect();
-        assertThat(ask(stranger, propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
+        LossyNetwork.Plug outsider = town.network.plug(new Contact(nodeId("zoe"), MembershipFixture.endpoint(9)));
+        outsider.connect();
+        assertThat(ask(outsider, propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
     }
 
     @Test
     void onceFormedAnswersEverythingWithItsFormation() {
         ask(propose(OLD_DISK, NAMES));
         ask(offer(OLD_DISK));
-        Response formed = new Response.AlreadyBootstrapped(formation(OLD_DISK));
-        assertThat(ask(propose(NEW_DISK, NAMES))).isEqualTo(formed);
-        assertThat(ask(offer(NEW_DISK))).isEqualTo(formed);
-        assertThat(ask(new Request.AskBootstrapRecord())).isEqualTo(formed);
+        Response bootstrapped = new Response.AlreadyBootstrapped(bootstrapRecord(OLD_DISK));
+        assertThat(ask(propose(NEW_DISK, NAMES))).isEqualTo(bootstrapped);
+        assertThat(ask(offer(NEW_DISK))).isEqualTo(bootstrapped);
+        assertThat(ask(new Request.AskBootstrapRecord())).isEqualTo(bootstrapped);
     }
 
     private Response ask(Request request) {
-        return ask(initiator, request);
+        return ask(coordinator, request);
     }
 
     private Response ask(LossyNetwork.Plug asker, Request request) {
-        List<Response> answers = call(asker, request);
+        List<Response> responses = call(asker, request);
         town.loop.run(SOON);
-        assertThat(answers).hasSize(1);
-        return answers.getFirst();
+        assertThat(responses).hasSize(1);
+        return responses.getFirst();
     }
 
     private List<Response> call(Request request) {
-        return call(initiator, request);
+        return call(coordinator, request);
     }
 
     private List<Response> call(LossyNetwork.Plug asker, Request request) {
-        List<Response> answers = new ArrayList<>();
+        List<Response> responses = new ArrayList<>();
         Contact to = new Contact(member.local().id(), MembershipFixture.endpoint(2));
         asker.call(to, request, Duration.ofSeconds(1), result -> {
-            if (result instanceof CallResult.Answered(Response response, Duration _)) {
-                answers.add(response);
+            if (result instanceof CallResult.Responded(Response response, Duration _)) {
+                responses.add(response);
             }
         });
         town.loop.run(Duration.ofMillis(5));
-        return answers;
+        return responses;
     }
 
     private static Request propose(DiskId initiatorsDisk, List<String> names) {
@@ -191,10 +191,10 @@ class BootstrapMemberTest {
     }
 
     private Request offer(DiskId initiatorsDisk) {
-        return new Request.OfferBootstrapRecord(initiatorsDisk, formation(initiatorsDisk));
+        return new Request.OfferBootstrapRecord(initiatorsDisk, bootstrapRecord(initiatorsDisk));
     }
 
-    private BootstrapRecord formation(DiskId initiatorsDisk) {
+    private BootstrapRecord bootstrapRecord(DiskId initiatorsDisk) {
         return new BootstrapRecord(
                 List.of(new Member(nodeId(initiatorsName), initiatorsDisk), member.local().asMember()), 3,
                 SlotSpace.DEFAULT);

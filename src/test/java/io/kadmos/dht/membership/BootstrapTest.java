@@ -28,9 +28,9 @@ class BootstrapTest {
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
         ada.start();
         town.loop.run(Duration.ofMillis(100));
-        assertThat(ada.formed).hasSize(1);
-        assertThat(ada.formed.getFirst().members()).containsExactly(ada.local().asMember());
-        assertThat(ada.membership().formation()).contains(ada.formed.getFirst());
+        assertThat(ada.bootstrapped).hasSize(1);
+        assertThat(ada.bootstrapped.getFirst().members()).containsExactly(ada.local().asMember());
+        assertThat(ada.membership().bootstrapRecord()).contains(ada.bootstrapped.getFirst());
     }
 
     @Test
@@ -41,7 +41,7 @@ class BootstrapTest {
             List<Resident> residents = residents(town);
             residents.forEach(resident -> town.loop.schedule(randomUpTo(town, 20), resident::start));
             town.loop.run(LONG);
-            assertOneFormation(seed, residents);
+            assertOneBootstrapRecord(seed, residents);
         }
     }
 
@@ -53,16 +53,16 @@ class BootstrapTest {
             town.network.delayUpTo(Duration.ofMillis(1 + town.random.nextInt(1_500)));
             List<Resident> residents = residents(town);
             residents.forEach(Resident::start);
-            Resident initiator = initiator(residents);
+            Resident coordinator = coordinator(residents);
             for (int i = 0; i < 3; i++) {
                 town.loop.run(randomUpTo(town, 6));
-                initiator.crash();
-                initiator.loseDisk();
-                initiator.start();
+                coordinator.crash();
+                coordinator.loseDisk();
+                coordinator.start();
             }
             town.network.lose(0.05);
             town.loop.run(LONG);
-            assertOneFormation(seed, residents);
+            assertOneBootstrapRecord(seed, residents);
         }
     }
 
@@ -80,7 +80,7 @@ class BootstrapTest {
                 unlucky.start();
             }
             town.loop.run(LONG);
-            assertOneFormation(seed, residents);
+            assertOneBootstrapRecord(seed, residents);
         }
     }
 
@@ -90,45 +90,45 @@ class BootstrapTest {
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(LONG);
-        assertOneFormation(5, residents);
+        assertOneBootstrapRecord(5, residents);
         residents.forEach(Resident::crash);
-        Resident initiator = initiator(residents);
-        initiator.formed.clear();
-        initiator.start();
+        Resident coordinator = coordinator(residents);
+        coordinator.bootstrapped.clear();
+        coordinator.start();
         town.loop.run(LONG);
-        assertThat(initiator.formed).hasSize(1);
+        assertThat(coordinator.bootstrapped).hasSize(1);
     }
 
     @Test
     void waitsForEveryMemberAndNamesTheMissing() {
         MembershipFixture town = new MembershipFixture(7);
         List<Resident> residents = residents(town);
-        Resident late = residents.stream().filter(resident -> resident != initiator(residents)).findFirst()
+        Resident late = residents.stream().filter(resident -> resident != coordinator(residents)).findFirst()
                 .orElseThrow();
         residents.stream().filter(resident -> resident != late).forEach(Resident::start);
         town.loop.run(LONG);
-        assertThat(residents).allSatisfy(resident -> assertThat(resident.formed).isEmpty());
+        assertThat(residents).allSatisfy(resident -> assertThat(resident.bootstrapped).isEmpty());
         assertThat(residents.stream().filter(resident -> resident != late))
                 .allSatisfy(
                         resident -> assertThat(resident.membership().status().missing()).containsExactly(late.name));
 
         late.start();
         town.loop.run(Duration.ofSeconds(20));
-        assertOneFormation(7, residents);
+        assertOneBootstrapRecord(7, residents);
     }
 
     @Test
     void differentListsAreReportedByName() {
         MembershipFixture town = new MembershipFixture(3);
         List<Resident> residents = residents(town);
-        Resident initiator = initiator(residents);
-        int odd = residents.getFirst() == initiator ? 1 : 0;
+        Resident coordinator = coordinator(residents);
+        int odd = residents.getFirst() == coordinator ? 1 : 0;
         Resident misled = town.settle(residents.get(odd).name, odd, NAMES.subList(0, 4), SEEDS);
         Stream.concat(residents.stream().filter(resident -> !resident.name.equals(misled.name)), Stream.of(misled))
                 .forEach(Resident::start);
         town.loop.run(LONG);
-        assertThat(initiator.formed).isEmpty();
-        assertThat(initiator.membership().status().disagreement()).hasValueSatisfying(
+        assertThat(coordinator.bootstrapped).isEmpty();
+        assertThat(coordinator.membership().status().disagreement()).hasValueSatisfying(
                 reason -> assertThat(reason).contains(misled.name, "[ada, bob, cyd, dot]"));
         assertThat(misled.membership().status().disagreement()).isPresent();
     }
@@ -139,13 +139,13 @@ class BootstrapTest {
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(Duration.ofSeconds(20));
-        Resident newcomer = town.settle("fay", 9, List.of(), SEEDS);
-        newcomer.start();
+        Resident joiner = town.settle("fay", 9, List.of(), SEEDS);
+        joiner.start();
         town.loop.run(Duration.ofSeconds(20));
-        assertThat(newcomer.formed).isEqualTo(residents.getFirst().formed);
-        assertThat(newcomer.formed.getFirst().members()).doesNotContain(newcomer.local().asMember());
-        assertThat(newcomer.events).filteredOn(event -> event instanceof NodeEvent.BootstrapAdopted)
-                .containsExactly(new NodeEvent.BootstrapAdopted(newcomer.formed.getFirst().clusterId(), 5));
+        assertThat(joiner.bootstrapped).isEqualTo(residents.getFirst().bootstrapped);
+        assertThat(joiner.bootstrapped.getFirst().members()).doesNotContain(joiner.local().asMember());
+        assertThat(joiner.events).filteredOn(event -> event instanceof NodeEvent.BootstrapAdopted)
+                .containsExactly(new NodeEvent.BootstrapAdopted(joiner.bootstrapped.getFirst().clusterId(), 5));
     }
 
     @Test
@@ -154,15 +154,15 @@ class BootstrapTest {
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
         town.loop.run(Duration.ofSeconds(20));
-        BootstrapRecord formation = residents.getFirst().formed.getFirst();
-        Resident initiator = initiator(residents);
-        initiator.crash();
-        initiator.loseDisk();
-        initiator.start();
+        BootstrapRecord bootstrapRecord = residents.getFirst().bootstrapped.getFirst();
+        Resident coordinator = coordinator(residents);
+        coordinator.crash();
+        coordinator.loseDisk();
+        coordinator.start();
         town.loop.run(LONG);
-        assertThat(initiator.formed.getLast()).isEqualTo(formation);
-        assertThat(formation.members()).doesNotContain(initiator.local().asMember());
-        assertOneFormation(5, residents);
+        assertThat(coordinator.bootstrapped.getLast()).isEqualTo(bootstrapRecord);
+        assertThat(bootstrapRecord.members()).doesNotContain(coordinator.local().asMember());
+        assertOneBootstrapRecord(5, residents);
     }
 
     @Test
@@ -174,8 +174,8 @@ class BootstrapTest {
         residents.forEach(Resident::crash);
         residents.forEach(Resident::start);
         town.loop.run(Duration.ofSeconds(20));
-        assertThat(residents).allSatisfy(resident -> assertThat(resident.formed).hasSize(2));
-        assertOneFormation(6, residents);
+        assertThat(residents).allSatisfy(resident -> assertThat(resident.bootstrapped).hasSize(2));
+        assertOneBootstrapRecord(6, residents);
     }
 
     @Test
@@ -194,7 +194,7 @@ class BootstrapTest {
         return IntStream.range(0, NAMES.size()).mapToObj(i -> town.settle(NAMES.get(i), i, NAMES, SEEDS)).toList();
     }
 
-    private static Resident initiator(List<Resident> residents) {
+    private static Resident coordinator(List<Resident> residents) {
         return residents.stream().min(Comparator.comparing(resident -> resident.local().id())).orElseThrow();
     }
 
@@ -202,12 +202,12 @@ class BootstrapTest {
         return Duration.ofMillis(town.random.nextInt(seconds * 1_000));
     }
 
-    private static void assertOneFormation(long seed, List<Resident> residents) {
+    private static void assertOneBootstrapRecord(long seed, List<Resident> residents) {
         assertThat(residents).as("seed %d", seed).allSatisfy(resident -> {
-            assertThat(resident.formed).as(resident.name).isNotEmpty();
+            assertThat(resident.bootstrapped).as(resident.name).isNotEmpty();
             assertThat(resident.conflicts).as(resident.name).isEmpty();
         });
-        assertThat(residents.stream().flatMap(resident -> resident.formed.stream()).distinct())
+        assertThat(residents.stream().flatMap(resident -> resident.bootstrapped.stream()).distinct())
                 .as("seed %d", seed).hasSize(1);
     }
 }

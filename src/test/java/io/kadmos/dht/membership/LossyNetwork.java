@@ -42,8 +42,8 @@ final class LossyNetwork {
     }
 
     /** Drops the requests that match a predicate on destination and request. */
-    void lose(BiPredicate<Endpoint, Request> questions) {
-        isLost = questions;
+    void lose(BiPredicate<Endpoint, Request> requests) {
+        isLost = requests;
     }
 
     void delayUpTo(Duration longest) {
@@ -121,7 +121,7 @@ final class LossyNetwork {
                 if (there != null && passes(request, context, to)
                         && (to.id().equals(Id.ZERO) || to.id().equals(there.context.id()))) {
                     there.handle(request, context, response -> deliver(
-                            () -> call.end(new CallResult.Answered(response, loop.uptime().minus(call.began)))));
+                            () -> call.end(new CallResult.Responded(response, loop.uptime().minus(call.began)))));
                 }
             });
         }
@@ -156,7 +156,7 @@ final class LossyNetwork {
         private void end(CallResult result) {
             if (!isEnded && caller.isPlugged()) {
                 isEnded = true;
-                done.accept(result instanceof CallResult.Answered(Response.Busy(), Duration _)
+                done.accept(result instanceof CallResult.Responded(Response.Busy(), Duration _)
                         ? new CallResult.Refused("busy")
                         : result);
             }

@@ -54,7 +54,7 @@ public final class MembershipFixture {
     /** One node, across all its restarts. */
     final class Resident {
         final String name;
-        final List<BootstrapRecord> formed = new ArrayList<>();
+        final List<BootstrapRecord> bootstrapped = new ArrayList<>();
         final List<String> conflicts = new ArrayList<>();
         final List<String> contests = new ArrayList<>();
         final List<NodeEvent> events = new ArrayList<>();
@@ -110,7 +110,7 @@ public final class MembershipFixture {
                 membership = build(metadata);
                 membership.registerHandlers(plug::on);
                 plug.connect();
-                membership.start(new Listeners(formed::add, conflicts::add, contests::add, peer -> {}));
+                membership.start(new Listeners(bootstrapped::add, conflicts::add, contests::add, peer -> {}));
             });
         }
 

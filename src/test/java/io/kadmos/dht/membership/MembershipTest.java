@@ -184,7 +184,7 @@ class MembershipTest {
         Resident original = startedResidents(2).getLast();
         AtomicInteger probes = new AtomicInteger();
         town.network.lose((_, request) -> request instanceof Request.Ping || request instanceof Request.ProbePath
-                || (request instanceof Request.Hello hello && hello.rival() != null
+                || (request instanceof Request.Hello hello && hello.competitor() != null
                         && probes.incrementAndGet() % 10 != 0));
         assertThatACopyStaysOut(original);
     }
@@ -197,7 +197,7 @@ class MembershipTest {
         original.crash();
         original.moveTo(house);
         town.network.lose((to, request) -> to.equals(MembershipFixture.endpoint(house))
-                && request instanceof Request.Hello hello && hello.rival() == null);
+                && request instanceof Request.Hello hello && hello.competitor() == null);
         original.start();
         town.loop.run(Duration.ofSeconds(8));
         assertThatACopyStaysOut(original);
@@ -208,7 +208,7 @@ class MembershipTest {
         Resident original = startedResidents(2).getLast();
         original.crash();
         Endpoint home = original.local().contact().endpoint();
-        town.network.lose((to, request) -> request instanceof Request.Hello hello && hello.rival() == null
+        town.network.lose((to, request) -> request instanceof Request.Hello hello && hello.competitor() == null
                 && (to.equals(home) || hello.introduction().advertised().equals(home)));
         original.start();
         town.loop.run(Duration.ofMillis(200));
@@ -315,25 +315,25 @@ class MembershipTest {
     @Test
     void whoLeftForGoodIsGoneHoweverSilentUntilItComesBack() {
         List<Resident> residents = startedResidents(5);
-        Resident leaver = residents.get(3);
-        List<Resident> others = residents.stream().filter(resident -> resident != leaver).toList();
+        Resident departing = residents.get(3);
+        List<Resident> others = residents.stream().filter(resident -> resident != departing).toList();
         others.forEach(resident -> resident.events.clear());
-        leaver.membership().enter(NodeState.GONE);
+        departing.membership().enter(NodeState.GONE);
         town.loop.run(Duration.ofSeconds(1));
-        leaver.crash();
+        departing.crash();
         town.loop.run(Duration.ofMinutes(5));
-        NodeEvent left = new NodeEvent.PeerEntered(leaver.local().id(), leaver.name, NodeState.GONE);
+        NodeEvent left = new NodeEvent.PeerEntered(departing.local().id(), departing.name, NodeState.GONE);
         assertThat(others).allSatisfy(resident -> {
-            assertThat(resident.membership().peer(leaver.local().id()).map(Peer::state)).contains(NodeState.GONE);
+            assertThat(resident.membership().peer(departing.local().id()).map(Peer::state)).contains(NodeState.GONE);
             assertThat(resident.events).filteredOn(event -> event instanceof NodeEvent.PeerEntered)
                     .containsExactly(left);
-            assertThat(resident.membership().routingTable().contains(leaver.local().id())).isFalse();
+            assertThat(resident.membership().routingTable().contains(departing.local().id())).isFalse();
         });
 
-        leaver.start();
+        departing.start();
         town.loop.run(Duration.ofSeconds(15));
         assertThat(others).allSatisfy(resident -> assertThat(
-                resident.membership().peer(leaver.local().id()).map(Peer::state)).contains(NodeState.JOINING));
+                resident.membership().peer(departing.local().id()).map(Peer::state)).contains(NodeState.JOINING));
     }
 
     @Test

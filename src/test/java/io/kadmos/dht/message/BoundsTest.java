@@ -78,8 +78,8 @@ class BoundsTest {
         return MessageCodec.decode(ByteBuffer.wrap(new MessageCodec().encode(new Envelope(1, 1, 1, message))));
     }
 
-    private static Message page(ClosedTimestamp cutoff) {
-        return new Response.StateTransferPage(true, List.of(), List.of(), false, cutoff);
+    private static Message page(ClosedTimestamp closedTimestamp) {
+        return new Response.StateTransferPage(true, List.of(), List.of(), false, closedTimestamp);
     }
 
     private static Message accept(Ballot ballot, Version version, long expiresAtMillis, long chainCount) {

@@ -51,16 +51,16 @@ final class Examples {
     private static final SlotEpoch WHERE = new SlotEpoch(SLOT, 7);
     private static final Ballot BALLOT = new Ballot(7, 0x0190_0000_0000_0001L, 0x1122334455667788L);
     private static final Version VERSION = new Version(0x0190_0000_0000_0000L, 0x99aabbccddeeff00L);
-    private static final WriteHistory LINEAGE = new WriteHistory(12, 6,
+    private static final WriteHistory WRITE_HISTORY = new WriteHistory(12, 6,
             List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
-    private static final RecordHeader OUTLINE = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L, LINEAGE);
+    private static final RecordHeader HEADER = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L, WRITE_HISTORY);
     private static final Body BODY = new Body("text/plain", Bytes.wrap("hello".getBytes(StandardCharsets.US_ASCII)));
     private static final Member MEMBER = new Member(NODE, DISK);
     private static final Configuration CONFIGURATION = new Configuration(7, List.of(MEMBER));
-    private static final ConfigurationTransition SUCCESSION = new ConfigurationTransition(
+    private static final ConfigurationTransition TRANSITION = new ConfigurationTransition(
             new Configuration(6, List.of(MEMBER)), CONFIGURATION);
     private static final Decree DECREE = new Decree(Decree.ballot(0x0190_0000_0000_0001L, 5), List.of(MEMBER));
-    private static final BootstrapRecord FORMATION = new BootstrapRecord(List.of(MEMBER), 3, SlotSpace.DEFAULT);
+    private static final BootstrapRecord BOOTSTRAP_RECORD = new BootstrapRecord(List.of(MEMBER), 3, SlotSpace.DEFAULT);
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);
     private static final Introduction INTRODUCTION = new Introduction("node-1", DISK, 3, ENDPOINT, NODE,
             NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0, false, Announcement.NONE);
@@ -80,19 +80,19 @@ final class Examples {
                 new Request.FindNode(NODE),
                 new Request.FindSlot(SLOT),
                 new Request.ProposeBootstrap(DISK, List.of("node-1", "node-2"), 3, 12),
-                new Request.OfferBootstrapRecord(DISK, FORMATION),
+                new Request.OfferBootstrapRecord(DISK, BOOTSTRAP_RECORD),
                 new Request.AskBootstrapRecord(),
                 new Request.Query(WHERE, KEY, Bodies.IF_SMALL),
                 new Request.Prepare(WHERE, KEY, BALLOT, Bodies.ALWAYS),
-                new Request.Accept(WHERE, KEY, new StoredRecord(OUTLINE, BODY)),
+                new Request.Accept(WHERE, KEY, new StoredRecord(HEADER, BODY)),
                 new Request.CompareSlots(List.of(new SlotDigest(WHERE, 0x0102030405060708L))),
                 new Request.ListRows(WHERE, KEY),
                 new Request.PrepareReconfiguration(List.of(WHERE), Decree.ballot(0x0190_0000_0000_0001L, 5)),
                 new Request.AcceptReconfiguration(List.of(WHERE), DECREE),
-                new Request.AnnounceTransitions(List.of(new SlotTransition(SLOT, SUCCESSION))),
+                new Request.AnnounceTransitions(List.of(new SlotTransition(SLOT, TRANSITION))),
                 new Request.CompareConfigurations(List.of(0x0102030405060708L)),
                 new Request.PreCopy(List.of(WHERE), List.of(MEMBER)),
-                new Request.ListStateTransfer(new SlotTransition(SLOT, SUCCESSION), KEY),
+                new Request.ListStateTransfer(new SlotTransition(SLOT, TRANSITION), KEY),
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(DISK, new DiskId(1, 2), 0x0102030405060708L),
                 new Request.AskRoutingTable(),
@@ -116,12 +116,12 @@ final class Examples {
                 new Response.Welcome(INTRODUCTION),
                 new Response.Pong(1_700_000_000_000L),
                 new Response.Nodes(List.of(CONTACT)),
-                new Response.SlotFound(SUCCESSION, List.of(CONTACT)),
+                new Response.SlotFound(TRANSITION, List.of(CONTACT)),
                 new Response.Blank(DISK, FeatureSet.NONE),
-                new Response.AlreadyBootstrapped(FORMATION),
+                new Response.AlreadyBootstrapped(BOOTSTRAP_RECORD),
                 new Response.Disagrees("another list of initial members"),
-                new Response.Current(OUTLINE, BODY),
-                new Response.Promised(OUTLINE, null, true),
+                new Response.Current(HEADER, BODY),
+                new Response.Promised(HEADER, null, true),
                 new Response.Accepted(),
                 new Response.DifferingSlots(List.of(SLOT)),
                 new Response.Rows(List.of(new RowDigest(KEY, BALLOT)), true),
@@ -129,18 +129,18 @@ final class Examples {
                 new Response.ReconfigurationVerdicts(List.of(
                         new ReconfigurationVerdict.Granted(SLOT, DECREE),
                         new ReconfigurationVerdict.Preempted(SLOT, DECREE.ballot()),
-                        new ReconfigurationVerdict.Moved(SLOT, SUCCESSION),
-                        new ReconfigurationVerdict.NoSay(SLOT))),
+                        new ReconfigurationVerdict.Moved(SLOT, TRANSITION),
+                        new ReconfigurationVerdict.NoVote(SLOT))),
                 new Response.SlotStatuses(List.of(new SlotStatus(WHERE, true))),
-                new Response.Transitions(List.of(new SlotTransition(SLOT, SUCCESSION)), true),
+                new Response.Transitions(List.of(new SlotTransition(SLOT, TRANSITION)), true),
                 new Response.PreCopied(List.of(SLOT)),
                 new Response.StateTransferPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true, ClosedTimestamp.NONE),
-                new Response.Records(List.of(new KeyedRecord(KEY, new StoredRecord(OUTLINE, BODY)))),
+                new Response.Records(List.of(new KeyedRecord(KEY, new StoredRecord(HEADER, BODY)))),
                 new Response.DiskSeen(0x0102030405060708L),
                 new Response.RoutingTable(new RoutingReport(NODE, List.of(new RoutingReport.Bucket("0110",
                         List.of(new RoutingReport.Entry("node-1", NODE, ENDPOINT, NodeState.ACTIVE)), List.of(),
                         Instant.ofEpochMilli(1_700_000_000_000L))))),
-                new Response.Surveyed(List.of(new SlotSurvey(SLOT, SUCCESSION, ReplicaState.SEALED, 6))),
+                new Response.Surveyed(List.of(new SlotSurvey(SLOT, TRANSITION, ReplicaState.SEALED, 6))),
                 new Response.RoundEnded(),
                 new Response.Storage(new StorageReport(3, 2, 1)), new Response.Downloading(List.of(KEY)),
                 new Response.Released(),
@@ -149,15 +149,15 @@ final class Examples {
                 new Response.PathProbed(5),
                 new Response.SlotsListed(List.of(new Response.Busy())),
                 new Response.KeysListed(List.of(WHERE),
-                        List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(OUTLINE, BODY))),
+                        List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(HEADER, BODY))),
                                 new KeyEntry(KEY, null)),
                         KeyRange.behind(KEY)),
                 new Response.KeysChanged(new KeyChanges(new ChangePoint(1, 2), true, 0x1111111111111111L,
-                        List.of(WHERE), List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(OUTLINE, BODY)))))),
+                        List.of(WHERE), List.of(new KeyEntry(KEY, Summary.of(new StoredRecord(HEADER, BODY)))))),
                 new Response.Preempted(BALLOT),
-                new Response.WrongEpoch(SUCCESSION),
+                new Response.WrongEpoch(TRANSITION),
                 new Response.NotActive(),
-                new Response.Damaged(),
+                new Response.Corrupt(),
                 new Response.Busy(),
                 new Response.Unsupported());
     }

@@ -76,7 +76,7 @@ public final class RandomMessages {
                 new Request.FindSlot(slot()),
                 new Request.ProposeBootstrap(disk(), list(BootstrapRecord.MAX_MEMBERS, () -> text(253)), random.nextInt(256),
                         random.nextInt(256)),
-                new Request.OfferBootstrapRecord(disk(), formation()),
+                new Request.OfferBootstrapRecord(disk(), bootstrapRecord()),
                 new Request.AskBootstrapRecord(),
                 new Request.Query(where(), key(), bodies()),
                 new Request.Prepare(where(), key(), ballot(), bodies()),
@@ -101,7 +101,7 @@ public final class RandomMessages {
                 new Request.AskView(random.nextLong()),
                 new Request.ForceRemoveDisks(list(Request.MAX_BATCH, this::member)),
                 new Request.ProbePath(random.nextInt(1 << 16)),
-                new Request.ListSlots(questions()),
+                new Request.ListSlots(subrequests()),
                 new Request.ListKeys(KeyRange.of(text(9), text(9)).from(bytes(size(KeyRange.MAX_BYTES))),
                         1 + random.nextInt(Response.KeysListed.MAX_VALUES), random.nextLong(), reading()),
                 new Request.WatchKeys(new ChangePoint(random.nextLong(), random.nextLong()),
@@ -109,7 +109,7 @@ public final class RandomMessages {
     }
 
     /** Includes adjacent requests with the same members. */
-    private List<Request.RowsRequest> questions() {
+    private List<Request.RowsRequest> subrequests() {
         SlotTransition taking = slotTransition();
         return List.of(new Request.ListRows(where(), maybe(this::key)),
                 new Request.ListStateTransfer(slotTransition(), maybe(this::key)),
@@ -125,7 +125,7 @@ public final class RandomMessages {
                 new Response.Nodes(list(Response.MAX_CONTACTS, this::contact)),
                 new Response.SlotFound(maybe(this::transition), list(Response.MAX_CONTACTS, this::contact)),
                 new Response.Blank(disk(), features()),
-                new Response.AlreadyBootstrapped(formation()),
+                new Response.AlreadyBootstrapped(bootstrapRecord()),
                 new Response.Disagrees(OptionalFields.CAUSES.get(random.nextInt(OptionalFields.CAUSES.size())),
                         text(500)),
                 new Response.Current(maybe(this::header), maybe(this::body)),
@@ -162,7 +162,7 @@ public final class RandomMessages {
                 new Response.Preempted(ballot()),
                 new Response.WrongEpoch(transition()),
                 new Response.NotActive(),
-                new Response.Damaged(),
+                new Response.Corrupt(),
                 new Response.Busy(),
                 new Response.Unsupported());
     }
@@ -280,7 +280,7 @@ public final class RandomMessages {
             case 0 -> new ReconfigurationVerdict.Granted(slot(), maybe(this::decree));
             case 1 -> new ReconfigurationVerdict.Preempted(slot(), ballot());
             case 2 -> new ReconfigurationVerdict.Moved(slot(), transition());
-            default -> new ReconfigurationVerdict.NoSay(slot());
+            default -> new ReconfigurationVerdict.NoVote(slot());
         };
     }
 
@@ -299,7 +299,7 @@ public final class RandomMessages {
                 new Configuration(epoch, members(Configuration.MAX_MEMBERS)));
     }
 
-    private BootstrapRecord formation() {
+    private BootstrapRecord bootstrapRecord() {
         return new BootstrapRecord(members(BootstrapRecord.MAX_MEMBERS), 1 + random.nextInt(Configuration.MAX_MEMBERS),
                 new SlotSpace(1 + random.nextInt(16)));
     }

@@ -22,7 +22,7 @@ class ReadinessRuleTest {
 
     @Test
     void aNodeOfAClusterWithEnoughOthersIsReady() {
-        assertThat(judge(formed(FINE)).isReady()).isTrue();
+        assertThat(judge(bootstrapped(FINE)).isReady()).isTrue();
     }
 
     @Test
@@ -62,22 +62,22 @@ class ReadinessRuleTest {
 
     @Test
     void aNodeWithoutAQuorumIsIsolated() {
-        assertThat(ReadinessRule.judge(formed(FINE), true, ALONE, Optional.empty(), false))
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, ALONE, Optional.empty(), false))
                 .isEqualTo(new Readiness(Reason.ISOLATED, "a quorum is reachable for only 2 of 4 slots; check that"
                         + " the other nodes are running with their original disks and that UDP traffic passes"));
     }
 
     @Test
     void aNodeThatLeavesSaysHowFarItIs() {
-        assertThat(ReadinessRule.judge(formed(FINE), true, MOST, Optional.of("1 of 2 slots"), false))
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, MOST, Optional.of("1 of 2 slots"), false))
                 .isEqualTo(new Readiness(Reason.DRAINING, "1 of 2 slots"));
     }
 
     @Test
     void anotherSecretIsNamedWhileItKeepsTheNodeAlone() {
-        assertThat(ReadinessRule.judge(formed(FINE), true, ALONE, Optional.empty(), true).reason())
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, ALONE, Optional.empty(), true).reason())
                 .isEqualTo(Reason.AUTH_MISMATCH);
-        assertThat(ReadinessRule.judge(formed(FINE), true, MOST, Optional.empty(), true).isReady()).isTrue();
+        assertThat(ReadinessRule.judge(bootstrapped(FINE), true, MOST, Optional.empty(), true).isReady()).isTrue();
         assertThat(ReadinessRule.judge(blank(List.of("b"), Optional.empty()), true, MOST, Optional.empty(), true)
                 .message())
                 .contains("kadmos.cluster.secret");
@@ -85,24 +85,24 @@ class ReadinessRuleTest {
 
     @Test
     void aClockThatIsFarOffMakesTheNodeUnreadyAndASmallSkewDoesNot() {
-        assertThat(judge(formed(new Skew(Duration.ofSeconds(-11), Level.UNREADY))).reason())
+        assertThat(judge(bootstrapped(new Skew(Duration.ofSeconds(-11), Level.UNREADY))).reason())
                 .isEqualTo(Reason.CLOCK_SKEW);
-        assertThat(judge(formed(new Skew(Duration.ofSeconds(1), Level.ALARM))).isReady()).isTrue();
-        Readiness stepped = judge(formed(new Skew(Duration.ofHours(3), Level.ALARM)));
+        assertThat(judge(bootstrapped(new Skew(Duration.ofSeconds(1), Level.ALARM))).isReady()).isTrue();
+        Readiness stepped = judge(bootstrapped(new Skew(Duration.ofHours(3), Level.ALARM)));
         assertThat(stepped.isReady()).isTrue();
         assertThat(stepped.message()).contains("the wall clock has jumped by 10800000 ms");
     }
 
     @Test
     void aNodeBehindANarrowLinkIsNotReadyAndSaysWhatToDo() {
-        Readiness readiness = judge(formed(new NarrowPaths(List.of("b", "c"), true)));
+        Readiness readiness = judge(bootstrapped(new NarrowPaths(List.of("b", "c"), true)));
         assertThat(readiness.reason()).isEqualTo(Reason.MTU);
         assertThat(readiness.message()).contains("kadmos.peer.max-datagram-bytes", "to or from b, c");
     }
 
     @Test
     void aNodeWithOneNarrowPathOfManySaysSoAndIsReady() {
-        Readiness readiness = judge(formed(new NarrowPaths(List.of("b"), false)));
+        Readiness readiness = judge(bootstrapped(new NarrowPaths(List.of("b"), false)));
         assertThat(readiness.isReady()).isTrue();
         assertThat(readiness.message()).contains("serving, but datagrams", "to or from b");
     }
@@ -118,12 +118,12 @@ class ReadinessRuleTest {
         return ReadinessRule.judge(status, true, MOST, Optional.empty(), false);
     }
 
-    private static MembershipStatus formed(Skew skew) {
+    private static MembershipStatus bootstrapped(Skew skew) {
         return new MembershipStatus(true, List.of(), Optional.empty(), Optional.empty(), Optional.empty(), skew, false,
                 NarrowPaths.NONE);
     }
 
-    private static MembershipStatus formed(NarrowPaths narrow) {
+    private static MembershipStatus bootstrapped(NarrowPaths narrow) {
         return new MembershipStatus(true, List.of(), Optional.empty(), Optional.empty(), Optional.empty(), FINE, false,
                 narrow);
     }

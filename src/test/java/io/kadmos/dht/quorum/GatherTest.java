@@ -22,16 +22,16 @@ class GatherTest {
     private static final Member C = member("c");
 
     private final Map<Member, Consumer<String>> asked = new LinkedHashMap<>();
-    private final List<Object> told = new ArrayList<>();
+    private final List<Object> reported = new ArrayList<>();
     private final Gather<String> gather = new Gather<>(List.of(B, A, C), (member, done) -> asked.put(member, done),
-            (member, result) -> told.add(Map.entry(member, result)), () -> told.add("ended"));
+            (member, result) -> reported.add(Map.entry(member, result)), () -> reported.add("ended"));
 
     @Test
     void asksEveryMemberInOrderAtItsStart() {
         assertThat(asked).isEmpty();
         gather.start();
         assertThat(asked.keySet()).containsExactly(B, A, C);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
@@ -39,9 +39,9 @@ class GatherTest {
         gather.start();
         end(C, "yes");
         end(B, "no");
-        assertThat(told).containsExactly(Map.entry(C, "yes"), Map.entry(B, "no"));
+        assertThat(reported).containsExactly(Map.entry(C, "yes"), Map.entry(B, "no"));
         end(A, "yes");
-        assertThat(told).containsExactly(Map.entry(C, "yes"), Map.entry(B, "no"), Map.entry(A, "yes"), "ended");
+        assertThat(reported).containsExactly(Map.entry(C, "yes"), Map.entry(B, "no"), Map.entry(A, "yes"), "ended");
     }
 
     @Test
@@ -51,7 +51,7 @@ class GatherTest {
         gather.cancel();
         end(A, "yes");
         end(B, "yes");
-        assertThat(told).containsExactly(Map.entry(C, "yes"));
+        assertThat(reported).containsExactly(Map.entry(C, "yes"));
     }
 
     @Test
@@ -61,11 +61,11 @@ class GatherTest {
         own.add(new Gather<>(List.of(A), (member, done) -> asked.put(member, done), (member, _) -> {
             heard.add(member);
             own.getFirst().cancel();
-        }, () -> told.add("ended")));
+        }, () -> reported.add("ended")));
         own.getFirst().start();
         end(A, "yes");
         assertThat(heard).containsExactly(A);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test

@@ -27,8 +27,8 @@ import io.kadmos.dht.runtime.FakeLoop;
 class ListingCallsTest {
 
     private static final Member MEMBER = new Member(Id.ofNode("c", "a"), new DiskId(1, 1));
-    private static final CallResult ROWS = new CallResult.Answered(new Response.Rows(List.of(), false), Duration.ZERO);
-    private static final List<ListRows> QUESTIONS = questions(3);
+    private static final CallResult ROWS = new CallResult.Responded(new Response.Rows(List.of(), false), Duration.ZERO);
+    private static final List<ListRows> REQUESTS = requests(3);
 
     private final FakeLoop loop = new FakeLoop();
     private final List<Request> asked = new ArrayList<>();
@@ -37,23 +37,23 @@ class ListingCallsTest {
     @Test
     void asksAboutSeveralSlotsInOneMessage() {
         Response all = new Response.SlotsListed(List.of(new Response.Busy(), new Response.Busy(), new Response.Busy()));
-        askThrough(_ -> new CallResult.Answered(all, Duration.ZERO));
-        assertThat(asked).containsExactly(new ListSlots(List.copyOf(QUESTIONS)));
+        askThrough(_ -> new CallResult.Responded(all, Duration.ZERO));
+        assertThat(asked).containsExactly(new ListSlots(List.copyOf(REQUESTS)));
         assertThat(results).hasSize(3);
     }
 
     @Test
     void asksOneByOneWhatFoundNoRoomInTheAnswer() {
         Response first = new Response.SlotsListed(List.of(new Response.Rows(List.of(), false)));
-        askThrough(request -> request instanceof ListSlots ? new CallResult.Answered(first, Duration.ZERO) : ROWS);
-        assertThat(asked).containsExactly(new ListSlots(List.copyOf(QUESTIONS)), QUESTIONS.get(1), QUESTIONS.get(2));
+        askThrough(request -> request instanceof ListSlots ? new CallResult.Responded(first, Duration.ZERO) : ROWS);
+        assertThat(asked).containsExactly(new ListSlots(List.copyOf(REQUESTS)), REQUESTS.get(1), REQUESTS.get(2));
         assertThat(results).containsExactly(ROWS, ROWS, ROWS);
     }
 
     @Test
     void asksANodeOfTheReleaseBeforeOneByOne() {
         askThrough(request -> request instanceof ListSlots ? CallResult.UNSUPPORTED : ROWS);
-        assertThat(asked).hasSize(4).endsWith(QUESTIONS.toArray(Request[]::new));
+        assertThat(asked).hasSize(4).endsWith(REQUESTS.toArray(Request[]::new));
         assertThat(results).containsExactly(ROWS, ROWS, ROWS);
     }
 
@@ -67,33 +67,33 @@ class ListingCallsTest {
 
     @Test
     void asksInAsManyMessagesAsTheQuestionsNeed() {
-        List<ListRows> full = questions(ListSlots.MAX_QUESTIONS);
+        List<ListRows> full = requests(ListSlots.MAX_REQUESTS);
         MemberCalls calls = calls(_ -> ROWS);
         ask(calls, full);
         assertThat(asked).containsExactly(new ListSlots(List.copyOf(full)));
         asked.clear();
-        List<ListRows> oneMore = questions(ListSlots.MAX_QUESTIONS + 1);
+        List<ListRows> oneMore = requests(ListSlots.MAX_REQUESTS + 1);
         ask(calls, oneMore);
         assertThat(asked).containsExactly(new ListSlots(List.copyOf(full)), oneMore.getLast());
     }
 
-    private void askThrough(Function<Request, CallResult> answers) {
-        ask(calls(answers), QUESTIONS);
+    private void askThrough(Function<Request, CallResult> responses) {
+        ask(calls(responses), REQUESTS);
     }
 
-    private void ask(MemberCalls calls, List<ListRows> questions) {
-        questions.forEach(question -> calls.list(MEMBER, question, Duration.ofSeconds(1), results::add));
+    private void ask(MemberCalls calls, List<ListRows> requests) {
+        requests.forEach(request -> calls.list(MEMBER, request, Duration.ofSeconds(1), results::add));
         loop.fireTimers();
     }
 
-    private MemberCalls calls(Function<Request, CallResult> answers) {
+    private MemberCalls calls(Function<Request, CallResult> responses) {
         return new MemberCalls((to, request, call, done) -> {
             asked.add(request);
-            loop.execute(() -> done.accept(answers.apply(request)));
+            loop.execute(() -> done.accept(responses.apply(request)));
         }, loop, node -> Optional.of(new Contact(node, Endpoint.of(new byte[]{10, 0, 0, 1}, 1))));
     }
 
-    private static List<ListRows> questions(int slots) {
+    private static List<ListRows> requests(int slots) {
         return IntStream.range(0, slots).mapToObj(slot -> new ListRows(new SlotEpoch(new Slot(slot), 1), null))
                 .toList();
     }

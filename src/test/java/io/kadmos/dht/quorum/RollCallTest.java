@@ -28,8 +28,8 @@ class RollCallTest {
     private static final Member A = member("a");
     private static final Member B = member("b");
     private static final Member UNKNOWN = member("unknown");
-    private static final Request QUESTION = new Request.ForceRemoveDisks(List.of());
-    private static final CallResult YES = new CallResult.Answered(new Response.DisksForceRemoved(), Duration.ZERO);
+    private static final Request RPC_METHOD = new Request.ForceRemoveDisks(List.of());
+    private static final CallResult YES = new CallResult.Responded(new Response.DisksForceRemoved(), Duration.ZERO);
 
     private final FakeLoop loop = new FakeLoop();
     private final Map<Id, Consumer<CallResult>> asked = new LinkedHashMap<>();
@@ -39,17 +39,17 @@ class RollCallTest {
 
     @Test
     void tellsAllAnswersWhenTheLastHasCome() {
-        RollCall.ask(calls, List.of(A, B), QUESTION, Duration.ofSeconds(1), heard::add);
+        RollCall.ask(calls, List.of(A, B), RPC_METHOD, Duration.ofSeconds(1), heard::add);
         end(B, YES);
         assertThat(heard).isEmpty();
-        end(A, new CallResult.Answered(new Response.Busy(), Duration.ZERO));
+        end(A, new CallResult.Responded(new Response.Busy(), Duration.ZERO));
         assertThat(heard).containsExactly(
                 new Heard.All(Map.of(A, new Response.Busy(), B, new Response.DisksForceRemoved())));
     }
 
     @Test
     void endsAtTheFirstSilence() {
-        RollCall.ask(calls, List.of(A, B), QUESTION, Duration.ofSeconds(1), heard::add);
+        RollCall.ask(calls, List.of(A, B), RPC_METHOD, Duration.ofSeconds(1), heard::add);
         end(B, new CallResult.TimedOut());
         assertThat(heard).containsExactly(new Heard.Silent(B));
         end(A, new CallResult.TimedOut());
@@ -58,7 +58,7 @@ class RollCallTest {
 
     @Test
     void aMemberWithoutAnAddressIsSilent() {
-        RollCall.ask(calls, List.of(A, UNKNOWN), QUESTION, Duration.ofSeconds(1), heard::add);
+        RollCall.ask(calls, List.of(A, UNKNOWN), RPC_METHOD, Duration.ofSeconds(1), heard::add);
         assertThat(heard).isEmpty();
         loop.run();
         assertThat(heard).containsExactly(new Heard.Silent(UNKNOWN));

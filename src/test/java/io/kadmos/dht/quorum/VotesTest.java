@@ -28,7 +28,7 @@ class VotesTest {
     private static final Member A = MEMBERS.get(0);
     private static final Member B = MEMBERS.get(1);
     private static final Member C = MEMBERS.get(2);
-    private static final Member STRANGER = member("stranger", 0);
+    private static final Member OUTSIDER = member("stranger", 0);
     private static final Member OTHER_DISK = member("member-1", 99);
 
     private final Votes votes = Votes.of(configuration(3));
@@ -76,13 +76,13 @@ class VotesTest {
 
     @Test
     void aNodeThatIsNoMemberOrHasAnotherDiskHasNoVote() {
-        assertThat(votes.grant(STRANGER)).isFalse();
+        assertThat(votes.grant(OUTSIDER)).isFalse();
         assertThat(votes.grant(OTHER_DISK)).isFalse();
-        assertThat(votes.deny(STRANGER)).isFalse();
+        assertThat(votes.deny(OUTSIDER)).isFalse();
         assertThat(votes.deny(OTHER_DISK)).isFalse();
         assertThat(votes.granted()).isZero();
         assertThat(votes.open()).isEqualTo(3);
-        assertThat(votes.hasGranted(STRANGER)).isFalse();
+        assertThat(votes.hasGranted(OUTSIDER)).isFalse();
     }
 
     @Test
@@ -125,7 +125,7 @@ class VotesTest {
 
     @Test
     void allVotesCanBeCastAtOnce() {
-        Votes won = Votes.cast(configuration(3), Set.of(A, C, STRANGER)::contains);
+        Votes won = Votes.cast(configuration(3), Set.of(A, C, OUTSIDER)::contains);
         assertThat(won.isWon()).isTrue();
         assertThat(won.granting()).containsExactly(A, C);
         assertThat(won.open()).isZero();

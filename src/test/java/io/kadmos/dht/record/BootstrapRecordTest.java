@@ -18,13 +18,13 @@ class BootstrapRecordTest {
 
     @Test
     void theMembersClosestToASlotsPointAreResponsibleForIt() {
-        BootstrapRecord formation = new BootstrapRecord(FIVE, 3, SlotSpace.DEFAULT);
+        BootstrapRecord bootstrapRecord = new BootstrapRecord(FIVE, 3, SlotSpace.DEFAULT);
         for (int i = 0; i < SlotSpace.DEFAULT.count(); i++) {
             Slot slot = new Slot(i);
             Id point = SlotSpace.DEFAULT.point(slot);
             List<Member> closest = FIVE.stream()
                     .sorted(Comparator.comparing(member -> point.distanceTo(member.node()))).limit(3).toList();
-            assertThat(formation.configuration(slot)).isEqualTo(new Configuration(1, closest));
+            assertThat(bootstrapRecord.configuration(slot)).isEqualTo(new Configuration(1, closest));
         }
     }
 

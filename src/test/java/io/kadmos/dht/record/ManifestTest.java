@@ -37,7 +37,7 @@ class ManifestTest {
     void onlyUploadRecordsAndChunksBelongToAnUpload() {
         assertThat(UploadId.of(UPLOAD.recordKey())).contains(UPLOAD);
         assertThat(UploadId.of(UPLOAD.chunkKey(7))).contains(UPLOAD);
-        assertThat(UploadId.of(Key.receipt(new OpId(1, 2).hex(), _ -> true))).isEmpty();
+        assertThat(UploadId.of(Key.idempotencyRecord(new OpId(1, 2).hex(), _ -> true))).isEmpty();
         assertThat(UploadId.of(Key.of("\0u" + "z".repeat(40)))).isEmpty();
         assertThat(UploadId.of(Key.of("uu" + UPLOAD))).isEmpty();
     }

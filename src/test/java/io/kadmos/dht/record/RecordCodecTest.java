@@ -15,12 +15,12 @@ class RecordCodecTest {
 
     private static final Ballot BALLOT = new Ballot(-1, 5, 6);
     private static final Version VERSION = new Version(7, 8);
-    private static final WriteHistory LINEAGE = WriteHistory.beginningIn(3)
+    private static final WriteHistory WRITE_HISTORY = WriteHistory.beginningIn(3)
             .push(new AppliedOp(new OpId(1, 2), VERSION, true));
 
     @Test
     void readsARecordOfExactlyTheSizeItTold() {
-        RecordHeader header = new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE);
+        RecordHeader header = new RecordHeader(BALLOT, VERSION, false, 9, WRITE_HISTORY);
         StoredRecord stored = new StoredRecord(header, new Body("a/b", Bytes.wrap(new byte[]{1, 2, 3})));
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
         StoredRecord encoded = new StoredRecord(header, new Body("a/b", "br", Bytes.wrap(new byte[]{1, 2, 3})));
@@ -57,7 +57,7 @@ class RecordCodecTest {
 
     @Test
     void spendsNoBodyOnATombstone() {
-        StoredRecord tombstone = new StoredRecord(new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, LINEAGE),
+        StoredRecord tombstone = new StoredRecord(new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, WRITE_HISTORY),
                 Body.NONE);
         assertThat(RecordCodec.size(tombstone)).isEqualTo(RecordCodec.size(tombstone.header()));
         assertThat(RecordCodec.readRecord(written(tombstone))).isEqualTo(tombstone);
@@ -72,11 +72,11 @@ class RecordCodecTest {
         assertThat(buffer.hasRemaining()).isFalse();
         assertThat(ConfigurationCodec.readConfiguration(buffer.flip())).isEqualTo(configuration);
 
-        BootstrapRecord formation = new BootstrapRecord(members, 3, SlotSpace.DEFAULT);
-        buffer = ByteBuffer.allocate(ConfigurationCodec.size(formation));
-        ConfigurationCodec.write(formation, buffer);
+        BootstrapRecord bootstrapRecord = new BootstrapRecord(members, 3, SlotSpace.DEFAULT);
+        buffer = ByteBuffer.allocate(ConfigurationCodec.size(bootstrapRecord));
+        ConfigurationCodec.write(bootstrapRecord, buffer);
         assertThat(buffer.hasRemaining()).isFalse();
-        assertThat(ConfigurationCodec.readFormation(buffer.flip())).isEqualTo(formation);
+        assertThat(ConfigurationCodec.readBootstrapRecord(buffer.flip())).isEqualTo(bootstrapRecord);
     }
 
     @Test
@@ -92,7 +92,7 @@ class RecordCodecTest {
     /** A later release may give the flag a meaning that this version must not silently drop. */
     @Test
     void refusesARecordWithAFlagThatItDoesNotKnow() {
-        ByteBuffer written = written(new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, LINEAGE), Body.NONE));
+        ByteBuffer written = written(new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, WRITE_HISTORY), Body.NONE));
         written.put(0, (byte) (written.get(0) | 4));
         assertThatThrownBy(() -> RecordCodec.readRecord(written)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -109,7 +109,7 @@ class RecordCodecTest {
 
     @Test
     void readsHowManyWritesARoundHasMade() {
-        WriteHistory joint = LINEAGE.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
+        WriteHistory joint = WRITE_HISTORY.push(new AppliedOp(new OpId(3, 4), VERSION, false, AppliedOp.MAX_WRITES));
         StoredRecord stored = new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, joint), Body.NONE);
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
     }

@@ -11,15 +11,15 @@ import io.kadmos.dht.id.Key;
 
 class KeyPageTest {
 
-    private static final Key RECEIPT = Key.receipt("01", id -> true);
-    private static final List<Key> RANGE = Stream.of(Key.of("a"), Key.of("b"), RECEIPT).sorted(Key.BY_ID).toList();
+    private static final Key IDEMPOTENCY_RECORD = Key.idempotencyRecord("01", id -> true);
+    private static final List<Key> RANGE = Stream.of(Key.of("a"), Key.of("b"), IDEMPOTENCY_RECORD).sorted(Key.BY_ID).toList();
 
     @Test
     void hasTheKeysOfClientsAndTheDamageOfAll() {
         Key elsewhere = Key.of("elsewhere");
-        KeyPage page = KeyPage.of(RANGE, Set.of(RECEIPT, elsewhere), false);
+        KeyPage page = KeyPage.of(RANGE, Set.of(IDEMPOTENCY_RECORD, elsewhere), false);
         assertThat(page.keys()).containsExactlyInAnyOrder(Key.of("a"), Key.of("b"));
-        assertThat(page.damaged()).containsExactly(RECEIPT);
+        assertThat(page.corrupt()).containsExactly(IDEMPOTENCY_RECORD);
     }
 
     @Test
@@ -32,8 +32,8 @@ class KeyPageTest {
 
     @Test
     void maySayThatKeysAreMissing() {
-        KeyPage page = KeyPage.of(RANGE, Set.of(RECEIPT), true);
+        KeyPage page = KeyPage.of(RANGE, Set.of(IDEMPOTENCY_RECORD), true);
         assertThat(page.hasGaps()).isFalse();
-        assertThat(page.withGaps()).isEqualTo(new KeyPage(page.keys(), page.damaged(), true, page.last()));
+        assertThat(page.withGaps()).isEqualTo(new KeyPage(page.keys(), page.corrupt(), true, page.last()));
     }
 }

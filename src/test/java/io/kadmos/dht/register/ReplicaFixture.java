@@ -78,9 +78,9 @@ public final class ReplicaFixture implements HandlerRegistry {
         replica = new ReplicaContext(member, table, rows, ceiling, closedTimestamps);
     }
 
-    void adopt(BootstrapRecord formation) {
-        formation.members().forEach(each -> context.table().trust().seen(each, 0));
-        context.table().adopt(formation);
+    void adopt(BootstrapRecord bootstrapRecord) {
+        bootstrapRecord.members().forEach(each -> context.table().trust().seen(each, 0));
+        context.table().adopt(bootstrapRecord);
         new ReplicaServer(replica, trio, _ -> ofMillis(10), () -> 0).register(this);
         new RangeServer(replica).register(this);
         new KeyChangeServer(replica, trio, context.clock(), 1).register(this);
@@ -101,10 +101,10 @@ public final class ReplicaFixture implements HandlerRegistry {
 
     /** Like {@link #ask(Request)}, but sends the request from one of several gateways. */
     public List<Response> ask(Request request, int gateway) {
-        List<Response> answers = new ArrayList<>();
-        handle(request, new Contact(new Id(0, gateway, 0), LoneReplica.OTHER_CONTACT.endpoint()), answers::add);
+        List<Response> responses = new ArrayList<>();
+        handle(request, new Contact(new Id(0, gateway, 0), LoneReplica.OTHER_CONTACT.endpoint()), responses::add);
         trio.pass(Duration.ZERO);
-        return answers;
+        return responses;
     }
 
     public void hold(Key key, StoredRecord record) {
@@ -112,9 +112,9 @@ public final class ReplicaFixture implements HandlerRegistry {
     }
 
     /** Stores this member's first row so that it is corrupt on disk and not cached in memory. */
-    public void holdDamaged(Key key, StoredRecord record) {
+    public void holdCorrupt(Key key, StoredRecord record) {
         store(new Rows(disk, replica.ceiling(), 1 << 20, _ -> {}), key, record);
-        disk.damage('r');
+        disk.corruption('r');
     }
 
     /** The record of a key. Fails if the row is corrupt. */

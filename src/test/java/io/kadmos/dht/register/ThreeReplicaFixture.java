@@ -63,8 +63,8 @@ public final class ThreeReplicaFixture extends FakeLoop {
         second = new ReplicaFixture(2, this, calls);
         third = new ReplicaFixture(3, this, calls);
         members = List.of(first, second, third);
-        BootstrapRecord formation = new BootstrapRecord(members.stream().map(each -> each.member).toList(), 3, slots);
-        members.forEach(each -> each.adopt(formation));
+        BootstrapRecord bootstrapRecord = new BootstrapRecord(members.stream().map(each -> each.member).toList(), 3, slots);
+        members.forEach(each -> each.adopt(bootstrapRecord));
     }
 
     /** Keys in the lower half of the slots, in row order. */
@@ -131,6 +131,6 @@ public final class ThreeReplicaFixture extends FakeLoop {
     private void carry(Id to, Request request, Consumer<CallResult> done) {
         ReplicaFixture asked = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElseThrow();
         schedule(ONE_WAY, () -> asked.handle(request, LoneReplica.OTHER_CONTACT, reply -> schedule(ONE_WAY,
-                () -> done.accept(new CallResult.Answered(reply, ONE_WAY.multipliedBy(2))))));
+                () -> done.accept(new CallResult.Responded(reply, ONE_WAY.multipliedBy(2))))));
     }
 }

@@ -33,7 +33,7 @@ class ClockReadingTest {
         alice.clock().resume(FAR);
         List<CallResult> results = alice.ask(bob, new Request.Ping(0), SECOND);
         stage.run(SECOND);
-        assertThat(results).singleElement().isInstanceOf(CallResult.Answered.class);
+        assertThat(results).singleElement().isInstanceOf(CallResult.Responded.class);
         assertThat(bob.clock().latest()).isEqualTo(2);
         assertThat(bob.events(NodeEvent.ReadingRefused.class)).hasSize(1);
     }

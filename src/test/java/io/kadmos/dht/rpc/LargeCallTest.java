@@ -53,29 +53,29 @@ class LargeCallTest {
         StoredRecord large = record(Body.MAX_VALUE_BYTES);
         List<CallResult> written = asker.ask(asked, new Request.Accept(WHERE, KEY, large), Duration.ofSeconds(20));
         rough.run(Duration.ofSeconds(20));
-        assertThat(written).singleElement().isInstanceOf(CallResult.Answered.class);
+        assertThat(written).singleElement().isInstanceOf(CallResult.Responded.class);
         assertThat(stored).containsExactly(large);
         List<CallResult> read = asker.ask(asked, new Request.Query(WHERE, KEY, Bodies.ALWAYS), Duration.ofSeconds(20));
         rough.run(Duration.ofSeconds(20));
-        assertThat(read).singleElement().isInstanceOfSatisfying(CallResult.Answered.class, reply -> assertThat(
+        assertThat(read).singleElement().isInstanceOfSatisfying(CallResult.Responded.class, reply -> assertThat(
                 reply.response()).isEqualTo(new Response.Current(large.header(), large.body())));
     }
 
     @Test
     void remindsOfALargeRequestInsteadOfRepeatingIt() {
-        List<Consumer<Response>> answers = new ArrayList<>();
-        bob.rpc().on(Request.Accept.class, (_, _, reply) -> answers.add(reply));
+        List<Consumer<Response>> responses = new ArrayList<>();
+        bob.rpc().on(Request.Accept.class, (_, _, reply) -> responses.add(reply));
         List<CallResult> results = alice.ask(bob, new Request.Accept(WHERE, KEY, record(200_000)), TIMEOUT);
         stage.run(Duration.ofMillis(100));
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
         int sent = stage.sent().size();
         stage.wire(alice.contact().endpoint()).cut(true);
-        answers.getFirst().accept(new Response.Accepted());
+        responses.getFirst().accept(new Response.Accepted());
         stage.run(Duration.ofMillis(20));
         stage.wire(alice.contact().endpoint()).cut(false);
         stage.run(SECOND);
-        assertThat(results).singleElement().isInstanceOf(CallResult.Answered.class);
-        assertThat(answers).hasSize(1);
+        assertThat(results).singleElement().isInstanceOf(CallResult.Responded.class);
+        assertThat(responses).hasSize(1);
         assertThat(stage.sent().size()).isLessThanOrEqualTo(sent + 3);
     }
 
@@ -87,7 +87,7 @@ class LargeCallTest {
                 Duration.ofSeconds(20));
         // The transfer takes many times longer than the response timeout.
         stage.run(Duration.ofSeconds(20));
-        assertThat(results).singleElement().isInstanceOf(CallResult.Answered.class);
+        assertThat(results).singleElement().isInstanceOf(CallResult.Responded.class);
         assertThat(stage.sent()).hasSizeLessThan(2 * 500_000 / 1_100);
     }
 
@@ -111,7 +111,7 @@ class LargeCallTest {
                 .limit(24).toList();
         stage.run(Duration.ofMinutes(1));
         assertThat(results)
-                .allSatisfy(each -> assertThat(each).singleElement().isInstanceOf(CallResult.Answered.class));
+                .allSatisfy(each -> assertThat(each).singleElement().isInstanceOf(CallResult.Responded.class));
     }
 
     @Test

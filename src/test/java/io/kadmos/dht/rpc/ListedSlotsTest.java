@@ -17,16 +17,16 @@ class ListedSlotsTest {
 
     private static final Ballot BALLOT = new Ballot(1, 2, 3);
 
-    private final List<Response> told = new ArrayList<>();
+    private final List<Response> reported = new ArrayList<>();
 
     @Test
     void answersOnceWhenAllAreThereInTheOrderOfTheQuestions() {
-        ListedSlots slots = new ListedSlots(2, told::add);
+        ListedSlots slots = new ListedSlots(2, reported::add);
         slots.responded(1, new Response.Busy());
         slots.responded(1, new Response.NotActive());
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         slots.responded(0, new Response.NotActive());
-        assertThat(told).containsExactly(
+        assertThat(reported).containsExactly(
                 new Response.SlotsListed(List.of(new Response.NotActive(), new Response.Busy())));
     }
 
@@ -35,8 +35,8 @@ class ListedSlotsTest {
         List<RowDigest> rows = IntStream.range(0, Response.Rows.MAX_ROWS)
                 .mapToObj(i -> new RowDigest(Key.of("k".repeat(500) + i), BALLOT)).toList();
         Response page = new Response.StateTransferPage(true, rows, List.of(), true, ClosedTimestamp.NONE);
-        ListedSlots slots = new ListedSlots(5, told::add);
-        IntStream.range(0, 5).forEach(question -> slots.responded(question, page));
-        assertThat(told).containsExactly(new Response.SlotsListed(List.of(page)));
+        ListedSlots slots = new ListedSlots(5, reported::add);
+        IntStream.range(0, 5).forEach(request -> slots.responded(request, page));
+        assertThat(reported).containsExactly(new Response.SlotsListed(List.of(page)));
     }
 }

@@ -14,7 +14,7 @@ class ResponseCacheTest {
 
     private static final Id PEER = new Id(1, 2, 3);
 
-    private final ResponseCache answers = new ResponseCache();
+    private final ResponseCache responses = new ResponseCache();
     private final FakeNetwork stage = new FakeNetwork(1);
     private final Asker asker = new Asker(stage, 1);
     private final Sending sent = asker.channel().send(asker.contact(), new byte[1]);
@@ -22,30 +22,30 @@ class ResponseCacheTest {
     @Test
     void keepsNoMoreThanTheBoundInNumber() {
         for (int i = 0; i < ResponseCache.MAX_COUNT + 10; i++) {
-            answers.remember(new ExchangeId(PEER, i), bytes(1), sent, i);
+            responses.remember(new ExchangeId(PEER, i), bytes(1), sent, i);
         }
-        assertThat(answers.count()).isEqualTo(ResponseCache.MAX_COUNT);
-        assertThat(answers.find(new ExchangeId(PEER, 9), 100)).isInstanceOf(ResponseCache.Found.Unknown.class);
-        assertThat(answers.find(new ExchangeId(PEER, 10), 100)).isInstanceOf(ResponseCache.Found.Repeat.class);
+        assertThat(responses.count()).isEqualTo(ResponseCache.MAX_COUNT);
+        assertThat(responses.find(new ExchangeId(PEER, 9), 100)).isInstanceOf(ResponseCache.Found.Unknown.class);
+        assertThat(responses.find(new ExchangeId(PEER, 10), 100)).isInstanceOf(ResponseCache.Found.Repeat.class);
     }
 
     @Test
     void keepsNoMoreThanTheBoundInBytes() {
         for (int i = 0; i < 30; i++) {
-            answers.remember(new ExchangeId(PEER, i), bytes(1 << 20), sent, i);
+            responses.remember(new ExchangeId(PEER, i), bytes(1 << 20), sent, i);
         }
-        assertThat(answers.bytes()).isEqualTo(ResponseCache.MAX_BYTES);
-        assertThat(answers.count()).isEqualTo(ResponseCache.MAX_BYTES >> 20);
+        assertThat(responses.bytes()).isEqualTo(ResponseCache.MAX_BYTES);
+        assertThat(responses.count()).isEqualTo(ResponseCache.MAX_BYTES >> 20);
     }
 
     @Test
     void forgetsTheOldWhenSomethingNewComes() {
-        answers.remember(new ExchangeId(PEER, 1), bytes(5), sent, 0);
+        responses.remember(new ExchangeId(PEER, 1), bytes(5), sent, 0);
         long later = Duration.ofSeconds(11).toNanos();
-        assertThat(answers.find(new ExchangeId(PEER, 1), later)).isInstanceOf(ResponseCache.Found.Unknown.class);
-        answers.remember(new ExchangeId(PEER, 2), bytes(7), sent, later);
-        assertThat(answers.count()).isEqualTo(1);
-        assertThat(answers.bytes()).isEqualTo(7);
+        assertThat(responses.find(new ExchangeId(PEER, 1), later)).isInstanceOf(ResponseCache.Found.Unknown.class);
+        responses.remember(new ExchangeId(PEER, 2), bytes(7), sent, later);
+        assertThat(responses.count()).isEqualTo(1);
+        assertThat(responses.bytes()).isEqualTo(7);
     }
 
     private static Bytes bytes(int length) {

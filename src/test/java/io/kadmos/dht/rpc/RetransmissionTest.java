@@ -24,7 +24,7 @@ class RetransmissionTest {
     private final Asker bob = new Asker(stage, 2);
 
     @BeforeEach
-    void answerPings() {
+    void respondToPings() {
         bob.rpc().on(Request.Ping.class, (_, _, reply) -> reply.accept(new Response.Pong(2)));
     }
 

@@ -43,11 +43,11 @@ class RpcTest {
 
     @Test
     void asksAndIsAnswered() {
-        answerPings();
+        respondToPings();
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         assertThat(results).isEmpty();
         stage.run(SECOND);
-        assertThat(results).containsExactly(new CallResult.Answered(new Response.Pong(2), Duration.ofMillis(2)));
+        assertThat(results).containsExactly(new CallResult.Responded(new Response.Pong(2), Duration.ofMillis(2)));
         assertThat(alice.events(NodeEvent.CallEnded.class))
                 .containsExactly(new NodeEvent.CallEnded("ping", NodeEvent.CallEnd.ANSWERED, Duration.ofMillis(2)));
         assertThat(bob.events(NodeEvent.RequestServed.class)).hasSize(1);
@@ -57,7 +57,7 @@ class RpcTest {
 
     @Test
     void takesNoAnswerOfAProcessThatLostItsPlace() {
-        answerPings();
+        respondToPings();
         alice.rpc().onContest(bob.contact()::equals, _ -> {});
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
@@ -66,7 +66,7 @@ class RpcTest {
 
     @Test
     void tellsWhoFollowsARequestOfItsQuestionsAndTheOtherNodeWhatTheyArePartOf() {
-        answerPings();
+        respondToPings();
         TracedRequest request = new TracedRequest();
         List<CallResult> results = new ArrayList<>();
         alice.rpc().call(bob.contact(), PING, new Call(TIMEOUT, request), results::add);
@@ -75,19 +75,19 @@ class RpcTest {
         alice.rpc().call(bob.contact(), PING, new Call(TIMEOUT, request), results::add);
         stage.run(TIMEOUT.plus(SECOND));
         assertThat(results).hasSize(2);
-        assertThat(request.told()).containsExactly("ping 1 to " + bob.contact(), "1 ANSWERED",
+        assertThat(request.reported()).containsExactly("ping 1 to " + bob.contact(), "1 ANSWERED",
                 "ping 2 to " + bob.contact(), "2 TIMED_OUT");
-        assertThat(bob.events(NodeEvent.TracedRequestServed.class)).singleElement().satisfies(told -> {
-            assertThat(told.trace()).isEqualTo(TracedRequest.contextOf(1));
-            assertThat(told.caller()).isEqualTo(alice.contact());
-            assertThat(told.type()).isEqualTo("ping");
-            assertThat(told.reply()).isEqualTo("pong");
+        assertThat(bob.events(NodeEvent.TracedRequestServed.class)).singleElement().satisfies(reported -> {
+            assertThat(reported.trace()).isEqualTo(TracedRequest.contextOf(1));
+            assertThat(reported.caller()).isEqualTo(alice.contact());
+            assertThat(reported.type()).isEqualTo("ping");
+            assertThat(reported.reply()).isEqualTo("pong");
         });
     }
 
     @Test
     void tellsNothingOfATraceWhereThereIsNone() {
-        answerPings();
+        respondToPings();
         alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
         assertThat(bob.events(NodeEvent.RequestServed.class)).hasSize(1);
@@ -104,7 +104,7 @@ class RpcTest {
 
     @Test
     void adoptsTheClocksOfTheOthers() {
-        answerPings();
+        respondToPings();
         alice.clock().observe(1_000);
         bob.clock().observe(500);
         alice.ask(bob, PING, TIMEOUT);
@@ -118,15 +118,15 @@ class RpcTest {
 
     @Test
     void runsARequestOnceHoweverOftenItArrives() {
-        List<Consumer<Response>> answers = new ArrayList<>();
+        List<Consumer<Response>> responses = new ArrayList<>();
         bob.rpc().on(Request.Ping.class, (request, _, reply) -> {
             served.add(request);
-            answers.add(reply);
+            responses.add(reply);
         });
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(Duration.ofMillis(400));
         assertThat(stage.sent()).hasSize(2);
-        answers.getFirst().accept(new Response.Pong(3));
+        responses.getFirst().accept(new Response.Pong(3));
         stage.run(SECOND);
         assertThat(results).hasSize(1);
         assertThat(served).hasSize(1);
@@ -134,7 +134,7 @@ class RpcTest {
 
     @Test
     void answersARepeatedRequestWithoutRunningItAgain() {
-        answerPings();
+        respondToPings();
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, PING));
         alice.channel().send(bob.contact(), request);
         stage.run(SECOND);
@@ -163,7 +163,7 @@ class RpcTest {
 
     @Test
     void forgetsAnswersAfterTenSeconds() {
-        answerPings();
+        respondToPings();
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, PING));
         alice.channel().send(bob.contact(), request);
         stage.run(Duration.ofSeconds(11));
@@ -188,7 +188,7 @@ class RpcTest {
         int responded = 0;
         for (int i = 0; i < results.size(); i++) {
             assertThat(results.get(i)).as("call %d, seed %d", i, seed).hasSize(1);
-            if (results.get(i).getFirst() instanceof CallResult.Answered(var response, _)) {
+            if (results.get(i).getFirst() instanceof CallResult.Responded(var response, _)) {
                 assertThat(response).isEqualTo(new Response.Pong(i));
                 responded++;
             }
@@ -207,32 +207,32 @@ class RpcTest {
         stage.run(Duration.ZERO);
         assertThat(results).singleElement().isInstanceOf(CallResult.Refused.class);
         stage.run(TIMEOUT);
-        answerPings();
+        respondToPings();
         stage.wire(bob.contact().endpoint()).cut(false);
         List<CallResult> later = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
-        assertThat(later).singleElement().isInstanceOf(CallResult.Answered.class);
+        assertThat(later).singleElement().isInstanceOf(CallResult.Responded.class);
     }
 
     @Test
     void saysBusyWithTooMuchToDo() {
-        List<Consumer<Response>> answers = new ArrayList<>();
-        bob.rpc().on(Request.Ping.class, (_, _, reply) -> answers.add(reply));
+        List<Consumer<Response>> responses = new ArrayList<>();
+        bob.rpc().on(Request.Ping.class, (_, _, reply) -> responses.add(reply));
         MessageCodec codec = new MessageCodec();
         for (int i = 0; i < RpcServer.MAX_WORKING; i++) {
             alice.channel().send(bob.contact(), codec.encode(new Envelope(i, 60_000, 0, PING)));
         }
         List<CallResult> refused = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
-        assertThat(answers).hasSize(RpcServer.MAX_WORKING);
+        assertThat(responses).hasSize(RpcServer.MAX_WORKING);
         assertThat(refused).containsExactly(new CallResult.Refused("busy"));
         // A request whose handler never responds does not count as in progress forever.
         stage.run(RpcServer.ABANDONED_AFTER);
         List<CallResult> worked = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
-        answers.getLast().accept(new Response.Pong(1));
+        responses.getLast().accept(new Response.Pong(1));
         stage.run(SECOND);
-        assertThat(worked).singleElement().isInstanceOf(CallResult.Answered.class);
+        assertThat(worked).singleElement().isInstanceOf(CallResult.Responded.class);
     }
 
     @Test
@@ -264,7 +264,7 @@ class RpcTest {
 
     @Test
     void reportsACallerThatThrowsAndEndsTheOtherCalls() {
-        answerPings();
+        respondToPings();
         alice.rpc().call(bob.contact(), PING, Call.within(TIMEOUT), _ -> {
             throw new IllegalStateException("as the test wants it");
         });
@@ -276,8 +276,8 @@ class RpcTest {
 
     @Test
     void acceptsOneHandlerPerType() {
-        answerPings();
-        assertThatThrownBy(this::answerPings).isInstanceOf(IllegalStateException.class);
+        respondToPings();
+        assertThatThrownBy(this::respondToPings).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
@@ -302,12 +302,12 @@ class RpcTest {
         Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
                 NodeState.JOINING, 0, "test", 7, false, Announcement.NONE);
         bob.rpc().on(Request.Hello.class, (_, _, reply) -> reply.accept(new Response.Welcome(who)));
-        answerPings();
+        respondToPings();
         Contact unnamed = new Contact(Id.ZERO, bob.contact().endpoint());
-        List<CallResult> greeted = alice.ask(unnamed, new Request.Hello(who), TIMEOUT);
+        List<CallResult> contacted = alice.ask(unnamed, new Request.Hello(who), TIMEOUT);
         List<CallResult> asked = alice.ask(unnamed, PING, SECOND);
         stage.run(TIMEOUT);
-        assertThat(greeted).singleElement().isInstanceOf(CallResult.Answered.class);
+        assertThat(contacted).singleElement().isInstanceOf(CallResult.Responded.class);
         assertThat(asked).containsExactly(new CallResult.TimedOut());
         assertThat(bob.events()).contains(new NodeEvent.DatagramDropped(DropReason.UNADDRESSED));
         assertThat(served).isEmpty();
@@ -356,7 +356,7 @@ class RpcTest {
         assertThat(bob.events()).contains(new NodeEvent.DatagramDropped(DropReason.MALFORMED));
     }
 
-    private void answerPings() {
+    private void respondToPings() {
         bob.rpc().on(Request.Ping.class, (request, _, reply) -> {
             served.add(request);
             reply.accept(new Response.Pong(2));

@@ -11,11 +11,11 @@ import io.kadmos.dht.record.TraceContext;
 /** A trace of a client request that numbers its RPCs and records what is reported about them. */
 final class TracedRequest implements RequestTrace {
 
-    private final List<String> told = new ArrayList<>();
-    private int questions;
+    private final List<String> reported = new ArrayList<>();
+    private int requests;
 
-    List<String> told() {
-        return told;
+    List<String> reported() {
+        return reported;
     }
 
     /** The trace context of the n-th RPC. */
@@ -30,8 +30,8 @@ final class TracedRequest implements RequestTrace {
 
     @Override
     public TracedRpc asking(Contact to, String type) {
-        int number = ++questions;
-        told.add(type + " " + number + " to " + to);
+        int number = ++requests;
+        reported.add(type + " " + number + " to " + to);
         return new TracedRpc() {
 
             @Override
@@ -41,7 +41,7 @@ final class TracedRequest implements RequestTrace {
 
             @Override
             public void ended(CallEnd end) {
-                told.add(number + " " + end);
+                reported.add(number + " " + end);
             }
         };
     }

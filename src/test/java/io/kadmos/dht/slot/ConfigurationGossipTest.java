@@ -33,7 +33,7 @@ class ConfigurationGossipTest {
 
     private final LoneReplica asker = new LoneReplica(_ -> new Response.Busy());
     private final LoneReplica other = new LoneReplica(_ -> new Response.Busy());
-    private final List<Response.Transitions> answers = new ArrayList<>();
+    private final List<Response.Transitions> responses = new ArrayList<>();
     private final AtomicInteger compared = new AtomicInteger();
     private final ConfigurationGossip gossip = new ConfigurationGossip(asker.context,
             () -> List.of(LoneReplica.OTHER_CONTACT), (_, request, _, done) -> askOther(request, done));
@@ -44,9 +44,9 @@ class ConfigurationGossipTest {
     }
 
     private void form(SlotSpace space) {
-        BootstrapRecord formation = new BootstrapRecord(List.of(LoneReplica.SELF), 1, space);
-        asker.context.table().adopt(formation);
-        other.context.table().adopt(formation);
+        BootstrapRecord bootstrapRecord = new BootstrapRecord(List.of(LoneReplica.SELF), 1, space);
+        asker.context.table().adopt(bootstrapRecord);
+        other.context.table().adopt(bootstrapRecord);
     }
 
     @Test
@@ -63,7 +63,7 @@ class ConfigurationGossipTest {
         move(asker, 32, 48);
         move(other, 31, 48);
         compare();
-        assertThat(answers)
+        assertThat(responses)
                 .containsExactly(new Response.Transitions(List.of(new SlotTransition(new Slot(31), MOVED)), false));
     }
 
@@ -73,7 +73,7 @@ class ConfigurationGossipTest {
         move(other, 0, moved);
         compare();
         assertThat(asker.context.table().configurations()).isEqualTo(other.context.table().configurations());
-        assertThat(answers).hasSize(batches);
+        assertThat(responses).hasSize(batches);
         assertThat(compared).hasValue(1);
     }
 
@@ -93,7 +93,7 @@ class ConfigurationGossipTest {
         form(new SlotSpace(1));
         move(other, 0, 1);
         askOther(new CompareConfigurations(List.of(2L, 1L)), _ -> {});
-        assertThat(answers).containsExactly(new Response.Transitions(List.of(), false));
+        assertThat(responses).containsExactly(new Response.Transitions(List.of(), false));
     }
 
     @Test
@@ -114,8 +114,8 @@ class ConfigurationGossipTest {
 
     private void askOther(Request request, Consumer<CallResult> done) {
         other.ask(new ConfigurationGossip(other.context, List::of, (_, _, _, _) -> {})::register, request, reply -> {
-            answers.add((Response.Transitions) reply);
-            asker.context.loop().schedule(ofMillis(1), () -> done.accept(new CallResult.Answered(reply, ofMillis(1))));
+            responses.add((Response.Transitions) reply);
+            asker.context.loop().schedule(ofMillis(1), () -> done.accept(new CallResult.Responded(reply, ofMillis(1))));
         });
     }
 

@@ -69,7 +69,7 @@ class DiskTrustTest {
         trust.seen(ONE, 7);
         trust.contested("10.0.0.1:7400");
         assertThat(trust.covers(THREE)).isFalse();
-        assertThat(trust.rival()).contains("10.0.0.1:7400");
+        assertThat(trust.competitor()).contains("10.0.0.1:7400");
         assertThat(trust.isRolledBack()).isFalse();
     }
 

@@ -66,7 +66,7 @@ public final class PlayedCluster {
     /** Long enough for a few calls, and shorter than every pause and timeout. */
     public static final Duration MOMENT = ofMillis(30);
     /** A member that is unknown to all nodes. */
-    public static final Member STRANGER = LoneReplica.OTHER;
+    public static final Member OUTSIDER = LoneReplica.OTHER;
     public static final Slot SLOT = new Slot(0);
     private static final Duration SYNC = ofMillis(5);
 
@@ -75,9 +75,9 @@ public final class PlayedCluster {
     public final Member second = village.member("second");
     public final Member third = village.member("third");
     /** The only node that is still joining. */
-    public final Member newcomer = village.member("newcomer");
+    public final Member joiner = village.member("newcomer");
     public final List<Member> present = List.of(self, second, third);
-    public final List<Member> successors = List.of(second, third, newcomer);
+    public final List<Member> successors = List.of(second, third, joiner);
     public final Membership membership = village.membership(self);
     public final ManualDisk disk = new ManualDisk();
     public final NodeMetadata metadata = new NodeMetadata(disk);
@@ -85,7 +85,7 @@ public final class PlayedCluster {
     public final SlotContext context;
     private final List<Asked> asked = new ArrayList<>();
     private final Set<Id> silent = new HashSet<>();
-    private final Map<Class<?>, Function<Request, Response>> answers = new HashMap<>();
+    private final Map<Class<?>, Function<Request, Response>> responses = new HashMap<>();
     private Duration roundTrip = ofMillis(1);
 
     private record Asked(Id node, Request request) {}
@@ -129,11 +129,11 @@ public final class PlayedCluster {
     }
 
     public <R extends Request> void reply(Class<R> kind, Function<R, Response> reply) {
-        answers.put(kind, request -> reply.apply(kind.cast(request)));
+        responses.put(kind, request -> reply.apply(kind.cast(request)));
     }
 
     public void refuse(Class<? extends Request> kind) {
-        answers.put(kind, _ -> new Response.NotActive());
+        responses.put(kind, _ -> new Response.NotActive());
     }
 
     /** Makes slot requests to this member time out. */
@@ -141,7 +141,7 @@ public final class PlayedCluster {
         silent.add(member.node());
     }
 
-    public void delayAnswers(Duration time) {
+    public void delayResponses(Duration time) {
         roundTrip = time;
     }
 
@@ -179,10 +179,10 @@ public final class PlayedCluster {
         if (silent.contains(node)) {
             village.loop().schedule(timeout, () -> done.accept(new CallResult.TimedOut()));
         } else {
-            Response reply = answers.getOrDefault(request.getClass(), PlayedCluster::agree).apply(request);
+            Response reply = responses.getOrDefault(request.getClass(), PlayedCluster::agree).apply(request);
             village.loop().schedule(roundTrip, () -> done.accept(reply instanceof Response.Unsupported
                     ? CallResult.UNSUPPORTED
-                    : new CallResult.Answered(reply, roundTrip)));
+                    : new CallResult.Responded(reply, roundTrip)));
         }
     }
 
@@ -191,13 +191,13 @@ public final class PlayedCluster {
             case PreCopy(var slots, _) -> new Response.PreCopied(slots.stream().map(SlotEpoch::slot).toList());
             case PrepareReconfiguration(var slots, _) -> grant(slots);
             case AcceptReconfiguration(var slots, _) -> grant(slots);
-            case AnnounceTransitions(var told) -> new Response.SlotStatuses(told.stream()
+            case AnnounceTransitions(var reported) -> new Response.SlotStatuses(reported.stream()
                     .map(each -> new SlotStatus(new SlotEpoch(each.slot(), each.transition().epoch()), true))
                     .toList());
             case AskRelease _ -> new Response.Released();
             case ListRows _ -> new Response.Rows(List.of(), false);
-            case ListSlots(var questions) -> new Response.SlotsListed(
-                    questions.stream().<Response>map(_ -> new Response.Rows(List.of(), false)).toList());
+            case ListSlots(var requests) -> new Response.SlotsListed(
+                    requests.stream().<Response>map(_ -> new Response.Rows(List.of(), false)).toList());
             default -> new Response.Unsupported();
         };
     }

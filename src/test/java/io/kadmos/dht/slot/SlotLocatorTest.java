@@ -50,9 +50,9 @@ class SlotLocatorTest {
     }
 
     private Response.SlotFound find(Slot slot) {
-        List<Response> answers = new ArrayList<>();
-        others.ask(locatorOf(cluster.second)::register, new FindSlot(slot), answers::add);
-        return (Response.SlotFound) answers.getFirst();
+        List<Response> responses = new ArrayList<>();
+        others.ask(locatorOf(cluster.second)::register, new FindSlot(slot), responses::add);
+        return (Response.SlotFound) responses.getFirst();
     }
 
     private SlotLocator locatorOf(Member member) {

@@ -102,8 +102,8 @@ class SlotTableTest {
 
     @Test
     void theSameNodeWithAnotherDiskServesNothing() {
-        Member initiatorSelf = new Member(SELF.node(), new DiskId(9, 9));
-        table.adopt(new BootstrapRecord(List.of(initiatorSelf, OTHER), 2, SlotSpace.DEFAULT));
+        Member coordinatorSelf = new Member(SELF.node(), new DiskId(9, 9));
+        table.adopt(new BootstrapRecord(List.of(coordinatorSelf, OTHER), 2, SlotSpace.DEFAULT));
         assertThat(table.served()).isEmpty();
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.NotActive());
     }
@@ -164,7 +164,7 @@ class SlotTableTest {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
         ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
@@ -184,7 +184,7 @@ class SlotTableTest {
         table.learn(SLOT, second);
         Runnable recover = () -> table.replace(Map.of(SLOT, table.state(SLOT).orElseThrow()
                 .recovering(new Decree(new Ballot(1, 5, 5), List.of(SELF)), SELF)), () -> {});
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         table.activate(SLOT, second, Set.of(Key.of("obsolete")), () -> {});
         (whileRowsAreLoading ? List.of(recover, disk::reply) : List.of(disk::reply, recover)).forEach(Runnable::run);
         disk.sync();

@@ -74,7 +74,7 @@ final class BodyTableTest extends RowsFixture {
     @Test
     void listingAndErasingDoNotReadTheValue() {
         store(sized(1, 100));
-        disk.damage('b');
+        disk.corruption('b');
         startWithLargeValues();
 
         assertThat(list().items()).containsExactly(new Listing.Item(KEY, sized(1, 100).header()));
@@ -99,21 +99,21 @@ final class BodyTableTest extends RowsFixture {
         disk.write(List.of(new Edit(BODY_KEY, null)), () -> {});
         startWithLargeValues();
 
-        assertThat(row().isDamaged()).isTrue();
+        assertThat(row().isCorrupt()).isTrue();
         assertThat(list()).isEqualTo(new Listing(List.of(), List.of(KEY), false));
 
         store(sized(2, 100));
-        assertThat(list().damaged()).isEmpty();
+        assertThat(list().corrupt()).isEmpty();
         assertThat(rows.digest(SLOT)).isEqualTo(digestOf(sized(2, 100)));
     }
 
     @Test
     void aCorruptValueMakesTheRowCorruptAndIsRemovedWithIt() {
         store(sized(1, 100));
-        disk.damage('b');
+        disk.corruption('b');
         startWithLargeValues();
 
-        assertThat(row().isDamaged()).isTrue();
+        assertThat(row().isCorrupt()).isTrue();
         store(tombstone(2));
         assertThat(disk.count('b')).isZero();
     }

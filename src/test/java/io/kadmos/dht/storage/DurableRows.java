@@ -26,12 +26,12 @@ public final class DurableRows {
     }
 
     /** The disk key of the bootstrap record. */
-    public static byte[] nameOfFormation() {
+    public static byte[] nameOfBootstrapRecord() {
         return Layout.fact("formation");
     }
 
     /** The disk key under which a member stores the disk ID of the bootstrap coordinator that it follows. */
-    public static byte[] nameOfInitiator() {
+    public static byte[] nameOfCoordinator() {
         return Layout.fact("former");
     }
 

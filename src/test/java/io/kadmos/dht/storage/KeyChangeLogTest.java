@@ -23,7 +23,7 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.runtime.FakeLoop;
-import io.kadmos.dht.storage.KeyChangeLog.Told;
+import io.kadmos.dht.storage.KeyChangeLog.Page;
 
 class KeyChangeLogTest {
 
@@ -37,7 +37,7 @@ class KeyChangeLogTest {
     void tellsTheLatestChangeOfEachKeyBehindAPoint() {
         open();
         store("a", "b", "a", "c");
-        Told first = log.behind(new ChangePoint(7, 0), ALL).orElseThrow();
+        Page first = log.behind(new ChangePoint(7, 0), ALL).orElseThrow();
         assertThat(keys(first)).containsExactly("b", "a", "c");
         assertThat(first.isAll()).isTrue();
         store("b");
@@ -76,8 +76,8 @@ class KeyChangeLogTest {
         int most = KeyChangeLog.MAX_BYTES / 350;
         IntStream.range(0, most + 10).forEach(i -> store("key-" + i));
         assertThat(log.behind(new ChangePoint(7, 0), ALL)).isEmpty();
-        Optional<Told> told = log.behind(new ChangePoint(7, most), ALL);
-        assertThat(keys(told.orElseThrow())).hasSize(10);
+        Optional<Page> reported = log.behind(new ChangePoint(7, most), ALL);
+        assertThat(keys(reported.orElseThrow())).hasSize(10);
         assertThat(log.behind(new ChangePoint(6, most), ALL)).as("another log").isEmpty();
         assertThat(log.behind(new ChangePoint(7, Long.MAX_VALUE), ALL)).as("a point that never was").isEmpty();
     }
@@ -128,20 +128,20 @@ class KeyChangeLogTest {
     void tellsMuchInSeveralParts() {
         open();
         IntStream.range(0, 500).forEach(i -> store("key-" + i + "x".repeat(400)));
-        List<Told> parts = new ArrayList<>(List.of(log.behind(new ChangePoint(7, 0), ALL).orElseThrow()));
+        List<Page> parts = new ArrayList<>(List.of(log.behind(new ChangePoint(7, 0), ALL).orElseThrow()));
         while (!parts.getLast().isAll()) {
             parts.add(log.behind(parts.getLast().upTo(), ALL).orElseThrow());
         }
-        assertThat(parts).allMatch(part -> part.rows().size() < KeyChangeLog.MAX_ANSWER_BYTES / 400);
+        assertThat(parts).allMatch(part -> part.rows().size() < KeyChangeLog.MAX_RESPONSE_BYTES / 400);
         assertThat(parts.stream().flatMap(part -> keys(part).stream())).hasSize(500).doesNotHaveDuplicates();
     }
 
     @Test
     void knowsWhetherARecordOfAnotherReplicaMayBeNews() {
-        assertThat(log.isYoung(record(before(KeyChangeLog.YOUNG) - 1))).as("while nobody follows").isTrue();
+        assertThat(log.isRecent(record(before(KeyChangeLog.RECENT) - 1))).as("while nobody follows").isTrue();
         open();
-        assertThat(log.isYoung(record(before(KeyChangeLog.YOUNG)))).isTrue();
-        assertThat(log.isYoung(record(before(KeyChangeLog.YOUNG) - 1))).isFalse();
+        assertThat(log.isRecent(record(before(KeyChangeLog.RECENT)))).isTrue();
+        assertThat(log.isRecent(record(before(KeyChangeLog.RECENT) - 1))).isFalse();
     }
 
     /** Since the round began, the node's clock may have adopted a timestamp far ahead from another node. */
@@ -151,7 +151,7 @@ class KeyChangeLogTest {
         FakeLoop loop = new FakeLoop();
         Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
         rows.changes().open(clock, 7, key -> heard.add(key.text()));
-        StoredRecord old = record(before(KeyChangeLog.YOUNG) - 1);
+        StoredRecord old = record(before(KeyChangeLog.RECENT) - 1);
         rows.cover(old, () -> {
             rows.load(new Slot(1), Key.of("accepted"), row -> rows.store(row, old, () -> {}));
             rows.load(new Slot(1), Key.of("taken over"), row -> rows.takeOver(row, old));
@@ -197,8 +197,8 @@ class KeyChangeLogTest {
                 WriteHistory.beginningIn(1)), new Body("text/plain", bytes("x")));
     }
 
-    private static List<String> keys(Told told) {
-        return told.rows().stream().map(row -> row.key().text()).toList();
+    private static List<String> keys(Page reported) {
+        return reported.rows().stream().map(row -> row.key().text()).toList();
     }
 
     private static Bytes bytes(String text) {

@@ -101,12 +101,12 @@ class KeyOrderTest {
     @Test
     void aRowThatCannotBeReadIsNeitherPresentNorAbsent() {
         store("key", 1, "one");
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
-        List<Key> damaged = new ArrayList<>();
-        rows.onDamage(damaged::add);
+        List<Key> corrupt = new ArrayList<>();
+        rows.onCorruption(corrupt::add);
         assertThat(list(ALL, 10).rows()).containsExactly(new KeyEntry(Key.of("key"), null));
-        assertThat(damaged).as("it will be mended").containsExactly(Key.of("key"));
+        assertThat(corrupt).as("it will be mended").containsExactly(Key.of("key"));
         assertThat(list(ALL, 10).rows()).as("also when that is known")
                 .containsExactly(new KeyEntry(Key.of("key"), null));
     }
@@ -114,7 +114,7 @@ class KeyOrderTest {
     @Test
     void aRowInMemoryTellsWhatADamagedDiskCannot() {
         store("key", 1, "one");
-        disk.damage('r');
+        disk.corruption('r');
         assertThat(summary(list(ALL, 10).rows().getFirst()).header().accepted()).isEqualTo(ballot(1));
     }
 
@@ -150,7 +150,7 @@ class KeyOrderTest {
         rows = restart(cacheBytes);
         KeyRange folders = KeyRange.of("users/", "/");
         AtomicReference<Optional<KeyListing>> listed = new AtomicReference<>(Optional.empty());
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         rows.keyOrder().list(folders, 10, KeyOrderTest::slot, listed::set);
         change("users/1/a", isErased);
         rows.load(slot(Key.of("other")).orElseThrow(), Key.of("other"), _ -> {});
@@ -194,7 +194,7 @@ class KeyOrderTest {
         store("erased", 1, "value");
         restartWithoutIndex();
         rows = start(1 << 20);
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         disk.sync();
         change("deleted", false);
         change("erased", true);

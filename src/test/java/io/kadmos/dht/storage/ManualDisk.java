@@ -18,9 +18,9 @@ public final class ManualDisk implements Disk {
     private boolean isFull;
     private boolean isBehind;
     private boolean unreadable;
-    private char wornTable = Character.MAX_VALUE;
-    private boolean keepsNextAnswer;
-    private final Queue<Runnable> keptAnswers = new ArrayDeque<>();
+    private char failingTable = Character.MAX_VALUE;
+    private boolean keepsNextResponse;
+    private final Queue<Runnable> keptResponses = new ArrayDeque<>();
     private long durableEdits;
 
     @Override
@@ -50,7 +50,7 @@ public final class ManualDisk implements Disk {
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
-        if (unreadable || from[0] == wornTable) {
+        if (unreadable || from[0] == failingTable) {
             reply.accept(new Scanned.Unreadable("for now"));
             return;
         }
@@ -59,9 +59,9 @@ public final class ManualDisk implements Disk {
     }
 
     private <T> void reply(Consumer<T> reply, T read) {
-        if (keepsNextAnswer) {
-            keepsNextAnswer = false;
-            keptAnswers.add(() -> reply.accept(read));
+        if (keepsNextResponse) {
+            keepsNextResponse = false;
+            keptResponses.add(() -> reply.accept(read));
         } else {
             reply.accept(read);
         }
@@ -111,21 +111,21 @@ public final class ManualDisk implements Disk {
 
     /** Makes every later scan of the keys with the given first byte fail. */
     void wearOut(char table) {
-        wornTable = table;
+        failingTable = table;
     }
 
     /** Delays the result of the next read until {@link #reply()}. */
-    public void keepNextAnswer() {
-        keepsNextAnswer = true;
+    public void keepNextResponse() {
+        keepsNextResponse = true;
     }
 
     /** Delivers the oldest delayed result. */
     public void reply() {
-        keptAnswers.remove().run();
+        keptResponses.remove().run();
     }
 
     /** Flips one bit in every value whose key has the given first byte. */
-    public void damage(char table) {
+    public void corruption(char table) {
         for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
             if (entry.getKey()[0] == table) {
                 entry.getValue()[entry.getValue().length / 2] ^= 1;

@@ -20,7 +20,7 @@ import io.kadmos.dht.runtime.Disk.Edit;
 
 class NodeMetadataTest {
 
-    private static final BootstrapRecord FORMATION = new BootstrapRecord(
+    private static final BootstrapRecord BOOTSTRAP_RECORD = new BootstrapRecord(
             List.of(new Member(Id.ofNode("c", "a"), new DiskId(1, 2)),
                     new Member(Id.ofNode("c", "b"), new DiskId(3, 4))),
             2, SlotSpace.DEFAULT);
@@ -30,8 +30,8 @@ class NodeMetadataTest {
     @Test
     void aNewDiskKnowsNothing() {
         NodeMetadata metadata = load();
-        assertThat(metadata.initiator()).isEmpty();
-        assertThat(metadata.formation()).isEmpty();
+        assertThat(metadata.coordinator()).isEmpty();
+        assertThat(metadata.bootstrapRecord()).isEmpty();
         assertThat(metadata.peers()).isEmpty();
         assertThat(metadata.promiseCeiling()).isZero();
     }
@@ -57,13 +57,13 @@ class NodeMetadataTest {
         NodeMetadata metadata = load();
         List<Contact> peers = List.of(new Contact(Id.ofNode("c", "a"), Endpoint.of(new byte[]{127, 0, 0, 1}, 7400)),
                 new Contact(Id.ofNode("c", "b"), Endpoint.of(new byte[16], 65535)));
-        metadata.rememberInitiator(new DiskId(-1, 9), () -> {});
-        metadata.rememberFormation(FORMATION, () -> {});
+        metadata.rememberCoordinator(new DiskId(-1, 9), () -> {});
+        metadata.rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
         metadata.rememberPeers(peers);
         metadata.rememberKept(Set.of(new Slot(0), new Slot(0xffff)), () -> {});
         NodeMetadata restarted = load();
-        assertThat(restarted.initiator()).contains(new DiskId(-1, 9));
-        assertThat(restarted.formation()).contains(FORMATION);
+        assertThat(restarted.coordinator()).contains(new DiskId(-1, 9));
+        assertThat(restarted.bootstrapRecord()).contains(BOOTSTRAP_RECORD);
         assertThat(restarted.peers()).isEqualTo(peers);
         assertThat(restarted.kept()).containsExactlyInAnyOrder(new Slot(0), new Slot(0xffff));
         restarted.rememberKept(Set.of(), () -> {});
@@ -72,8 +72,8 @@ class NodeMetadataTest {
 
     @Test
     void aDamagedFactStopsTheStartAndSaysWhatToDo() {
-        load().rememberFormation(FORMATION, () -> {});
-        disk.damage('n');
+        load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
+        disk.corruption('n');
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
         new NodeMetadata(disk).load(problem::set);
         assertThat(problem.get()).get().extracting(StorageException::getMessage).asString()
@@ -82,20 +82,20 @@ class NodeMetadataTest {
 
     @Test
     void aDamagedHintIsForgotten() {
-        load().rememberFormation(FORMATION, () -> {});
+        load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
         for (byte[] hint : List.of(Layout.fact("peers"), Layout.indexMark())) {
             disk.write(List.of(new Edit(hint, new byte[20])), () -> {});
         }
-        assertThat(load().formation()).contains(FORMATION);
+        assertThat(load().bootstrapRecord()).contains(BOOTSTRAP_RECORD);
         assertThat(load().peers()).isEmpty();
     }
 
     @Test
     void aFormationIsConfirmedOnlyWhenItIsToldAndStaysSo() {
-        load().rememberFormation(FORMATION, () -> {});
-        assertThat(load().isFormationConfirmed()).isFalse();
-        load().rememberFormationConfirmed();
-        assertThat(load().isFormationConfirmed()).isTrue();
+        load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
+        assertThat(load().isBootstrapConfirmed()).isFalse();
+        load().rememberBootstrapConfirmed();
+        assertThat(load().isBootstrapConfirmed()).isTrue();
     }
 
     @Test

@@ -59,16 +59,16 @@ class PeerWriteWatermarksTest {
     @Test
     void forgetsWhomItDidNotHearOfForTheLongestTime() {
         PeerWriteWatermarks watermarks = load();
-        for (int i = 0; i < PeerWriteWatermarks.MAX_MARKS; i++) {
+        for (int i = 0; i < PeerWriteWatermarks.MAX_WATERMARKS; i++) {
             watermarks.seen(member(i), 1);
         }
         loop.fireTimers();
         watermarks.seen(member(0), 2);
-        watermarks.seen(member(PeerWriteWatermarks.MAX_MARKS), 1);
+        watermarks.seen(member(PeerWriteWatermarks.MAX_WATERMARKS), 1);
         assertThat(watermarks.of(ONE)).isZero();
         assertThat(watermarks.of(member(0))).isEqualTo(2);
         loop.fireTimers();
-        assertThat(disk.count('m')).isEqualTo(PeerWriteWatermarks.MAX_MARKS);
+        assertThat(disk.count('m')).isEqualTo(PeerWriteWatermarks.MAX_WATERMARKS);
         assertThat(load().of(ONE)).isZero();
     }
 
@@ -76,7 +76,7 @@ class PeerWriteWatermarksTest {
     void aDamagedMarkStopsTheStart() {
         load().seen(ONE, 9);
         loop.fireTimers();
-        disk.damage('m');
+        disk.corruption('m');
         List<StorageException> problems = new ArrayList<>();
         new PeerWriteWatermarks(disk, loop).load(problem -> problem.ifPresent(problems::add));
         assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).hasMessageContaining("marks"));
@@ -85,10 +85,10 @@ class PeerWriteWatermarksTest {
     @Test
     void aDiskThatIsGivenUpStaysSoAndItsMarkIsCountedLikeAnyOther() {
         PeerWriteWatermarks watermarks = load();
-        watermarks.giveUp(List.of(ONE), () -> {});
+        watermarks.forceRemove(List.of(ONE), () -> {});
         disk.sync();
         assertThat(watermarks.writtenEdits()).isEqualTo(disk.durableEdits());
-        assertThat(load().isGivenUp(ONE)).isTrue();
+        assertThat(load().isForceRemoved(ONE)).isTrue();
     }
 
     private PeerWriteWatermarks load() {

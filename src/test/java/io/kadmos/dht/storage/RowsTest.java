@@ -48,13 +48,13 @@ class RowsTest extends RowsFixture {
     void aRecordIsVisibleAtOnceButItsDurabilityIsToldLater(int cacheBytes) {
         store(record(1, "earlier"));
         rows = restart(cacheBytes);
-        List<String> told = new ArrayList<>();
-        rows.load(SLOT, KEY, row -> rows.store(row, record(2, "value"), () -> told.add("stored")));
-        row().whenDurable(() -> told.add("revealed"));
+        List<String> reported = new ArrayList<>();
+        rows.load(SLOT, KEY, row -> rows.store(row, record(2, "value"), () -> reported.add("stored")));
+        row().whenDurable(() -> reported.add("revealed"));
         assertThat(row().record()).contains(record(2, "value"));
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         disk.sync();
-        assertThat(told).containsExactly("stored", "revealed");
+        assertThat(reported).containsExactly("stored", "revealed");
     }
 
     @Test
@@ -75,9 +75,9 @@ class RowsTest extends RowsFixture {
         rows.store(row(), record(most, "value"), () -> {});
         assertThatThrownBy(() -> rows.store(row(), record(most + 1, "value"), () -> {}))
                 .hasMessageContaining("ceiling");
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
-        assertThat(row().isDamaged()).isTrue();
+        assertThat(row().isCorrupt()).isTrue();
         assertThat(row().promised(1)).as("what it accepted, it still counts as promised")
                 .isGreaterThanOrEqualTo(ballot(most));
     }
@@ -116,7 +116,7 @@ class RowsTest extends RowsFixture {
 
     @Test
     void allWhoAskForARowWhileItIsReadGetTheSameOne() {
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         List<Row> loaded = new ArrayList<>();
         rows.load(SLOT, KEY, loaded::add);
         rows.load(SLOT, KEY, loaded::add);
@@ -130,13 +130,13 @@ class RowsTest extends RowsFixture {
         store(record(1, "stays"));
         keys(3).forEach(key -> store(SLOT, key, record(1, "value")));
         rows = restart(cacheBytes);
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         rows.loadAll(SLOT, Set.copyOf(keys(3)),
-                loaded -> rows.replaceState(SLOT, STATE, loaded, () -> told.add("replaced")));
-        keys(3).forEach(key -> rows.load(SLOT, key, row -> row.whenDurable(() -> told.add("erased"))));
-        assertThat(told).isEmpty();
+                loaded -> rows.replaceState(SLOT, STATE, loaded, () -> reported.add("replaced")));
+        keys(3).forEach(key -> rows.load(SLOT, key, row -> row.whenDurable(() -> reported.add("erased"))));
+        assertThat(reported).isEmpty();
         disk.sync();
-        assertThat(told).containsExactly("erased", "erased", "erased", "replaced");
+        assertThat(reported).containsExactly("erased", "erased", "erased", "replaced");
         assertThat(rows.digest(SLOT)).isEqualTo(digestOf(record(1, "stays")));
         assertThat(disk.count('r')).isEqualTo(1);
         List<Loaded> states = new ArrayList<>();
@@ -249,7 +249,7 @@ class RowsTest extends RowsFixture {
         Key other = Key.of("other");
         Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
         rows.load(SLOT, other, rows::erase); // stays in memory until the erasure is durable
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         rows.load(SLOT, KEY, _ -> rows.load(SLOT, other, rows::erase));
         rows.load(SLOT, KEY, row -> row.promise(above));
         disk.reply();

@@ -58,8 +58,8 @@ public final class SampleRows {
     }
 
     /** A corrupt row on a node with the given promise ceiling. */
-    public static Row damaged(Slot slot, Key key, long ceiling) {
-        return Row.damaged(slot, key, ceiling);
+    public static Row corrupt(Slot slot, Key key, long ceiling) {
+        return Row.corrupt(slot, key, ceiling);
     }
 
     /** Stores a record, which is durable immediately. */

@@ -43,15 +43,15 @@ class SlotStatesTest {
         state[0]++;
         Checksum.seal(state);
         disk.write(List.of(new Edit(Layout.slotState(SLOT), state)), () -> {});
-        assertThat(load()).isInstanceOf(Loaded.Damaged.class);
+        assertThat(load()).isInstanceOf(Loaded.Corrupt.class);
     }
 
     /** Restoring an earlier copy of the directory does not help, because other nodes have seen a later state. */
     @Test
     void aDamagedStateStopsTheStartAndSaysWhatToDo() {
         states.save(Map.of(SLOT, STATE), () -> {});
-        disk.damage((char) Layout.slotState(SLOT)[0]);
-        assertThat(load()).isInstanceOfSatisfying(Loaded.Damaged.class, damaged -> assertThat(damaged.problem())
+        disk.corruption((char) Layout.slotState(SLOT)[0]);
+        assertThat(load()).isInstanceOfSatisfying(Loaded.Corrupt.class, corrupt -> assertThat(corrupt.problem())
                 .hasMessageContaining("slot 7").hasMessageContaining("empty the directory")
                 .hasMessageNotContaining("restore"));
     }

@@ -20,25 +20,25 @@ class WatchedDiskTest {
     private final ManualDisk disk = new ManualDisk();
     private final FakeLoop loop = new FakeLoop();
     private final WatchedDisk watched = new WatchedDisk(disk, loop, Duration.ofMinutes(10));
-    private final List<Health> told = new ArrayList<>();
+    private final List<Health> reported = new ArrayList<>();
 
     @BeforeEach
     void watch() {
-        watched.watch(told::add);
+        watched.watch(reported::add);
     }
 
     @Test
     void aWriteThatIsNotFinishedInTimeIsToldOnceAndSoIsItsEnd() {
         watched.write(List.of(), () -> {});
         pass(3);
-        assertThat(watched.health()).isEqualTo(Health.SOUND);
+        assertThat(watched.health()).isEqualTo(Health.HEALTHY);
         pass(1);
         assertThat(watched.health()).isEqualTo(Health.HANGING);
         pass(10);
         disk.sync();
         pass(1);
-        assertThat(watched.health()).isEqualTo(Health.SOUND);
-        assertThat(told).containsExactly(Health.HANGING, Health.SOUND);
+        assertThat(watched.health()).isEqualTo(Health.HEALTHY);
+        assertThat(reported).containsExactly(Health.HANGING, Health.HEALTHY);
     }
 
     @Test
@@ -49,34 +49,34 @@ class WatchedDiskTest {
             watched.write(List.of(), () -> {});
             pass(1);
         }
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
     void whatItIsAskedForIsDoneAndAnsweredAndNotWaitedForAnyLonger() {
         byte[] key = {1};
-        List<Object> answers = new ArrayList<>();
-        watched.write(List.of(new Edit(key, new byte[]{7})), () -> answers.add("durable"));
+        List<Object> responses = new ArrayList<>();
+        watched.write(List.of(new Edit(key, new byte[]{7})), () -> responses.add("durable"));
         disk.sync();
-        watched.get(key, answers::add);
-        watched.getAll(List.of(key), answers::addAll);
-        watched.scan(key, new byte[]{2}, Bounds.of(1), answers::add);
-        watched.salvage(key, new byte[]{2}, Bounds.of(1), answers::add);
-        assertThat(answers).hasExactlyElementsOfTypes(String.class, Reading.Found.class, Reading.Found.class,
+        watched.get(key, responses::add);
+        watched.getAll(List.of(key), responses::addAll);
+        watched.scan(key, new byte[]{2}, Bounds.of(1), responses::add);
+        watched.salvage(key, new byte[]{2}, Bounds.of(1), responses::add);
+        assertThat(responses).hasExactlyElementsOfTypes(String.class, Reading.Found.class, Reading.Found.class,
                 Scanned.Entries.class, Scanned.Entries.class);
         pass(10);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
     void oneReadThatHangsIsNoticedWhileOthersAreAnswered() {
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         watched.get(new byte[]{1}, _ -> {});
         for (int second = 0; second < 5; second++) {
             watched.get(new byte[]{2}, _ -> {});
             pass(1);
         }
-        assertThat(told).containsExactly(Health.HANGING);
+        assertThat(reported).containsExactly(Health.HANGING);
     }
 
     @Test
@@ -84,9 +84,9 @@ class WatchedDiskTest {
         disk.unreadable(true);
         scan();
         pass(599);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         pass(1);
-        assertThat(told).containsExactly(Health.WORN);
+        assertThat(reported).containsExactly(Health.PERSISTENT_READ_ERRORS);
     }
 
     @Test
@@ -97,7 +97,7 @@ class WatchedDiskTest {
             disk.unreadable(false);
             pass(60);
         }
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
@@ -110,18 +110,18 @@ class WatchedDiskTest {
         watched.scan(new byte[]{'r'}, new byte[]{'s'}, Bounds.of(1), _ -> {});
         disk.unreadable(false);
         pass(600);
-        assertThat(told).containsExactly(Health.WORN);
+        assertThat(reported).containsExactly(Health.PERSISTENT_READ_ERRORS);
     }
 
     @Test
     void aRangeIsReadOnceMoreEvenIfTheDiskHasOnlySecondsToRecover() {
-        WatchedDisk impatient = new WatchedDisk(disk, loop, Duration.ofSeconds(5));
-        impatient.watch(told::add);
+        WatchedDisk shortTimeout = new WatchedDisk(disk, loop, Duration.ofSeconds(5));
+        shortTimeout.watch(reported::add);
         disk.unreadable(true);
-        impatient.scan(new byte[]{1}, new byte[]{2}, Bounds.of(1), _ -> {});
+        shortTimeout.scan(new byte[]{1}, new byte[]{2}, Bounds.of(1), _ -> {});
         disk.unreadable(false);
         pass(10);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     private void scan() {

@@ -25,7 +25,7 @@ final class DamagedKeysTest {
 
     @Test
     void readsTheKeyOfAReceiptWhichNoPathNames() {
-        Key receipt = Key.receipt("b", _ -> true);
+        Key receipt = Key.idempotencyRecord("b", _ -> true);
         assertThat(parse(new JsonMapper().writeValueAsString(Map.of("keys", List.of(receipt.text())))))
                 .isEqualTo(List.of(receipt));
     }

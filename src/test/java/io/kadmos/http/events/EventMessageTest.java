@@ -46,7 +46,7 @@ final class EventMessageTest {
                 new NodeEvent.BootstrapAdopted(Id.ZERO, 3),
                 new NodeEvent.PeerEntered(Id.ZERO, "bob", NodeState.GONE),
                 new NodeEvent.Reconfigured(ReconfigurationReason.TOMBSTONES, 1, 1, Duration.ZERO),
-                new NodeEvent.RecordDamaged(7), new NodeEvent.DiskRolledBack(), new NodeEvent.BugCaught("here"),
+                new NodeEvent.CorruptionFound(7), new NodeEvent.DiskRolledBack(), new NodeEvent.BugCaught("here"),
                 new NodeEvent.RowsMoved(7, Direction.SENT, 1, 1), new NodeEvent.SlotActivated(7)));
 
         assertThat(messages).extracting(EventMessageTest::nameAndKind).containsExactly("self", "formation", "node",

@@ -41,9 +41,9 @@ record DiskProbe(Disk disk, EventLoop loop) {
     }
 
     /** Runs a call on the event loop and waits for its result. */
-    <T extends @Nullable Object> T ask(Consumer<Consumer<T>> question) {
+    <T extends @Nullable Object> T ask(Consumer<Consumer<T>> request) {
         CompletableFuture<T> reply = new CompletableFuture<>();
-        loop.execute(() -> question.accept(reply::complete));
+        loop.execute(() -> request.accept(reply::complete));
         return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 

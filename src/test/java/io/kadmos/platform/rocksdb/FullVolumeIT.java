@@ -30,7 +30,7 @@ final class FullVolumeIT {
 
     private static final int VALUE_BYTES = 1 << 20;
     private static final long CACHE_BYTES = 16 << 20;
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     @TempDir
     private Path volume;
@@ -64,7 +64,7 @@ final class FullVolumeIT {
             int again = 0;
             for (int tries = 0; again < first / 2; tries++) {
                 assertThat(tries).as("%d of %d values have found place again", again, first)
-                        .isLessThan(10 * PATIENCE_SECONDS);
+                        .isLessThan(10 * TIMEOUT_SECONDS);
                 Thread.sleep(100);
                 again += fill(probe, first / 2 - again);
             }
@@ -91,7 +91,7 @@ final class FullVolumeIT {
             assertThat(isFull(probe)).isTrue();
             assertThat(probe.get("before")).hasSize(VALUE_BYTES);
             Files.delete(neighbour);
-            assertThat(durable.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(durable.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
             disk.close();
 
             RocksDisk again = open();
@@ -120,7 +120,7 @@ final class FullVolumeIT {
             for (int i = 0; i < 10; i++) {
                 new DiskProbe(disk, loop).write(value("later-" + i));
             }
-            Awaitility.await().atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+            Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                     .until(() -> disk.usage().usedBytes() >= 10 * VALUE_BYTES);
         }
     }

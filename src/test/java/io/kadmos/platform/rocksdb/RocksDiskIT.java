@@ -98,19 +98,19 @@ final class RocksDiskIT {
 
     @Test
     void tellsBatchesDurableInTheirOrder() {
-        List<Integer> told = new ArrayList<>();
+        List<Integer> reported = new ArrayList<>();
         opened(disk -> disk.ask(reply -> {
             for (int i = 0; i < 2000; i++) {
                 int number = i;
                 disk.disk().write(List.of(put("k" + i % 10, "" + i)), () -> {
-                    told.add(number);
+                    reported.add(number);
                     if (number == 1999) {
                         reply.accept("");
                     }
                 });
             }
         }));
-        assertThat(told).hasSize(2000).isSorted();
+        assertThat(reported).hasSize(2000).isSorted();
         assertThat(opened(disk -> disk.get("k9"))).isEqualTo("1999");
     }
 

@@ -154,11 +154,11 @@ final class RegisterModel {
         int writer = attempt.action() instanceof Action.Put ? attempt.number() : RegisterState.ABSENT;
         OpId op = attempt.op().orElseThrow();
         return retried.contains(op)
-                ? state.written(writer, new Remembered(op, attempt.number(), versionTold(attempt), creation))
+                ? state.written(writer, new Remembered(op, attempt.number(), versionReported(attempt), creation))
                 : state.written(writer);
     }
 
-    private static Optional<Version> versionTold(Attempt attempt) {
+    private static Optional<Version> versionReported(Attempt attempt) {
         return switch (attempt.outcome()) {
             case Outcome.Written(var version, _) -> Optional.of(version);
             case Outcome.Unknown(var version) -> version;

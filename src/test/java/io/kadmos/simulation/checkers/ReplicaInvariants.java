@@ -25,7 +25,7 @@ import io.kadmos.simulation.runtime.RowWrite;
 public final class ReplicaInvariants implements Consumer<RowWrite> {
 
     private final Findings findings;
-    private final Predicate<RowWrite> hasSay;
+    private final Predicate<RowWrite> hasVote;
     private final ChunkInvariants chunks;
     private final Map<Accepted, StoredRecord> byBallot = new HashMap<>();
     private final Map<Written, StoredRecord> byVersion = new HashMap<>();
@@ -44,11 +44,11 @@ public final class ReplicaInvariants implements Consumer<RowWrite> {
         }
     }
 
-    /** Creates the invariants; {@code hasSay} determines whether a written row is more than a cached copy. */
-    public ReplicaInvariants(Findings findings, Predicate<RowWrite> hasSay, ChunkInvariants chunks) {
+    /** Creates the invariants; {@code hasVote} determines whether a written row is more than a cached copy. */
+    public ReplicaInvariants(Findings findings, Predicate<RowWrite> hasVote, ChunkInvariants chunks) {
         this.chunks = chunks;
         this.findings = findings;
-        this.hasSay = hasSay;
+        this.hasVote = hasVote;
     }
 
     @Override
@@ -67,7 +67,7 @@ public final class ReplicaInvariants implements Consumer<RowWrite> {
         chunks.written(key, after);
         Optional<StoredRecord> before = Optional.ofNullable(write.before())
                 .flatMap(row -> DurableRows.read(row, write.bodyBefore()));
-        if (before.filter(held -> after.accepted().isBelow(held.accepted())).isPresent() && hasSay.test(write)) {
+        if (before.filter(held -> after.accepted().isBelow(held.accepted())).isPresent() && hasVote.test(write)) {
             findings.add(key, "machine " + write.machine() + " accepts " + after.accepted() + " after "
                     + before.orElseThrow().accepted());
         }

@@ -39,7 +39,7 @@ import io.kadmos.simulation.runtime.World;
 public final class ListingClients {
 
     /** The limit per key; with its other attempts, a key stays below {@code LinearizabilityChecker.MAX_ATTEMPTS}. */
-    private static final int MOST_TOLD = 20;
+    private static final int MOST_REPORTED = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final long LONGEST_THOUGHT_NANOS = 500_000_000L;
     private static final int MAX_LIMIT = 20;
@@ -50,7 +50,7 @@ public final class ListingClients {
     private final List<Key> keys;
     private final RandomGenerator random;
     private final boolean isActive;
-    private final Map<Key, Integer> told = new HashMap<>();
+    private final Map<Key, Integer> reported = new HashMap<>();
     private boolean stopped;
 
     public ListingClients(World world, Cluster cluster, Workload workload, SimulationOptions options) {
@@ -83,12 +83,12 @@ public final class ListingClients {
 
     private void list() {
         List<Machine> serving = cluster.machines().stream().filter(Machine::isServing).toList();
-        List<Key> open = keys.stream().filter(key -> told.getOrDefault(key, 0) < MOST_TOLD).toList();
+        List<Key> open = keys.stream().filter(key -> reported.getOrDefault(key, 0) < MOST_REPORTED).toList();
         if (serving.isEmpty() || open.isEmpty()) {
             return;
         }
         Key key = open.get(random.nextInt(open.size()));
-        told.merge(key, 1, Integer::sum);
+        reported.merge(key, 1, Integer::sum);
         Machine through = serving.get(random.nextInt(serving.size()));
         KeyRange all = KeyRange.of("key-", "");
         KeyRange range = random.nextInt(3) > 0 ? all : all.after(keys.get(random.nextInt(keys.size())).text());
@@ -104,12 +104,12 @@ public final class ListingClients {
                     if (thrown != null) {
                         world.bug("listing", thrown);
                     } else {
-                        attempt.end(told(key, range, limit, outcome));
+                        attempt.end(reported(key, range, limit, outcome));
                     }
                 });
     }
 
-    private Outcome told(Key key, KeyRange range, int limit, @Nullable RangeOutcome outcome) {
+    private Outcome reported(Key key, KeyRange range, int limit, @Nullable RangeOutcome outcome) {
         if (!(outcome instanceof RangePage page)) {
             history.count("NoPage");
             return new Outcome.NeverHappened();

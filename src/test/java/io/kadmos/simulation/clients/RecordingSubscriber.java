@@ -59,7 +59,7 @@ public final class RecordingSubscriber implements Subscriber {
     }
 
     /** All change events, formatted like "put a", in the order received. */
-    public List<String> told() {
+    public List<String> reported() {
         return changes.stream().map(change -> change.kind().name().toLowerCase(Locale.ROOT) + " "
                 + change.key().text()).toList();
     }

@@ -153,7 +153,7 @@ public final class SimulatedGateway {
 
     private static boolean isMissing(Key key, KeyPage page) {
         boolean isWithin = page.last() == null || Key.BY_ID.compare(key, page.last()) <= 0;
-        return isWithin && !page.hasGaps() && !page.keys().contains(key) && !page.damaged().contains(key);
+        return isWithin && !page.hasGaps() && !page.keys().contains(key) && !page.corrupt().contains(key);
     }
 
     private <T> void call(Machine through, Ongoing attempt, Duration timeout,

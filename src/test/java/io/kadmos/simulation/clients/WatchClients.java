@@ -144,7 +144,7 @@ public final class WatchClients {
             Stream next = new Stream(this, through);
             stream = next;
             through.connect(next::lost);
-            through.node().ifPresent(node -> next.following = node.follow(new WatchedKeys.Many(RANGES), position, next));
+            through.node().ifPresent(node -> next.watching = node.watch(new WatchedKeys.Many(RANGES), position, next));
             later(next::beat);
         }
 
@@ -154,10 +154,10 @@ public final class WatchClients {
 
         private Optional<String> mistake(Key key) {
             Optional<Version> right = present(key);
-            Optional<Version> believed = Optional.ofNullable(known.get(key));
-            return right.equals(believed) && hasListed
+            Optional<Version> expectedDigest = Optional.ofNullable(known.get(key));
+            return right.equals(expectedDigest) && hasListed
                     ? Optional.empty()
-                    : Optional.of("follower " + number + " believes of " + key + " " + believed + " and not " + right
+                    : Optional.of("follower " + number + " believes of " + key + " " + expectedDigest + " and not " + right
                             + (hasListed ? "" : ", since it could not list") + ", through " + stream);
         }
     }
@@ -167,8 +167,8 @@ public final class WatchClients {
 
         private final Client client;
         private final Machine through;
-        private final Set<Key> toldSinceListing = new HashSet<>();
-        private @Nullable WatchHandle following;
+        private final Set<Key> reportedSinceListing = new HashSet<>();
+        private @Nullable WatchHandle watching;
         private boolean isLive;
         private boolean isReady = true;
         private boolean isOver;
@@ -190,13 +190,13 @@ public final class WatchClients {
             if (isOver) {
                 return;
             }
-            if (isLive && following != null && client.hasListed) {
-                client.position = following.position();
+            if (isLive && watching != null && client.hasListed) {
+                client.position = watching.position();
             }
             isReady = isHealed || random.nextInt(4) > 0;
             if (!isHealed && random.nextInt(8) == 0) {
-                if (following != null) {
-                    following.end();
+                if (watching != null) {
+                    watching.end();
                 }
                 lost();
             } else {
@@ -213,7 +213,7 @@ public final class WatchClients {
         }
 
         private void list(Node node, KeyRange range) {
-            toldSinceListing.clear();
+            reportedSinceListing.clear();
             var _ = node.list(new KeyRanges(List.of(range)), LIMIT, Call.within(TIMEOUT)).thenAccept(outcome -> {
                 if (isOver) {
                     return;
@@ -229,13 +229,13 @@ public final class WatchClients {
         private void take(RangePage page) {
             Map<Key, Version> listed = page.entries().stream().map(Found.class::cast)
                     .collect(Collectors.toMap(Found::key, Found::version));
-            client.known.keySet().removeIf(key -> !toldSinceListing.contains(key) && !listed.containsKey(key));
+            client.known.keySet().removeIf(key -> !reportedSinceListing.contains(key) && !listed.containsKey(key));
             listed.forEach((key, version) -> {
-                if (!toldSinceListing.contains(key)) {
+                if (!reportedSinceListing.contains(key)) {
                     client.known.put(key, version);
                 }
             });
-            client.position = following == null ? WatchHandle.NOW : following.position();
+            client.position = watching == null ? WatchHandle.NOW : watching.position();
             client.hasListed = true;
         }
 
@@ -254,7 +254,7 @@ public final class WatchClients {
                 world.findings().add(change.key(), "was told before the follower was live");
             }
             client.judge(change);
-            toldSinceListing.add(change.key());
+            reportedSinceListing.add(change.key());
             Found value = change.value();
             if (value == null) {
                 client.known.remove(change.key());

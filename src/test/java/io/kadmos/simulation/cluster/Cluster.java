@@ -32,7 +32,7 @@ import io.kadmos.simulation.checkers.ExpiryWindow;
 import io.kadmos.simulation.checkers.PlacementInvariants;
 import io.kadmos.simulation.checkers.ReplicaInvariants;
 import io.kadmos.simulation.checkers.SlotInvariants;
-import io.kadmos.simulation.faults.DamageLedger;
+import io.kadmos.simulation.faults.CorruptionLedger;
 import io.kadmos.simulation.faults.Fault;
 import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.runtime.RowWrite;
@@ -53,13 +53,13 @@ public final class Cluster {
     private final RandomGenerator random;
     private final SimulatedNodes nodes;
     private final List<Machine> machines;
-    private final DamageLedger ledger;
+    private final CorruptionLedger ledger;
     private final ReplicaInvariants invariants;
     private final ChunkInvariants chunks;
     private final SlotInvariants slotInvariants;
     private final PlacementInvariants placement;
     private final RandomGenerator disks;
-    private final BootstrapRecord formation;
+    private final BootstrapRecord bootstrapRecord;
     /** How long replicas were unavailable because their slots were reconfigured. */
     private final List<Duration> pauses = new ArrayList<>();
     /** The smallest number of machines that were to remain at any time in the run. */
@@ -70,9 +70,9 @@ public final class Cluster {
         this.options = options;
         this.fewest = options.machines();
         this.random = world.fork();
-        this.ledger = new DamageLedger(this::isWhole);
+        this.ledger = new CorruptionLedger(this::isWhole);
         this.chunks = new ChunkInvariants(world, this);
-        this.invariants = new ReplicaInvariants(world.findings(), this::hasSay, chunks);
+        this.invariants = new ReplicaInvariants(world.findings(), this::hasVote, chunks);
         this.slotInvariants = new SlotInvariants(world.findings(), new DiskStates());
         this.placement = new PlacementInvariants(world, this, options);
         SplittableRandom ids = world.fork();
@@ -83,7 +83,7 @@ public final class Cluster {
                         new Machine.Watch(ledger, this::written)))
                 .toList();
         machines.stream().skip(options.machines()).forEach(spare -> spare.depart());
-        this.formation = new BootstrapRecord(initial().map(Machine::member).toList(), options.copies(), options.slots());
+        this.bootstrapRecord = new BootstrapRecord(initial().map(Machine::member).toList(), options.copies(), options.slots());
     }
 
     private void written(RowWrite write) {
@@ -96,14 +96,14 @@ public final class Cluster {
 
         @Override
         public SlotState first(int machine, Slot slot) {
-            return SlotState.first(formation.configuration(slot), machine(machine).member());
+            return SlotState.first(bootstrapRecord.configuration(slot), machine(machine).member());
         }
 
         @Override
         public Optional<SlotState> durable(Member member, Slot slot) {
             return machines.stream().filter(machine -> machine.member().equals(member)).findFirst()
                     .map(machine -> state(machine, slot)
-                            .orElseGet(() -> SlotState.first(formation.configuration(slot), member)));
+                            .orElseGet(() -> SlotState.first(bootstrapRecord.configuration(slot), member)));
         }
     }
 
@@ -146,8 +146,8 @@ public final class Cluster {
     }
 
     /** The bootstrap record: all machines that are present at the start are initial members. */
-    public BootstrapRecord formation() {
-        return formation;
+    public BootstrapRecord bootstrapRecord() {
+        return bootstrapRecord;
     }
 
     /** The addresses that the name service returns. */
@@ -192,7 +192,7 @@ public final class Cluster {
     public Machine copy(Machine original, int beside) {
         Machine copy = new Machine(world, new Machine.Identity(beside, original.identity().name()), original.label(),
                 address(machines.size() + SPARE_ADDRESSES), nodes,
-                new Machine.Watch(new DamageLedger(() -> false), _ -> {}));
+                new Machine.Watch(new CorruptionLedger(() -> false), _ -> {}));
         copy.disk().copy(original.disk());
         return copy;
     }
@@ -205,12 +205,12 @@ public final class Cluster {
         return configurations(options.slots().slotOf(key.id())).stream()
                 .map(configuration -> new ReplicaInvariants.Durable(
                         machines(configuration).stream().flatMap(machine -> durable(machine, key).stream()).toList(),
-                        configuration.quorum() - damagedCopies(key) - lostCopies(configuration)))
+                        configuration.quorum() - corruptCopies(key) - lostCopies(configuration)))
                 .toList();
     }
 
     /** The number of corrupt copies of a key's row; they were durable but cannot be read. */
-    int damagedCopies(Key key) {
+    int corruptCopies(Key key) {
         return ledger.count(nameOf(key));
     }
 
@@ -220,12 +220,12 @@ public final class Cluster {
     }
 
     /** Whether the row of a key on one disk is unreadable. */
-    public boolean isDamaged(Machine machine, Key key) {
+    public boolean isCorrupt(Machine machine, Key key) {
         return machine.disk().durable().containsKey(nameOf(key)) && durable(machine, key).isEmpty();
     }
 
     private RowName nameOf(Key key) {
-        return new RowName(DurableRows.nameOf(formation.slots().slotOf(key.id()), key));
+        return new RowName(DurableRows.nameOf(bootstrapRecord.slots().slotOf(key.id()), key));
     }
 
     /** The machines that replicate a key. */
@@ -248,7 +248,7 @@ public final class Cluster {
                 .map(SlotState::transition)
                 .flatMap(transition -> Stream.of(transition.previous(), transition.current()))
                 .filter(Objects::nonNull);
-        return Stream.concat(known, Stream.of(formation.configuration(slot))).distinct()
+        return Stream.concat(known, Stream.of(bootstrapRecord.configuration(slot))).distinct()
                 .sorted(Comparator.comparingInt(Configuration::epoch).reversed()).toList();
     }
 
@@ -259,12 +259,12 @@ public final class Cluster {
     }
 
     /** Whether the replica that writes a row serves it or hands it over; otherwise the row is only cached. */
-    private boolean hasSay(RowWrite write) {
+    private boolean hasVote(RowWrite write) {
         Machine machine = machine(write.machine());
         Slot slot = options.slots().slotOf(DurableRows.keyOf(write.row().bytes()).id());
         byte[] state = machine.disk().visible().get(new RowName(DurableRows.nameOf(slot)));
         return state == null
-                ? formation.configuration(slot).contains(machine.member())
+                ? bootstrapRecord.configuration(slot).contains(machine.member())
                 : DurableRows.readState(state).replica() != ReplicaState.INACTIVE;
     }
 
@@ -303,9 +303,9 @@ public final class Cluster {
 
     /** Whether a disk may be lost now, which requires that nothing else is lost or corrupt. */
     public boolean mayLoseDisk() {
-        RowName beginning = new RowName(DurableRows.nameOfFormation());
-        boolean hasFormed = present().stream().allMatch(machine -> machine.disk().durable().containsKey(beginning));
-        return hasFormed && ledger.isClean() && isWhole();
+        RowName beginning = new RowName(DurableRows.nameOfBootstrapRecord());
+        boolean hasBootstrapped = present().stream().allMatch(machine -> machine.disk().durable().containsKey(beginning));
+        return hasBootstrapped && ledger.isClean() && isWhole();
     }
 
     /**
@@ -339,7 +339,7 @@ public final class Cluster {
         List<Member> knowing = present().stream().filter(other -> seenChanges(other, machine) > snapshot)
                 .map(Machine::member).toList();
         List<Member> asked = IntStream.range(0, options.slots().count()).mapToObj(Slot::new)
-                .map(slot -> snapshotConfiguration(machine, slot).findAny().orElse(formation.configuration(slot)))
+                .map(slot -> snapshotConfiguration(machine, slot).findAny().orElse(bootstrapRecord.configuration(slot)))
                 .filter(configuration -> configuration.contains(machine.member()))
                 .flatMap(configuration -> configuration.members().stream()).filter(knowing::contains).toList();
         return asked.isEmpty() ? knowing : asked;
@@ -356,9 +356,9 @@ public final class Cluster {
         return 1 + unaware >= configuration.quorum();
     }
 
-    /** The write watermark that the disk of {@code witness} stores for the disk of {@code machine}. */
-    private static long seenChanges(Machine witness, Machine machine) {
-        byte[] mark = witness.disk().durable().get(new RowName(DurableRows.nameOfMark(machine.member())));
+    /** The write watermark that the disk of {@code verifier} stores for the disk of {@code machine}. */
+    private static long seenChanges(Machine verifier, Machine machine) {
+        byte[] mark = verifier.disk().durable().get(new RowName(DurableRows.nameOfMark(machine.member())));
         return mark == null ? 0 : DurableRows.readNumber(mark);
     }
 

@@ -14,7 +14,7 @@ import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.status.DrainStatus;
-import io.kadmos.simulation.faults.DamageLedger;
+import io.kadmos.simulation.faults.CorruptionLedger;
 import io.kadmos.simulation.runtime.RowWrite;
 import io.kadmos.simulation.runtime.SimulatedClock;
 import io.kadmos.simulation.runtime.SimulatedDisk;
@@ -50,7 +50,7 @@ public final class Machine {
     private boolean departed;
     private @Nullable RunningProcess process;
     private long awakeSinceNanos;
-    private boolean isSpoiled;
+    private boolean isCorrupted;
 
     Machine(World world, Identity identity, DiskId diskId, Endpoint endpoint, SimulatedNodes nodes, Watch watch) {
         this.diskId = diskId;
@@ -67,7 +67,7 @@ public final class Machine {
     }
 
     /** The observers of all machines' disks. */
-    record Watch(DamageLedger ledger, Consumer<RowWrite> writes) {}
+    record Watch(CorruptionLedger ledger, Consumer<RowWrite> writes) {}
 
     /** A node and its single thread. */
     private static final class RunningProcess {
@@ -135,12 +135,12 @@ public final class Machine {
      */
     public void spoilDisk(DiskId replacement) {
         crash();
-        isSpoiled = disk.spoil();
-        diskId = isSpoiled ? replacement : diskId;
+        isCorrupted = disk.spoil();
+        diskId = isCorrupted ? replacement : diskId;
     }
 
-    private void startedOnSpoiledDisk(@Nullable Throwable problem) {
-        isSpoiled = false;
+    private void startedOnCorruptedDisk(@Nullable Throwable problem) {
+        isCorrupted = false;
         if (problem == null) {
             diskId = label;
             return;
@@ -236,8 +236,8 @@ public final class Machine {
         awakeSinceNanos = world.scheduler().nowNanos();
         var _ = node.start().whenComplete((nothing, problem) -> {
             booted.started = problem == null;
-            if (isSpoiled) {
-                startedOnSpoiledDisk(problem);
+            if (isCorrupted) {
+                startedOnCorruptedDisk(problem);
             } else if (problem != null) {
                 world.bug(identity.name() + " cannot start:", problem);
             }

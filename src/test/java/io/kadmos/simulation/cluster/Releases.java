@@ -20,7 +20,7 @@ import io.kadmos.simulation.runtime.World;
  */
 public final class Releases {
 
-    private static final RowName FORMATION = new RowName(DurableRows.nameOfFormation());
+    private static final RowName BOOTSTRAP_RECORD = new RowName(DurableRows.nameOfBootstrapRecord());
     private static final RowName PERMANENT_FEATURES = new RowName(DurableRows.nameOfPermanentFeatures());
     private static final long LATEST_OPT_IN_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long BETWEEN_RESTARTS_NANOS = Duration.ofSeconds(1).toNanos();
@@ -88,13 +88,13 @@ public final class Releases {
             return Release.OPTED_IN;
         }
         checkFormats();
-        boolean isBeforeBootstrap = machine.index() == 0 && !machine.disk().durable().containsKey(FORMATION);
+        boolean isBeforeBootstrap = machine.index() == 0 && !machine.disk().durable().containsKey(BOOTSTRAP_RECORD);
         return random.nextBoolean() && !isBeforeBootstrap ? Release.NEW : Release.OLD;
     }
 
     /** In some runs, schedules the opt-in: a rolling restart with the new setting. */
     public void start() {
-        if (options.has(Fault.TWO_VERSIONS) && options.formsInPeace() && random.nextBoolean()) {
+        if (options.has(Fault.TWO_VERSIONS) && options.bootstrapsWithoutFaults() && random.nextBoolean()) {
             world.scheduler().after(random.nextLong(LATEST_OPT_IN_NANOS), () -> {
                 if (!isHealed) {
                     checkFormats();

@@ -104,7 +104,7 @@ public final class SimulatedNodes {
 
     private NodeSettings settings(Machine machine) {
         boolean isInitial = cluster.names().contains(machine.identity().name());
-        BootstrapPlan forming = new BootstrapPlan(isInitial ? cluster.names() : List.of(), options.copies(),
+        BootstrapPlan bootstrap = new BootstrapPlan(isInitial ? cluster.names() : List.of(), options.copies(),
                 options.slots());
         RegisterSettings registers = new RegisterSettings(REPAIR_INTERVAL, SWEEP_INTERVAL, options.rowCacheBytes(),
                 VALUES_UNDER_WAY, LARGE_VALUES);
@@ -113,10 +113,10 @@ public final class SimulatedNodes {
                 .applyTo(release.profile(), machine.index());
         profiles.put(machine.index(), profile);
         if (production != null) {
-            return new NodeSettings(forming, KademliaSettings.DEFAULT, MembershipSettings.DEFAULT, channel(release),
+            return new NodeSettings(bootstrap, KademliaSettings.DEFAULT, MembershipSettings.DEFAULT, channel(release),
                     RegisterSettings.DEFAULT, production, profile, inlineBodyBytes());
         }
-        return new NodeSettings(forming, KademliaSettings.DEFAULT, MEMBERSHIP, channel(release), registers,
+        return new NodeSettings(bootstrap, KademliaSettings.DEFAULT, MEMBERSHIP, channel(release), registers,
                 SLOTS, profile, inlineBodyBytes());
     }
 

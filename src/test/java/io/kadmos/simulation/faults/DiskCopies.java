@@ -18,16 +18,16 @@ final class DiskCopies {
 
     private final World world;
     private final Cluster cluster;
-    private final Consumer<String> told;
+    private final Consumer<String> reported;
     private boolean hasEnded;
     /** A copy of a running machine that no node has reported yet. */
     private @Nullable Machine copy;
 
-    /** Creates the injector for a cluster; {@code told} receives a description of each copy that starts. */
-    DiskCopies(World world, Cluster cluster, Consumer<String> told) {
+    /** Creates the injector for a cluster; {@code reported} receives a description of each copy that starts. */
+    DiskCopies(World world, Cluster cluster, Consumer<String> reported) {
         this.world = world;
         this.cluster = cluster;
-        this.told = told;
+        this.reported = reported;
     }
 
     boolean isOneRunning() {
@@ -73,7 +73,7 @@ final class DiskCopies {
     }
 
     private void startCopy(Machine victim) {
-        told.accept("a copy of node-" + victim.index() + "'s disk is started");
+        reported.accept("a copy of node-" + victim.index() + "'s disk is started");
         Machine started = cluster.copy(victim, victim.index());
         copy = started;
         started.boot(started.endpoint());

@@ -51,11 +51,11 @@ public enum Fault {
     /** Processes repeatedly crash soon after they start. */
     CRASH_LOOPS,
     /** Machines are permanently lost, and an operator force-removes them. */
-    GIVE_UPS,
+    FORCE_REMOVALS,
     /** Part of a disk has persistent read errors. */
-    WORN_DISKS,
+    PERSISTENT_READ_ERRORS,
     /** At startup, a bit has flipped in a disk entry that is not a record. */
-    SPOILED_STARTS,
+    CORRUPTED_STARTS,
     /** Machines cannot reach each other for longer than {@code replace-after}. */
     LONG_PARTITIONS,
     /** All traffic to a process shares a low-bandwidth link, which drops datagrams when its queue is full. */

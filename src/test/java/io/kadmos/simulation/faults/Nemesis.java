@@ -33,7 +33,7 @@ public final class Nemesis {
     /** Each change of the weather widens or narrows all paths, also during transfers. */
     private static final List<Integer> PATH_BYTES = List.of(65_507, SimulatedNetwork.MAX_DATAGRAM_BYTES, 8_972, 1_472);
     private static final Set<Fault> REMOVING_A_DISK = Set.of(Fault.DRAINS, Fault.DISK_LOSSES, Fault.ROLLBACKS,
-            Fault.GIVE_UPS, Fault.SPOILED_STARTS);
+            Fault.FORCE_REMOVALS, Fault.CORRUPTED_STARTS);
     /** A process may restart before another node notices; the longest downtime is a thousand times as long. */
     private static final long SHORTEST_ABSENCE_NANOS = 4_000_000L;
     /** About ten years. */
@@ -49,7 +49,7 @@ public final class Nemesis {
     private static final int MOST_CRASHES_OF_A_LOOP = 12;
     private static final long LONGEST_LIFE_NANOS = 3_000_000_000L;
     /** Long enough for the other nodes to notice the loss. */
-    private static final long UNTIL_GIVEN_UP_NANOS = 8_000_000_000L;
+    private static final long UNTIL_FORCE_REMOVED_NANOS = 8_000_000_000L;
 
     private final World world;
     private final Cluster cluster;
@@ -60,7 +60,7 @@ public final class Nemesis {
     private final List<Rollback> rollbacks = new ArrayList<>();
     private boolean active;
     private long longPartitionEndsNanos;
-    private int weatherChanges;
+    private int conditionsChanges;
 
     /** A disk that was rolled back, and the disks that can detect it. */
     private record Rollback(Machine machine, DiskId disk, List<Member> verifiers) {}
@@ -80,7 +80,7 @@ public final class Nemesis {
 
     public void start() {
         active = true;
-        changeWeather();
+        changeConditions();
         changeDisks();
         if (options.has(Fault.NARROW_LINKS)) {
             narrowLinks();
@@ -131,7 +131,7 @@ public final class Nemesis {
             return; // a rollback is detected only while disks with its watermarks remain (protocol.md B1)
         }
         switch (fault) {
-            case LOSS, DUPLICATION, BIT_FLIPS, SLOW_DATAGRAMS -> inject(fault, "the network has " + changeWeather());
+            case LOSS, DUPLICATION, BIT_FLIPS, SLOW_DATAGRAMS -> inject(fault, "the network has " + changeConditions());
             case SLOW_SYNCS, READ_ERRORS -> inject(fault, "the disk of node-" + changeDisks().index() + " changes");
             case PARTITIONS -> partition(fault, Duration.ofMillis(random.nextLong(100, 6_000)));
             case LONG_PARTITIONS -> longPartition();
@@ -150,9 +150,9 @@ public final class Nemesis {
             case CLOCK_JUMPS -> jump(victim);
             case DISK_COPIES -> copies.start(victim);
             case CRASH_LOOPS -> crashAgain(victim, random.nextInt(3, MOST_CRASHES_OF_A_LOOP));
-            case GIVE_UPS -> giveUp(victim);
-            case WORN_DISKS -> wear(victim);
-            case SPOILED_STARTS -> spoil(victim);
+            case FORCE_REMOVALS -> forceRemove(victim);
+            case PERSISTENT_READ_ERRORS -> wear(victim);
+            case CORRUPTED_STARTS -> spoil(victim);
             case TWO_VERSIONS, NARROW_LINKS -> throw new IllegalStateException("nothing that strikes");
         }
     }
@@ -171,14 +171,14 @@ public final class Nemesis {
         world.timeline().add(what);
     }
 
-    private NetworkConditions changeWeather() {
+    private NetworkConditions changeConditions() {
         double severity = random.nextDouble();
-        NetworkConditions weather = new NetworkConditions(Duration.ofNanos(random.nextLong(100_000, 20_000_000)),
+        NetworkConditions conditions = new NetworkConditions(Duration.ofNanos(random.nextLong(100_000, 20_000_000)),
                 rate(Fault.SLOW_DATAGRAMS, 0.005), rate(Fault.LOSS, 0.3 * severity),
                 rate(Fault.DUPLICATION, 0.2 * severity), rate(Fault.BIT_FLIPS, 0.001));
-        world.network().weather(weather);
-        world.network().pathBytes(PATH_BYTES.get(weatherChanges++ % PATH_BYTES.size()));
-        return weather;
+        world.network().conditions(conditions);
+        world.network().pathBytes(PATH_BYTES.get(conditionsChanges++ % PATH_BYTES.size()));
+        return conditions;
     }
 
     private void narrowLinks() {
@@ -256,9 +256,9 @@ public final class Nemesis {
         List<Machine> absent = cluster.machines().stream().filter(Machine::hasDeparted)
                 .filter(machine -> !machine.isUp()).toList();
         if (!absent.isEmpty()) {
-            Machine newcomer = absent.get(random.nextInt(absent.size()));
-            cluster.boot(newcomer);
-            inject(Fault.JOINS, "node-" + newcomer.index() + " joins at " + newcomer.endpoint());
+            Machine joiner = absent.get(random.nextInt(absent.size()));
+            cluster.boot(joiner);
+            inject(Fault.JOINS, "node-" + joiner.index() + " joins at " + joiner.endpoint());
         }
     }
 
@@ -288,7 +288,7 @@ public final class Nemesis {
     /** A node that no longer trusts its disk does not start, and gets a new disk. This counts as one lost disk. */
     private void spoil(Machine victim) {
         if (cluster.mayLoseDisk()) {
-            inject(Fault.SPOILED_STARTS, "node-" + victim.index() + " crashes, and its disk has lost a bit");
+            inject(Fault.CORRUPTED_STARTS, "node-" + victim.index() + " crashes, and its disk has lost a bit");
             victim.spoilDisk(cluster.newDisk());
             bootLater(victim);
         }
@@ -314,25 +314,25 @@ public final class Nemesis {
      * Destroys a machine. Once the other nodes have noticed, an operator force-removes it through an arbitrary node. In
      * every second run the operator uses a recovery instead, which must lose no more than a force-removal.
      */
-    private void giveUp(Machine victim) {
+    private void forceRemove(Machine victim) {
         if (cluster.present().size() > 2 && cluster.mayLoseDisk()) {
-            inject(Fault.GIVE_UPS, "node-" + victim.index() + " is gone for good");
-            Intent intent = options.seed() % 2 == 0 ? Intent.GIVE_UP : Intent.ACT;
+            inject(Fault.FORCE_REMOVALS, "node-" + victim.index() + " is gone for good");
+            Intent intent = options.seed() % 2 == 0 ? Intent.FORCE_REMOVE : Intent.ACT;
             RecoveryOrder order = new RecoveryOrder(Set.of(victim.member()), intent);
             victim.loseDisk(cluster.newDisk());
             victim.depart();
-            world.scheduler().after(UNTIL_GIVEN_UP_NANOS, () -> {
+            world.scheduler().after(UNTIL_FORCE_REMOVED_NANOS, () -> {
                 List<Machine> serving = cluster.present().stream().filter(Machine::isServing).toList();
                 if (active && !serving.isEmpty()) {
                     Machine through = serving.get(random.nextInt(serving.size()));
                     world.timeline().add("node-" + victim.index() + " is given up through node-" + through.index());
-                    through.node().ifPresent(node -> giveUp(node, order));
+                    through.node().ifPresent(node -> forceRemove(node, order));
                 }
             });
         }
     }
 
-    private void giveUp(Node through, RecoveryOrder order) {
+    private void forceRemove(Node through, RecoveryOrder order) {
         var _ = through.recover(order).whenComplete((outcome, thrown) -> {
             if (thrown != null) {
                 world.bug("giving up a node", thrown);
@@ -397,7 +397,7 @@ public final class Nemesis {
     private void wear(Machine victim) {
         List<RowName> records = victim.disk().durable().keySet().stream().filter(RowName::isRecord).toList();
         if (!records.isEmpty()) {
-            inject(Fault.WORN_DISKS, "a part of node-" + victim.index() + "'s disk becomes unreadable");
+            inject(Fault.PERSISTENT_READ_ERRORS, "a part of node-" + victim.index() + "'s disk becomes unreadable");
             cluster.machines().forEach(machine -> machine.disk().wear(null));
             victim.disk().wear(records.get(random.nextInt(records.size())));
         }

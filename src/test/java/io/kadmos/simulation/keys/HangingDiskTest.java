@@ -75,14 +75,14 @@ class HangingDiskTest {
     void aNodeGivesUpADiskOfWhichAPartStaysUnreadable() {
         scenario.put(0, KEY, "hello");
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id());
-        Machine worn = scenario.cluster().members(Key.of(KEY)).getFirst();
-        worn.disk().wear(new RowName(DurableRows.nameOf(slot, Key.of(KEY))));
+        Machine failing = scenario.cluster().members(Key.of(KEY)).getFirst();
+        failing.disk().wear(new RowName(DurableRows.nameOf(slot, Key.of(KEY))));
         var _ = scenario.machine(0).node().orElseThrow().list(slot, null, Call.within(Scenario.TIMEOUT));
         scenario.pass(REPLACE_AFTER.plusSeconds(2));
-        worn.askReadiness();
+        failing.askReadiness();
         scenario.pass(Duration.ofMillis(10));
-        assertThat(worn.toString()).contains("DISK_WORN");
-        scenario.until(() -> !scenario.cluster().members(Key.of(KEY)).contains(worn));
+        assertThat(failing.toString()).contains("DISK_WORN");
+        scenario.until(() -> !scenario.cluster().members(Key.of(KEY)).contains(failing));
         assertThat(RecoveryTest.text(scenario.get(0, KEY))).isEqualTo("hello");
     }
 

@@ -100,9 +100,9 @@ class LateRetryTest {
         three.until(() -> epoch() == 2);
         three.pass(FORGET_AFTER.minusSeconds(5));
         allAreRecognised();
-        assertThat(receipts()).isNotEmpty();
+        assertThat(idempotencyRecords()).isNotEmpty();
         three.pass(FORGET_AFTER.multipliedBy(3));
-        assertThat(receipts()).isEmpty();
+        assertThat(idempotencyRecords()).isEmpty();
     }
 
     private void allAreRecognised() {
@@ -118,12 +118,12 @@ class LateRetryTest {
         return three.cluster().configurations(SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id())).getFirst().epoch();
     }
 
-    private Stream<StoredRecord> receipts() {
+    private Stream<StoredRecord> idempotencyRecords() {
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id());
         return writes.stream()
-                .map(write -> Key.receipt(write.op().hex(), id -> SimulationOptions.FEW_SLOTS.slotOf(id).equals(slot)))
-                .flatMap(receipt -> three.cluster().machines().stream()
-                        .map(machine -> three.cluster().durable(machine, receipt)))
+                .map(write -> Key.idempotencyRecord(write.op().hex(), id -> SimulationOptions.FEW_SLOTS.slotOf(id).equals(slot)))
+                .flatMap(idempotencyRecord -> three.cluster().machines().stream()
+                        .map(machine -> three.cluster().durable(machine, idempotencyRecord)))
                 .flatMap(Optional::stream);
     }
 }

@@ -140,7 +140,7 @@ class PromptnessTest {
 
     private static void restartInSlowNetwork(Scenario scenario, Machine machine) {
         machine.crash();
-        scenario.network().weather(new NetworkConditions(Duration.ofMillis(250), 0, 0, 0, 0));
+        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(250), 0, 0, 0, 0));
         scenario.cluster().boot(machine);
         scenario.untilReady();
         scenario.network().calm();
@@ -171,9 +171,9 @@ class PromptnessTest {
     @ValueSource(longs = {1, 2, 3, 4})
     void aSlotPausesShortlyWhenItsMembersChange(long seed) {
         Scenario scenario = new Scenario(SimulationOptions.calm(seed, 3).withSpares(1, 3));
-        Machine newcomer = scenario.machine(3);
-        scenario.cluster().boot(newcomer);
-        writeUntil(scenario, () -> newcomer.isServing() && scenario.cluster().isSettled());
+        Machine joiner = scenario.machine(3);
+        scenario.cluster().boot(joiner);
+        writeUntil(scenario, () -> joiner.isServing() && scenario.cluster().isSettled());
         AtomicBoolean hasLeft = new AtomicBoolean();
         scenario.machine(0).drain(() -> hasLeft.set(true));
         writeUntil(scenario, hasLeft::get);
@@ -186,17 +186,17 @@ class PromptnessTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aRoundWaitsForASlowDiskWhileANewcomerRefuses(long seed) {
-        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(seed, 3).withSpares(1, 3),
+        ScriptedScenario script = new ScriptedScenario(SimulationOptions.calm(seed, 3).withSpares(1, 3),
                 List.of(3, 0, 1, 2));
-        story.put(0, "old");
-        story.boot(3);
-        story.within(Duration.ofSeconds(40), Facts.hasBegun(2));
-        story.machine(3).disk().hang(true);
-        story.within(Duration.ofSeconds(10), Facts.isActive(0, 2).and(Facts.isActive(1, 2)));
-        story.slowDisk(0, Duration.ofMillis(100));
+        script.put(0, "old");
+        script.boot(3);
+        script.within(Duration.ofSeconds(40), Facts.hasBegun(2));
+        script.machine(3).disk().hang(true);
+        script.within(Duration.ofSeconds(10), Facts.isActive(0, 2).and(Facts.isActive(1, 2)));
+        script.slowDisk(0, Duration.ofMillis(100));
 
         for (int write = 0; write < 5; write++) {
-            story.within(Scenario.TIMEOUT, story.beginPut(0, "new " + write).isAcknowledged());
+            script.within(Scenario.TIMEOUT, script.beginPut(0, "new " + write).isAcknowledged());
         }
     }
 
@@ -209,16 +209,16 @@ class PromptnessTest {
 
     @Test
     void aGatewayThatMissedAMoveFindsTheNewMemberWhenTheOldOneIsGone() {
-        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(3, 2).withSpares(1, 1), List.of(2, 0, 1));
-        story.put(1, "old");
-        story.boot(2);
-        story.untilReady();
-        Partition alone = story.isolate(1);
-        story.within(Duration.ofSeconds(40), Facts.isActive(2, 2));
-        story.crash(0);
-        story.heal(alone);
-        ScriptedScenario.Writing writing = story.beginPut(1, "new");
-        story.within(Duration.ofSeconds(1), writing.isAcknowledged());
+        ScriptedScenario script = new ScriptedScenario(SimulationOptions.calm(3, 2).withSpares(1, 1), List.of(2, 0, 1));
+        script.put(1, "old");
+        script.boot(2);
+        script.untilReady();
+        Partition alone = script.isolate(1);
+        script.within(Duration.ofSeconds(40), Facts.isActive(2, 2));
+        script.crash(0);
+        script.heal(alone);
+        ScriptedScenario.Writing writing = script.beginPut(1, "new");
+        script.within(Duration.ofSeconds(1), writing.isAcknowledged());
     }
 
     @Test

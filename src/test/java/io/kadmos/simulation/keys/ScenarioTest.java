@@ -149,22 +149,22 @@ class ScenarioTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aLargeValueIsReadWhileADamagedCopyCannotBeMended(int nth) {
-        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(nth, 4).withSpares(0, 3), List.of());
-        List<Integer> members = story.nearest().subList(0, 3);
-        int gateway = story.nearest().getLast();
-        int damaged = members.get(nth);
+        ScriptedScenario script = new ScriptedScenario(SimulationOptions.calm(nth, 4).withSpares(0, 3), List.of());
+        List<Integer> members = script.nearest().subList(0, 3);
+        int gateway = script.nearest().getLast();
+        int corrupt = members.get(nth);
         String large = "x".repeat(1 << 20);
-        story.put(gateway, large);
-        story.within(Duration.ofSeconds(60), Facts.hold(members));
-        story.damage(damaged);
-        story.restart(damaged);
-        story.untilReady();
-        story.cut((from, to) -> from != gateway && to != gateway);
-        story.slowNetwork(Duration.ofMillis(10));
+        script.put(gateway, large);
+        script.within(Duration.ofSeconds(60), Facts.hold(members));
+        script.corruption(corrupt);
+        script.restart(corrupt);
+        script.untilReady();
+        script.cut((from, to) -> from != gateway && to != gateway);
+        script.slowNetwork(Duration.ofMillis(10));
         for (int i = 0; i < 6; i++) {
-            story.mustRead(gateway, large);
-            story.expect(Facts.isDamaged(damaged));
-            story.pass(Duration.ofSeconds(1));
+            script.mustRead(gateway, large);
+            script.expect(Facts.isCorrupt(corrupt));
+            script.pass(Duration.ofSeconds(1));
         }
     }
 
@@ -253,7 +253,7 @@ class ScenarioTest {
 
     @Test
     void aLargeValueTravelsThroughLossAndDuplication() {
-        three.network().weather(new NetworkConditions(Duration.ofMillis(2), 0.005, 0.1, 0.1, 0.001));
+        three.network().conditions(new NetworkConditions(Duration.ofMillis(2), 0.005, 0.1, 0.1, 0.001));
         String large = "x".repeat(1 << 17);
         three.until(() -> three.put(0, KEY, large) instanceof Written);
         three.until(() -> three.get(2, KEY) instanceof Read);
@@ -274,7 +274,7 @@ class ScenarioTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aDiskThatWasPutBackToBeforeItsClusterMakesNoMajority(int victim) {
-        Scenario scenario = Scenario.beforeForming(SimulationOptions.calm(1, 3));
+        Scenario scenario = Scenario.beforeBootstrap(SimulationOptions.calm(1, 3));
         int holder = (victim + 1) % 3;
         int behind = (victim + 2) % 3;
         scenario.machine(victim).disk().takeSnapshot();
@@ -292,7 +292,7 @@ class ScenarioTest {
         scenario.network().heal(alone);
         scenario.hurry();
         scenario.until(() -> scenario.machine(victim).disk().durable()
-                .containsKey(new RowName(DurableRows.nameOfFormation())));
+                .containsKey(new RowName(DurableRows.nameOfBootstrapRecord())));
         scenario.pass(Duration.ofMillis(20));
         restart(scenario, victim);
         scenario.pass(Duration.ofSeconds(8));

@@ -78,7 +78,7 @@ class SweepTest {
     @Test
     void aFollowerDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
         lease(three, 1_000);
-        var _ = three.machine(0).node().orElseThrow().follow(
+        var _ = three.machine(0).node().orElseThrow().watch(
                 new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), WatchHandle.NOW, new RecordingSubscriber());
         three.pass(Duration.ofSeconds(2));
         three.isolate(0);

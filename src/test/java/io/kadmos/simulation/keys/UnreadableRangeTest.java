@@ -20,28 +20,28 @@ class UnreadableRangeTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 2"})
-    void whenTombstonesAskForANewEpoch(int members, int worn) {
-        goesOn(members, worn, story -> story.otherKeys(3).subList(1, 3).forEach(key -> story.delete(0, key)));
+    void whenTombstonesAskForANewEpoch(int members, int failing) {
+        goesOn(members, failing, script -> script.otherKeys(3).subList(1, 3).forEach(key -> script.delete(0, key)));
     }
 
     @ParameterizedTest
     @CsvSource({"2, 1", "3, 1", "3, 2"})
-    void whenASoundMemberDrainsAndNobodyTakesItsPlace(int members, int worn) {
-        goesOn(members, worn, story -> story.drain(members - 1));
+    void whenASoundMemberDrainsAndNobodyTakesItsPlace(int members, int failing) {
+        goesOn(members, failing, script -> script.drain(members - 1));
     }
 
-    private static void goesOn(int members, int worn, Consumer<ScriptedScenario> change) {
-        ScriptedScenario story = new ScriptedScenario(SimulationOptions.calm(3, members).withSpares(0, members),
+    private static void goesOn(int members, int failing, Consumer<ScriptedScenario> change) {
+        ScriptedScenario script = new ScriptedScenario(SimulationOptions.calm(3, members).withSpares(0, members),
                 List.of());
-        story.put(0, "hello");
-        story.otherKeys(3).forEach(key -> story.put(0, key, "other"));
-        story.pass(SimulatedNodes.SLOTS.forgetAfter());
-        RowName row = new RowName(DurableRows.nameOf(story.slot(), Key.of(story.otherKeys(1).getFirst())));
-        story.cluster().machines().subList(0, worn).forEach(machine -> machine.disk().wear(row));
+        script.put(0, "hello");
+        script.otherKeys(3).forEach(key -> script.put(0, key, "other"));
+        script.pass(SimulatedNodes.SLOTS.forgetAfter());
+        RowName row = new RowName(DurableRows.nameOf(script.slot(), Key.of(script.otherKeys(1).getFirst())));
+        script.cluster().machines().subList(0, failing).forEach(machine -> machine.disk().wear(row));
 
-        change.accept(story);
-        story.pass(Duration.ofMinutes(1));
+        change.accept(script);
+        script.pass(Duration.ofMinutes(1));
 
-        assertThat(story.read(0)).isEqualTo("hello");
+        assertThat(script.read(0)).isEqualTo("hello");
     }
 }

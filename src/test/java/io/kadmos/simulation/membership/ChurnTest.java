@@ -41,13 +41,13 @@ import io.kadmos.simulation.script.Scenario;
 class ChurnTest {
 
     private static final int INITIAL_MEMBERS = 3;
-    private static final int NEWCOMERS = 4;
+    private static final int JOINERS = 4;
     private static final int KEYS = 50;
     private static final Duration LONGEST_MOVE = Duration.ofMinutes(5);
     private static final Duration THOUGHT = Duration.ofMillis(20);
 
     private final Scenario scenario = new Scenario(
-            SimulationOptions.calm(11, INITIAL_MEMBERS).withSpares(NEWCOMERS, INITIAL_MEMBERS));
+            SimulationOptions.calm(11, INITIAL_MEMBERS).withSpares(JOINERS, INITIAL_MEMBERS));
     private final Map<String, String> acknowledged = new TreeMap<>();
     private int writes;
 
@@ -69,10 +69,10 @@ class ChurnTest {
         scenario.machine(2).askReadiness();
         scenario.pass(Duration.ofSeconds(1));
         assertThat(scenario.machine(2).toString()).contains("CLOCK_SKEW");
-        List<Machine> leavers = List.of(scenario.machine(0), scenario.machine(1));
-        leavers.forEach(leaver -> leaver.drain(leaver::depart));
-        scenario.until(() -> leavers.stream().allMatch(Machine::hasDeparted));
-        leavers.forEach(Machine::crash);
+        List<Machine> departingMembers = List.of(scenario.machine(0), scenario.machine(1));
+        departingMembers.forEach(departing -> departing.drain(departing::depart));
+        scenario.until(() -> departingMembers.stream().allMatch(Machine::hasDeparted));
+        departingMembers.forEach(Machine::crash);
         scenario.pass(Duration.ofSeconds(30));
         scenario.machine(2).askReadiness();
         scenario.pass(Duration.ofSeconds(1));
@@ -82,11 +82,11 @@ class ChurnTest {
     @Test
     void manyJoinAtOnceAndManyLeaveAtOnce() {
         writeUntil(() -> acknowledged.size() == KEYS);
-        newcomers().forEach(scenario.cluster()::boot);
+        joiners().forEach(scenario.cluster()::boot);
         writeUntil(this::isAllAtHome);
-        assertThat(newcomers()).allMatch(this::isMemberSomewhere);
-        newcomers().forEach(this::drain);
-        writeUntil(() -> newcomers().stream().allMatch(Machine::hasDeparted) && isAllAtHome());
+        assertThat(joiners()).allMatch(this::isMemberSomewhere);
+        joiners().forEach(this::drain);
+        writeUntil(() -> joiners().stream().allMatch(Machine::hasDeparted) && isAllAtHome());
         assertThat(scenario.cluster().present()).hasSize(INITIAL_MEMBERS);
     }
 
@@ -113,22 +113,22 @@ class ChurnTest {
                 || !scenario.cluster().configurations(slot).getFirst().contains(first));
     }
 
-    private static boolean isTakingOver(Scenario scenario, Machine newcomer) {
-        return slots().anyMatch(slot -> scenario.cluster().configurations(slot).getFirst().contains(newcomer.member())
-                && scenario.cluster().state(newcomer, slot).filter(SlotState::isActive).isEmpty());
+    private static boolean isTakingOver(Scenario scenario, Machine joiner) {
+        return slots().anyMatch(slot -> scenario.cluster().configurations(slot).getFirst().contains(joiner.member())
+                && scenario.cluster().state(joiner, slot).filter(SlotState::isActive).isEmpty());
     }
 
     @Test
     void aNewcomerAndItsSourceCrashTwiceInTheMiddleOfATransfer() {
         writeUntil(() -> acknowledged.size() == KEYS);
-        Machine newcomer = newcomers().getFirst();
-        scenario.cluster().boot(newcomer);
+        Machine joiner = joiners().getFirst();
+        scenario.cluster().boot(joiner);
         for (Machine source : List.of(scenario.machine(0), scenario.machine(1))) {
-            writeUntil(() -> isMemberSomewhere(newcomer) && !scenario.cluster().isSettled());
-            newcomer.crash();
+            writeUntil(() -> isMemberSomewhere(joiner) && !scenario.cluster().isSettled());
+            joiner.crash();
             source.crash();
             scenario.pass(THOUGHT);
-            scenario.cluster().boot(newcomer);
+            scenario.cluster().boot(joiner);
             scenario.cluster().boot(source);
         }
         writeUntil(this::isAllAtHome);
@@ -137,7 +137,7 @@ class ChurnTest {
     @Test
     void aNodeThatIsToLeaveBeforeItHasJoinedIsGivenNothing() {
         writeUntil(() -> acknowledged.size() == KEYS);
-        Machine hesitant = newcomers().getFirst();
+        Machine hesitant = joiners().getFirst();
         scenario.cluster().boot(hesitant);
         scenario.until(hesitant::isServing);
         drain(hesitant);
@@ -157,15 +157,15 @@ class ChurnTest {
         scenario.machine(0).crash();
         scenario.cluster().boot(scenario.machine(0));
         scenario.until(() -> scenario.put(0, "after a start alone", "hello") instanceof Written);
-        newcomers().stream().limit(2).forEach(scenario.cluster()::boot);
+        joiners().stream().limit(2).forEach(scenario.cluster()::boot);
         writeUntil(this::isAllAtHome);
-        assertThat(newcomers().stream().limit(2)).allMatch(this::isMemberSomewhere);
+        assertThat(joiners().stream().limit(2)).allMatch(this::isMemberSomewhere);
     }
 
     @Test
     void aMemberThatStaysAwayIsReplacedAndComesBackAsANewcomer() {
         writeUntil(() -> acknowledged.size() == KEYS);
-        scenario.cluster().boot(newcomers().getFirst());
+        scenario.cluster().boot(joiners().getFirst());
         writeUntil(this::isAllAtHome);
         Machine absent = scenario.machine(0);
         absent.crash();
@@ -180,11 +180,11 @@ class ChurnTest {
     @Test
     void aNodeThatLeavesReadsBackWhatItHandedOver() {
         writeUntil(() -> acknowledged.size() == KEYS);
-        scenario.cluster().boot(newcomers().getFirst());
+        scenario.cluster().boot(joiners().getFirst());
         writeUntil(this::isAllAtHome);
-        Machine leaver = scenario.machine(0);
-        List<DrainStatus> last = drainAndAsk(leaver);
-        writeUntil(() -> leaver.hasDeparted() && isAllAtHome());
+        Machine departing = scenario.machine(0);
+        List<DrainStatus> last = drainAndAsk(departing);
+        writeUntil(() -> departing.hasDeparted() && isAllAtHome());
         assertThat(last).singleElement().satisfies(status -> {
             assertThat(status.readBack().confirmed()).isPositive();
             assertThat(status.readBack().missing()).isZero();
@@ -195,36 +195,36 @@ class ChurnTest {
     @Test
     void aNodeThatLeavesKeepsAValueThatItDoesNotFindAgain() {
         writeUntil(() -> acknowledged.size() == KEYS);
-        scenario.cluster().boot(newcomers().getFirst());
+        scenario.cluster().boot(joiners().getFirst());
         writeUntil(this::isAllAtHome);
-        Machine leaver = scenario.machine(0);
+        Machine departing = scenario.machine(0);
         String straggler = IntStream.range(0, 1_000).mapToObj(i -> "straggler-" + i)
-                .filter(key -> scenario.cluster().members(Key.of(key)).contains(leaver)).findFirst().orElseThrow();
-        strand(leaver, straggler);
-        List<DrainStatus> last = drainAndAsk(leaver);
+                .filter(key -> scenario.cluster().members(Key.of(key)).contains(departing)).findFirst().orElseThrow();
+        strand(departing, straggler);
+        List<DrainStatus> last = drainAndAsk(departing);
         scenario.pass(Duration.ofMillis(300));
-        Partition alone = scenario.isolate(leaver.index());
-        scenario.until(() -> isHandedOver(leaver, straggler));
+        Partition alone = scenario.isolate(departing.index());
+        scenario.until(() -> isHandedOver(departing, straggler));
         scenario.network().heal(alone);
-        writeUntil(() -> leaver.hasDeparted() && isAllAtHome());
+        writeUntil(() -> departing.hasDeparted() && isAllAtHome());
         assertThat(last).singleElement().satisfies(status -> {
             assertThat(status.readBack().missing()).isOne();
             assertThat(status.detail()).contains("1 were not found on the new replicas");
         });
-        assertThat(scenario.cluster().durable(leaver, Key.of(straggler))).isPresent();
+        assertThat(scenario.cluster().durable(departing, Key.of(straggler))).isPresent();
 
-        Partition again = scenario.isolate(leaver.index());
-        scenario.cluster().boot(leaver);
+        Partition again = scenario.isolate(departing.index());
+        scenario.cluster().boot(departing);
         scenario.pass(Duration.ofSeconds(10));
-        leaver.crash();
-        leaver.depart();
+        departing.crash();
+        departing.depart();
         scenario.network().heal(again);
-        assertThat(scenario.cluster().durable(leaver, Key.of(straggler))).as("after a restart").isPresent();
+        assertThat(scenario.cluster().durable(departing, Key.of(straggler))).as("after a restart").isPresent();
     }
 
     /** Makes one machine accept a write that reaches no other machine. */
     private void strand(Machine machine, String key) {
-        scenario.network().weather(new NetworkConditions(Duration.ofMillis(20), 0, 0, 0, 0));
+        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(20), 0, 0, 0, 0));
         CompletableFuture<WriteOutcome> write = machine.node().orElseThrow().write(Key.of(key),
                 scenario.mutation(new Effect.Put(Scenario.body("straggler"), null)), Call.within(Scenario.TIMEOUT));
         scenario.pass(Duration.ofMillis(4));
@@ -235,29 +235,29 @@ class ChurnTest {
                 .filter(each -> scenario.cluster().durable(each, Key.of(key)).isPresent())).containsExactly(machine);
     }
 
-    private boolean isHandedOver(Machine leaver, String key) {
+    private boolean isHandedOver(Machine departing, String key) {
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of(key).id());
         Configuration newest = scenario.cluster().configurations(slot).getFirst();
-        return !newest.contains(leaver.member()) && scenario.cluster().members(Key.of(key)).stream()
+        return !newest.contains(departing.member()) && scenario.cluster().members(Key.of(key)).stream()
                 .allMatch(member -> scenario.cluster().state(member, slot)
                         .filter(state -> state.isActiveIn(newest.epoch())).isPresent());
     }
 
     /** Drains a machine and collects the final drain status from its node. */
-    private List<DrainStatus> drainAndAsk(Machine leaver) {
+    private List<DrainStatus> drainAndAsk(Machine departing) {
         List<DrainStatus> last = new ArrayList<>();
-        leaver.drain(() -> {
-            var _ = leaver.node().orElseThrow().drainStatus().whenComplete((status, thrown) -> last.add(status));
+        departing.drain(() -> {
+            var _ = departing.node().orElseThrow().drainStatus().whenComplete((status, thrown) -> last.add(status));
             scenario.world().scheduler().after(Duration.ofMillis(10).toNanos(), () -> {
-                leaver.depart();
-                leaver.crash();
+                departing.depart();
+                departing.crash();
             });
         });
         return last;
     }
 
-    private List<Machine> newcomers() {
-        return IntStream.range(INITIAL_MEMBERS, INITIAL_MEMBERS + NEWCOMERS).mapToObj(scenario::machine).toList();
+    private List<Machine> joiners() {
+        return IntStream.range(INITIAL_MEMBERS, INITIAL_MEMBERS + JOINERS).mapToObj(scenario::machine).toList();
     }
 
     private boolean isAllAtHome() {
@@ -273,10 +273,10 @@ class ChurnTest {
         return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new);
     }
 
-    private void drain(Machine leaver) {
-        leaver.drain(() -> {
-            leaver.depart();
-            leaver.crash();
+    private void drain(Machine departing) {
+        departing.drain(() -> {
+            departing.depart();
+            departing.crash();
         });
     }
 

@@ -57,7 +57,7 @@ class ClusterStatusTest {
         nodes.pass(Duration.ofSeconds(10));
         assertThat(counts(nodes, 1)).containsEntry(NodeState.SUSPECT, 1);
         nodes.join(nodes.machine(0).node().orElseThrow()
-                .recover(new RecoveryOrder(Set.of(nodes.machine(2).member()), RecoveryOrder.Intent.GIVE_UP)));
+                .recover(new RecoveryOrder(Set.of(nodes.machine(2).member()), RecoveryOrder.Intent.FORCE_REMOVE)));
         for (int machine = 0; machine < 2; machine++) {
             assertThat(counts(nodes, machine)).isEqualTo(Map.of(NodeState.ACTIVE, 2, NodeState.GONE, 1));
             assertThat(isSettled(nodes, machine)).isTrue();

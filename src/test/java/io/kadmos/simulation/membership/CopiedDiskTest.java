@@ -64,8 +64,8 @@ class CopiedDiskTest {
 
     @ParameterizedTest
     @EnumSource(names = {"COPIED_WHILE_IT_RUNS", "REPLACED_BY_A_COPY"})
-    void noClientIsAnsweredByBoth(Shape story) {
-        assertThat(story.ending(2)).isEqualTo(Ending.HELD);
+    void noClientIsAnsweredByBoth(Shape script) {
+        assertThat(script.ending(2)).isEqualTo(Ending.HELD);
     }
 
     private void startTheCopyAfterTheOriginalWentOn() {

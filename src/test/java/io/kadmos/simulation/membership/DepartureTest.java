@@ -70,7 +70,7 @@ class DepartureTest {
         assertThat(status(scenario, 2).endangered()).isEqualTo(SimulationOptions.FEW_SLOTS.count());
         assertThat(status(scenario, 2).detail()).contains("16 slots would lose their majority", ": 0, 1, 2, ")
                 .endsWith(" 14, 15");
-        giveUp(scenario, 0, 1);
+        forceRemove(scenario, 0, 1);
         scenario.until(() -> status(scenario, 2).state() == State.DRAINED);
         everythingIsRead(scenario, 0);
     }
@@ -134,16 +134,16 @@ class DepartureTest {
         one.pass(tick);
         assertThat(slotsOf(one, 2)).isEmpty();
         Scenario three = acquainted(SimulationOptions.calm(2, 5));
-        IntStream.range(2, 5).forEach(leaver -> three.machine(leaver).drain(() -> {}));
+        IntStream.range(2, 5).forEach(departing -> three.machine(departing).drain(() -> {}));
         three.pass(tick.multipliedBy(3).dividedBy(2));
-        assertThat(IntStream.range(2, 5).boxed().flatMap(leaver -> slotsOf(three, leaver))).isEmpty();
+        assertThat(IntStream.range(2, 5).boxed().flatMap(departing -> slotsOf(three, departing))).isEmpty();
     }
 
     @Test
     void aNodeThatIsGivenUpIsReplacedAtOnce() {
         Scenario scenario = written(5);
         scenario.machine(1).crash();
-        giveUp(scenario, 0, 1);
+        forceRemove(scenario, 0, 1);
         scenario.pass(Duration.ofSeconds(8));
         assertThat(slotsOf(scenario, 1)).isEmpty();
         everythingIsRead(scenario, 0);
@@ -156,7 +156,7 @@ class DepartureTest {
         scenario.machine(2).crash();
         scenario.pass(UNTIL_SUSPECT.multipliedBy(2));
         RecoveryOrder order = new RecoveryOrder(
-                Set.of(scenario.machine(1).member(), scenario.machine(2).member()), Intent.GIVE_UP);
+                Set.of(scenario.machine(1).member(), scenario.machine(2).member()), Intent.FORCE_REMOVE);
         assertThat(scenario.join(scenario.machine(0).node().orElseThrow().recover(order)))
                 .isInstanceOfSatisfying(RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.reason()).contains("16 slots have no majority"));
@@ -166,17 +166,17 @@ class DepartureTest {
     @Test
     void ofSeveralNodesThatLeaveAtOnceNoneTakesAMajorityWithIt() {
         Scenario scenario = written(5);
-        for (int leaver = 2; leaver < 5; leaver++) {
-            scenario.machine(leaver).drain(() -> {});
+        for (int departing = 2; departing < 5; departing++) {
+            scenario.machine(departing).drain(() -> {});
         }
-        scenario.until(() -> IntStream.range(2, 5).allMatch(leaver -> status(scenario, leaver).endangered() == 0));
+        scenario.until(() -> IntStream.range(2, 5).allMatch(departing -> status(scenario, departing).endangered() == 0));
         scenario.until(() -> IntStream.range(2, 5)
-                .allMatch(leaver -> status(scenario, leaver).state() == State.DRAINED));
+                .allMatch(departing -> status(scenario, departing).state() == State.DRAINED));
         scenario.pass(Duration.ofMillis(100));
         assertThat(scenario.join(scenario.machine(0).node().orElseThrow().status()).nodes())
                 .filteredOn(node -> node.state() == NodeState.GONE).extracting(NodeStatus.Peer::name)
                 .containsExactlyInAnyOrder("node-2", "node-3", "node-4");
-        IntStream.range(2, 5).forEach(leaver -> scenario.machine(leaver).crash());
+        IntStream.range(2, 5).forEach(departing -> scenario.machine(departing).crash());
         everythingIsRead(scenario, 0);
     }
 
@@ -187,7 +187,7 @@ class DepartureTest {
         scenario.machine(1).crash();
         scenario.machine(2).crash();
         scenario.pass(UNTIL_SUSPECT.multipliedBy(2));
-        RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(2).member()), Intent.GIVE_UP);
+        RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(2).member()), Intent.FORCE_REMOVE);
 
         RecoveryOutcome outcome = scenario.join(scenario.machine(0).node().orElseThrow().recover(order));
 
@@ -198,9 +198,9 @@ class DepartureTest {
                 refused -> assertThat(refused.reason()).contains("16 slots have no majority", "node-1"));
     }
 
-    private static void giveUp(Scenario scenario, int through, int dead) {
+    private static void forceRemove(Scenario scenario, int through, int dead) {
         scenario.pass(UNTIL_SUSPECT.plusSeconds(2));
-        RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(dead).member()), Intent.GIVE_UP);
+        RecoveryOrder order = new RecoveryOrder(Set.of(scenario.machine(dead).member()), Intent.FORCE_REMOVE);
         assertThat(scenario.join(scenario.machine(through).node().orElseThrow().recover(order)))
                 .isInstanceOf(RecoveryOutcome.Report.class);
     }

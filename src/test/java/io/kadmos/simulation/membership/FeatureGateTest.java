@@ -44,7 +44,7 @@ final class FeatureGateTest {
     @Test
     void oneOldInitialMemberMakesTheClusterAnUpgradedOne() {
         for (int old = 0; old < 3; old++) {
-            Scenario scenario = Scenario.beforeForming(SimulationOptions.calm(1, 3));
+            Scenario scenario = Scenario.beforeBootstrap(SimulationOptions.calm(1, 3));
             scenario.cluster().nodes().releases().choose(Release.OLD, old);
             scenario.cluster().bootAll();
             scenario.untilReady();
@@ -56,68 +56,68 @@ final class FeatureGateTest {
 
     @Test
     void largeValuesStayOnWithoutTheSettingAndReachNewNodes() {
-        assertThat(onOldCluster(1, story -> {
-            optIn(story);
-            restartAs(story, Release.NEW, 0, 1, 2);
-            story.boot(SPARE);
-            story.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(SPARE)));
-            assertThat(story.machine(0).node().orElseThrow().isOn(Feature.BALANCED_PLACEMENT)).isFalse();
+        assertThat(onOldCluster(1, script -> {
+            optIn(script);
+            restartAs(script, Release.NEW, 0, 1, 2);
+            script.boot(SPARE);
+            script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(SPARE)));
+            assertThat(script.machine(0).node().orElseThrow().isOn(Feature.BALANCED_PLACEMENT)).isFalse();
         })).isEqualTo(Ending.HELD);
     }
 
     @Test
     void anOldNodeCannotJoinAfterTheOptIn() {
-        assertThat(onOldCluster(1, story -> {
-            optIn(story);
-            story.cluster().nodes().releases().choose(Release.OLD, SPARE);
-            story.boot(SPARE);
-            story.pass(LONG_WHILE);
-            story.expect(isReady(SPARE).not());
-            assertThat(status(story, 0).nodes()).hasSize(3);
+        assertThat(onOldCluster(1, script -> {
+            optIn(script);
+            script.cluster().nodes().releases().choose(Release.OLD, SPARE);
+            script.boot(SPARE);
+            script.pass(LONG_WHILE);
+            script.expect(isReady(SPARE).not());
+            assertThat(status(script, 0).nodes()).hasSize(3);
 
-            restartAs(story, Release.NEW, SPARE);
-            story.within(LONG_WHILE, hasLargeValues(SPARE));
+            restartAs(script, Release.NEW, SPARE);
+            script.within(LONG_WHILE, hasLargeValues(SPARE));
         })).isEqualTo(Ending.HELD);
     }
 
     @Test
     void anOldNodeThatWasReplacedWhilePartitionedServesNothingWhenItReturns() {
-        assertThat(onOldCluster(1, story -> {
-            story.put(0, VALUE);
-            Partition away = story.isolate(2);
-            story.boot(SPARE);
-            story.pass(LONG_WHILE.multipliedBy(2));
-            restartAs(story, Release.OPTED_IN, 0, 1, SPARE);
-            story.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(SPARE)));
+        assertThat(onOldCluster(1, script -> {
+            script.put(0, VALUE);
+            Partition away = script.isolate(2);
+            script.boot(SPARE);
+            script.pass(LONG_WHILE.multipliedBy(2));
+            restartAs(script, Release.OPTED_IN, 0, 1, SPARE);
+            script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(SPARE)));
 
-            story.heal(away);
-            story.pass(LONG_WHILE);
-            assertThat(story.read(2)).isNotIn(VALUE, "nothing");
-            story.within(LONG_WHILE, isReady(2).not());
-            story.mustRead(0, VALUE);
+            script.heal(away);
+            script.pass(LONG_WHILE);
+            assertThat(script.read(2)).isNotIn(VALUE, "nothing");
+            script.within(LONG_WHILE, isReady(2).not());
+            script.mustRead(0, VALUE);
         })).isEqualTo(Ending.HELD);
     }
 
     @Test
     void theStatusNamesTheNodesThatKeepAFeatureOff() {
-        assertThat(onOldCluster(1, story -> {
-            restartAs(story, Release.OPTED_IN, 0);
-            restartAs(story, Release.NEW, 1);
-            story.pass(LONG_WHILE);
+        assertThat(onOldCluster(1, script -> {
+            restartAs(script, Release.OPTED_IN, 0);
+            restartAs(script, Release.NEW, 1);
+            script.pass(LONG_WHILE);
 
-            assertThat(status(story, 0).features()).hasSameSizeAs(FeatureSet.ALL.list())
+            assertThat(status(script, 0).features()).hasSameSizeAs(FeatureSet.ALL.list())
                     .contains(new NodeStatus.FeatureState(Feature.LARGE_VALUES, false, List.of("node-1", "node-2")));
         })).isEqualTo(Ending.HELD);
     }
 
-    private static void optIn(ScriptedScenario story) {
-        restartAs(story, Release.OPTED_IN, 0, 1, 2);
-        story.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
+    private static void optIn(ScriptedScenario script) {
+        restartAs(script, Release.OPTED_IN, 0, 1, 2);
+        script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
     }
 
-    private static NodeStatus status(ScriptedScenario story, int machine) {
-        var status = story.machine(machine).node().orElseThrow().status();
-        story.within(LONG_WHILE, new Fact("the status is known", _ -> status.isDone()));
+    private static NodeStatus status(ScriptedScenario script, int machine) {
+        var status = script.machine(machine).node().orElseThrow().status();
+        script.within(LONG_WHILE, new Fact("the status is known", _ -> status.isDone()));
         return status.join();
     }
 }

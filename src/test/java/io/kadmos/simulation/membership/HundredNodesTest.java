@@ -28,7 +28,7 @@ class HundredNodesTest {
     private static final int COPIES = 3;
     private static final int KEYS = 100;
     private static final Duration STEP = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     @Test
@@ -41,9 +41,9 @@ class HundredNodesTest {
         nodes.cluster().boot(nodes.machine(NODES));
         settle(nodes, "join");
 
-        Machine leaver = nodes.machine(1);
-        leaver.drain(leaver::crash);
-        leaver.depart();
+        Machine departing = nodes.machine(1);
+        departing.drain(departing::crash);
+        departing.depart();
         settle(nodes, "drain");
 
         nodes.cluster().present().stream().filter(machine -> machine.index() % COPIES == 0).forEach(machine -> {
@@ -63,7 +63,7 @@ class HundredNodesTest {
     }
 
     private static Scenario booted(int machines) {
-        Scenario nodes = Scenario.beforeForming(SimulationOptions.calm(1, machines).withSpares(1, COPIES)
+        Scenario nodes = Scenario.beforeBootstrap(SimulationOptions.calm(1, machines).withSpares(1, COPIES)
                 .withSlotBits(SlotSpace.DEFAULT.bits()).with(Topology.THREE_ZONES));
         nodes.cluster().nodes().useProductionIntervals(Duration.ofMinutes(1));
         nodes.cluster().bootAll();
@@ -76,7 +76,7 @@ class HundredNodesTest {
         Duration waited = Duration.ZERO;
         while (!nodes.cluster().isSettled()) {
             assertThat(nodes.world().findings().all()).isEmpty();
-            assertThat(waited).as(after).isLessThan(PATIENCE);
+            assertThat(waited).as(after).isLessThan(TIMEOUT);
             nodes.pass(STEP);
             waited = waited.plus(STEP);
         }

@@ -58,11 +58,11 @@ class MemberChangeTest {
         scenario.pass(UNTIL_ACQUAINTED);
         assertThat(scenario.world().changes().stream().mapToInt(change -> change.end().decided()).sum())
                 .isEqualTo(slotsOf(scenario, 3).size());
-        assertThat(told(scenario)).as("a nearer node joins").containsExactly(ReconfigurationReason.JOIN);
+        assertThat(reported(scenario)).as("a nearer node joins").containsExactly(ReconfigurationReason.JOIN);
 
         scenario.machine(3).drain(scenario.machine(3)::depart);
         scenario.until(() -> scenario.machine(3).hasDeparted() && scenario.cluster().isSettled());
-        assertThat(told(scenario)).as("a member drains").containsExactly(ReconfigurationReason.DRAIN);
+        assertThat(reported(scenario)).as("a member drains").containsExactly(ReconfigurationReason.DRAIN);
 
         scenario.cluster().boot(scenario.machine(4));
         scenario.until(scenario.cluster()::isSettled);
@@ -71,13 +71,13 @@ class MemberChangeTest {
         scenario.machine(0).crash();
         scenario.machine(0).depart();
         scenario.until(scenario.cluster()::isSettled);
-        assertThat(told(scenario)).as("a member stays away").containsExactly(ReconfigurationReason.LOSS);
+        assertThat(reported(scenario)).as("a member stays away").containsExactly(ReconfigurationReason.LOSS);
 
         scenario.put(1, "key", "hello");
         scenario.delete(1, "key");
         scenario.pass(SimulatedNodes.SLOTS.renewAfter().minusSeconds(5));
         scenario.until(() -> scenario.world().changes().stream().anyMatch(change -> change.end().decided() > 0));
-        assertThat(told(scenario)).as("a slot has a tombstone").containsExactly(ReconfigurationReason.TOMBSTONES);
+        assertThat(reported(scenario)).as("a slot has a tombstone").containsExactly(ReconfigurationReason.TOMBSTONES);
     }
 
     /** All members forget that one of them proposed a joining replica, but not that they accepted the proposal. */
@@ -86,13 +86,13 @@ class MemberChangeTest {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 3).withSpares(1, COPIES).withSlotBits(1));
         List<Machine> members = scenario.cluster().present();
         scenario.cluster().boot(scenario.machine(3));
-        scenario.network().weather(new NetworkConditions(Duration.ofMillis(50), 0, 0, 0, 0));
+        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(50), 0, 0, 0, 0));
         scenario.until(() -> members.stream().anyMatch(member -> hasAccepted(scenario, member)));
         members.forEach(Machine::crash);
         scenario.world().changes().clear();
         members.forEach(scenario.cluster()::boot);
         scenario.until(scenario.cluster()::isSettled);
-        assertThat(told(scenario)).contains(ReconfigurationReason.UNDECIDED);
+        assertThat(reported(scenario)).contains(ReconfigurationReason.UNDECIDED);
     }
 
     /** The only member has a disk that is too slow for any decision. */
@@ -143,7 +143,7 @@ class MemberChangeTest {
                 .filter(slot -> !endangered.contains(slot)).toList();
         IntStream.range(2, 6).mapToObj(scenario::machine)
                 .forEach(machine -> machine.disk().health(new DiskHealth(Duration.ofMillis(300), 0, 0)));
-        Stream.of(0, 1).map(scenario::machine).forEach(leaver -> leaver.drain(() -> {}));
+        Stream.of(0, 1).map(scenario::machine).forEach(departing -> departing.drain(() -> {}));
         scenario.until(() -> endangered.stream().noneMatch(slot -> newest(scenario, slot).epoch() == 1));
         assertThat(endangered).isNotEmpty();
         return (double) safe.stream().filter(slot -> newest(scenario, slot).epoch() > 1).count() / safe.size();
@@ -179,7 +179,7 @@ class MemberChangeTest {
     }
 
     /** The reasons for the reconfigurations since the last call. */
-    private static Set<ReconfigurationReason> told(Scenario scenario) {
+    private static Set<ReconfigurationReason> reported(Scenario scenario) {
         List<MemberChange> changes = scenario.world().changes();
         Set<ReconfigurationReason> reasons = changes.stream().filter(change -> change.end().decided() > 0)
                 .map(change -> change.end().reason()).collect(Collectors.toSet());
@@ -202,6 +202,6 @@ class MemberChangeTest {
     }
 
     private static Stream<Slot> slots(Scenario scenario) {
-        return IntStream.range(0, scenario.cluster().formation().slots().count()).mapToObj(Slot::new);
+        return IntStream.range(0, scenario.cluster().bootstrapRecord().slots().count()).mapToObj(Slot::new);
     }
 }

@@ -24,12 +24,12 @@ enum Mutant {
     /** A condition is evaluated against what the key held before the write arrived. */
     SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.SeenBeforeMutant", "register.coordinator.KeyQueues#hasWaited"),
     /** An idempotent write leaves the write history without an idempotency record. */
-    RECEIPT_SKIPPED(Shape.ORDINARY, "register.coordinator.ReceiptSkippedMutant", "register.coordinator.Write#needsReceipt"),
+    IDEMPOTENCY_RECORD_SKIPPED(Shape.ORDINARY, "register.coordinator.IdempotencyRecordSkippedMutant", "register.coordinator.Write#needsIdempotencyRecord"),
     /** A write that was never chosen gets an idempotency record. */
-    RECEIPT_TOO_EARLY(Shape.RECEIPT_OF_A_STRAGGLER, "register.coordinator.ReceiptTooEarlyMutant",
+    IDEMPOTENCY_RECORD_TOO_EARLY(Shape.IDEMPOTENCY_RECORD_OF_A_STRAGGLER, "register.coordinator.IdempotencyRecordTooEarlyMutant",
             "register.coordinator.Promises#areChosen"),
     /** A gateway reuses one round's lookup of idempotency records in all later rounds. */
-    RECEIPT_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.coordinator.ReceiptSoughtOnceMutant",
+    IDEMPOTENCY_RECORD_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.coordinator.IdempotencyRecordSoughtOnceMutant",
             "register.coordinator.KnownIdempotencyRecords#isSoughtIn"),
     /** A gateway reports a failed condition without an identity round. */
     FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.FailedFromPrepareAloneMutant",
@@ -38,11 +38,11 @@ enum Mutant {
     OWN_ACCEPT_OVERLOOKED(Shape.ACCEPTED_BY_ANOTHER, "register.coordinator.OwnAcceptOverlookedMutant",
             "register.coordinator.Write#decide"),
     /** A replica acknowledges a write that is not durable yet. */
-    ANSWER_BEFORE_DURABLE(Shape.ORDINARY, "storage.AnswerBeforeDurableMutant", "storage.Rows#store"),
+    RESPONSE_BEFORE_DURABLE(Shape.ORDINARY, "storage.ResponseBeforeDurableMutant", "storage.Rows#store"),
     /** A restart loses promises. */
     CEILING_FORGOTTEN(Shape.RESTARTING, "storage.CeilingForgottenMutant", "storage.NodeMetadata#promiseCeiling"),
     /** A corrupt row is treated as never written. */
-    DAMAGE_READ_AS_ABSENT(Shape.ORDINARY, "storage.DamageReadAsAbsentMutant", "storage.Row#damaged"),
+    CORRUPTION_READ_AS_ABSENT(Shape.ORDINARY, "storage.CorruptionReadAsAbsentMutant", "storage.Row#corrupt"),
     /** A row whose separate value is missing is treated as never written. */
     MISSING_BODY_IS_ABSENT(Shape.BODY_LOST, "storage.MissingBodyIsAbsentMutant", "storage.BodyTable#content"),
     /** A feature comes on although a peer runs a version without it. */
@@ -54,8 +54,8 @@ enum Mutant {
     NEW_DISK_SWITCHES_FORMAT(Shape.NEW_DISKS_AFTER_UPGRADE, "membership.bootstrap.NewDiskSwitchesFormatMutant",
             "membership.bootstrap.Bootstrap#learn"),
     /** A corrupt row accepts any ballot, as if it had promised nothing. */
-    DAMAGED_WITHOUT_PROMISE(Shape.PROMISE_LOST_WITH_A_ROW, "storage.DamagedWithoutPromiseMutant",
-            "storage.Row#damaged"),
+    CORRUPT_WITHOUT_PROMISE(Shape.PROMISE_LOST_WITH_A_ROW, "storage.CorruptWithoutPromiseMutant",
+            "storage.Row#corrupt"),
     /** An absent key counts as accepted at the lowest possible ballot, in every epoch. */
     ABSENT_AT_ZERO(Shape.STRAGGLER_DENIED, "record.AbsentAtZeroMutant", "record.Ballot#absentIn"),
     /** An expired value is accepted again by a write whose condition failed. */
@@ -69,7 +69,7 @@ enum Mutant {
     ABSENCE_IGNORED(Shape.STRAGGLER_HANDED_OVER, "slot.transfer.AbsenceIgnoredMutant",
             "slot.transfer.StateTransferMerge#merged"),
     /** Pre-copied rows are kept although no state transfer confirmed them. */
-    WARM_UP_ROWS_KEPT(Shape.WARM_UP_KEPT, "storage.WarmUpRowsKeptMutant", "storage.Rows#replaceState"),
+    PRE_COPY_ROWS_KEPT(Shape.PRE_COPY_KEPT, "storage.PreCopyRowsKeptMutant", "storage.Rows#replaceState"),
     /** A read treats what a quorum accepted in an older epoch as chosen. */
     OLDER_EPOCH_READ(Shape.STRAGGLER_READ, "register.coordinator.OlderEpochReadMutant",
             "register.coordinator.QuorumRead#responded"),
@@ -80,11 +80,11 @@ enum Mutant {
     /** A listing trusts a single member about a key. */
     LISTED_BY_ONE(Shape.ORDINARY, "register.coordinator.ListedByOneMutant", "register.coordinator.ListedKey#judge"),
     /** A subscriber receives a write that only one member has accepted. */
-    CHOSEN_BY_ONE(Shape.TOLD_BY_ONE_MEMBER, "register.watch.ChosenByOneMutant",
+    CHOSEN_BY_ONE(Shape.REPORTED_BY_ONE_MEMBER, "register.watch.ChosenByOneMutant",
             "register.watch.HeardChanges#isChosen"),
     /** A gateway does not notice that a node dropped changes before reporting them. */
     GAP_UNNOTICED(Shape.FORGOTTEN_BY_ALL_MEMBERS, "register.watch.GapUnnoticedMutant",
-            "register.watch.Feed#told"),
+            "register.watch.Feed#reported"),
     /** A replica accepts a ballot that is far older than its node's closed timestamp. */
     LATE_ACCEPTED(Shape.ACCEPTED_LATE, "storage.LateAcceptedMutant", "storage.ClosedTimestamps#isTooLate"),
     /** A member acknowledges a decree before it is durable. */
@@ -103,14 +103,14 @@ enum Mutant {
     BEGINS_WITH_THE_GONE(Shape.GONE_BEFORE_A_CHANGE, "slot.reconfiguration.BeginsWithTheGoneMutant",
             "slot.reconfiguration.SlotReconfiguration#staying"),
     /** A slot cannot make progress without the joining replica of its current epoch. */
-    NEWCOMER_NEEDED(Shape.NEWCOMER_LOST, "slot.reconfiguration.NewcomerNeededMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
+    JOINER_NEEDED(Shape.JOINER_LOST, "slot.reconfiguration.JoinerNeededMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A drained node leaves without checking whether it was chosen as a member. */
-    LEAVES_UNRELEASED(Shape.NEWCOMER_UNTOLD, "slot.departure.LeavesUnreleasedMutant",
+    LEAVES_UNRELEASED(Shape.JOINER_UNREPORTED, "slot.departure.LeavesUnreleasedMutant",
             "slot.departure.Releases#awaited"),
     /** Two halves of the members choose different next configurations. */
     ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.reconfiguration.AnyHalfDecidesMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A member accepts an offer from a bootstrap coordinator whose disk has since been replaced. */
-    INITIATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.bootstrap.InitiatorForgottenMutant",
+    COORDINATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.bootstrap.CoordinatorForgottenMutant",
             "membership.bootstrap.BootstrapMember#follows"),
     /** Ballot and version numbers are reused after a restart and a clock step. */
     NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant", "register.coordinator.GatewayContext#tick",
@@ -120,7 +120,7 @@ enum Mutant {
     /** A node does not learn from its peers that the cluster's HLC timestamps are ahead of all wall clocks. */
     SHOWN_IGNORED(Shape.CLUSTER_SET_BACK, "membership.clock.ShownIgnoredMutant", "membership.clock.ClusterTime#shown"),
     /** A node trusts its own wall clock, whatever its peers report. */
-    OWN_TIME_BELIEVED(Shape.NODE_YEARS_AHEAD, "membership.clock.OwnTimeBelievedMutant",
+    OWN_TIME_TRUSTED(Shape.NODE_YEARS_AHEAD, "membership.clock.OwnTimeTrustedMutant",
             "membership.clock.ClusterTime#time"),
     /** A node expires values by its own wall clock. */
     OWN_CLOCK_ENDS(Shape.SWEPT_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockEndsMutant",
@@ -129,13 +129,13 @@ enum Mutant {
     OWN_CLOCK_LEASES(Shape.LEASED_BY_A_WRONG_CLOCK, "register.coordinator.OwnClockLeasesMutant",
             "register.coordinator.RegisterClient#endOf"),
     /** A node follows every step of its own wall clock. */
-    STEP_BELIEVED(Shape.ALL_CLOCKS_STEP, "membership.clock.StepBelievedMutant", "membership.clock.AgreedTime#at"),
+    STEP_TRUSTED(Shape.ALL_CLOCKS_STEP, "membership.clock.StepTrustedMutant", "membership.clock.AgreedTime#at"),
     /** A disk is trusted although other nodes saw it in a later state. */
     ROLLBACK_UNNOTICED(Shape.ROLLED_BACK, "slot.RollbackUnnoticedMutant", "slot.DiskTrust#seen"),
     /** A copy of a running node's disk replaces that node. */
     COPY_WELCOMED(Shape.COPIED_WHILE_IT_RUNS, "message.CopyWelcomedMutant", "message.Introduction#isOfAnotherProcess"),
     /** A node is trusted immediately for slots that list it as their only member. */
-    ALONE_BELIEVED(Shape.ALONE_ONCE, "slot.AloneBelievedMutant", "slot.DiskTrust#covers"),
+    ALONE_TRUSTED(Shape.ALONE_ONCE, "slot.AloneTrustedMutant", "slot.DiskTrust#covers"),
     /** A vote succeeds before a quorum has granted it. */
     QUORUM_TOO_SMALL(Shape.ORDINARY, "quorum.QuorumTooSmallMutant", "quorum.Votes#of"),
     /** Like the previous mutant, but only with more than three members. */
@@ -158,8 +158,8 @@ enum Mutant {
     BOUND_IGNORED(Shape.GROWS_IN_THREE_ZONES, "slot.placement.BoundIgnoredMutant",
             "slot.placement.Shares#bound"),
     /** A joining replica replaces the farthest member, whatever its zone. */
-    LEAVER_OF_ANOTHER_ZONE(Shape.GROWS_IN_THREE_ZONES, "slot.reconfiguration.LeaverOfAnotherZoneMutant",
-            "slot.reconfiguration.TargetMoves#leaverFor"),
+    DEPARTING_OF_ANOTHER_ZONE(Shape.GROWS_IN_THREE_ZONES, "slot.reconfiguration.DepartingOfAnotherZoneMutant",
+            "slot.reconfiguration.TargetMoves#departingFor"),
     /** Targets are computed without a member that is restarting. */
     SUSPECT_LEFT_OUT(Shape.BALANCED_RESTARTS, "slot.reconfiguration.SuspectLeftOutMutant",
             "slot.reconfiguration.OwnView#suspectHolders"),
@@ -167,7 +167,7 @@ enum Mutant {
     RULE_BEFORE_ALL_HAVE_IT(Shape.LAST_NODE_OPTS_IN, "slot.reconfiguration.RuleBeforeAllHaveItMutant",
             "slot.reconfiguration.OwnView#isBalanced"),
     /** Epoch 1 is computed by balanced placement. */
-    FORMATION_REPLACED(Shape.FIRST_EPOCH, "record.FormationReplacedMutant",
+    BOOTSTRAP_RECORD_REPLACED(Shape.FIRST_EPOCH, "record.BootstrapRecordReplacedMutant",
             "record.BootstrapRecord#configuration"),
     /** A member moves a slot whatever the other members see. */
     VIEWS_NOT_COMPARED(Shape.CUT_FROM_ITS_SLOT, "slot.reconfiguration.ViewsNotComparedMutant",
@@ -176,10 +176,10 @@ enum Mutant {
     LOSS_DECIDED_ALONE(Shape.ONE_BROKEN_LINK, "slot.reconfiguration.LossDecidedAloneMutant",
             "slot.reconfiguration.PeerReport#hasLostAll"),
     /** A member votes before it has finished its state transfer. */
-    SAY_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_TAKEOVER, "slot.reconfiguration.SayOfAnyMemberMutant",
-            "slot.reconfiguration.ReconfigurationAcceptor#hasSay"),
+    VOTE_OF_ANY_MEMBER(Shape.CHANGE_BEFORE_THE_STATE_TRANSFER, "slot.reconfiguration.VoteOfAnyMemberMutant",
+            "slot.reconfiguration.ReconfigurationAcceptor#hasVote"),
     /** A node mistakes an older configuration transition for a newer one. */
-    ANY_SUCCESSION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
+    ANY_TRANSITION(Shape.MOVING, "record.AnyTransitionMutant", "record.ConfigurationTransition#isNewerThan"),
     /** After a recovery, not all survivors are asked for their rows. */
     SURVIVORS_IGNORED(Shape.KEPT_BY_ONE_SURVIVOR, "record.SurvivorsIgnoredMutant",
             "record.ConfigurationTransition#isOfRecovery"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class MutantTest {
     /** A seed that catches a mutant, or is shortly before such a seed. */
     private static long seed(Mutant mutant) {
         return switch (mutant) {
-            case ANSWER_BEFORE_DURABLE, CEILING_OF_ONE_EPOCH, DECREE_NOT_DURABLE -> 2;
+            case RESPONSE_BEFORE_DURABLE, CEILING_OF_ONE_EPOCH, DECREE_NOT_DURABLE -> 2;
             case GUARD_OFF, PRESENT_FORGOTTEN -> 2;
             case CHOSEN_BY_ONE, FUNCTION_APPLIED_ONCE -> 3;
             case LEAVES_UNRELEASED, MEMBER_COUNTED_TWICE -> 3;
@@ -37,15 +38,15 @@ class MutantTest {
             case FAILED_FROM_PREPARE_ALONE -> 185;
             case EXPIRED_KEPT_BY_FAILED_CONDITION -> 246;
             case CEILING_FORGOTTEN -> 934;
-            case DAMAGE_READ_AS_ABSENT -> 1122;
+            case CORRUPTION_READ_AS_ABSENT -> 1122;
             case OLDER_EPOCH_READ -> 1400;
             case ABSENT_AT_ZERO -> 2160;
             case SEAL_IGNORED -> 2901;
-            case DAMAGED_WITHOUT_PROMISE -> 4665;
+            case CORRUPT_WITHOUT_PROMISE -> 4665;
             case FIRST_PROMISE_TAKEN -> 12604171840L;
             case DEPARTED_FORGOTTEN -> 12604380927L;
             case SENT_FORGOTTEN -> 12613530211L;
-            case ANY_SUCCESSION -> 12621728507L;
+            case ANY_TRANSITION -> 12621728507L;
             case JOINT_COUNTS_ONCE -> 23792732082L;
             case LEFT_BEHIND_TOO_EARLY -> 23792733480L;
             default -> 1;
@@ -67,6 +68,19 @@ class MutantTest {
         String protocol = Files.readString(Path.of("docs/internals/protocol.md"));
         assertThat(Stream.of(Mutant.values()).filter(mutant -> !protocol.contains("| [" + mutant + "] | ")))
                 .as("mutants without a row in protocol.md §12.2").isEmpty();
+    }
+
+    /** Finds a stale target after a rename, without running a simulation. */
+    @Test
+    void everyTargetAndItsReplacementExist() throws ClassNotFoundException {
+        for (Mutant mutant : Mutant.values()) {
+            for (Mutant.Target target : mutant.targets()) {
+                for (String type : List.of(target.type(), mutant.type())) {
+                    assertThat(Class.forName(type).getDeclaredMethods()).as("%s: %s", mutant, type)
+                            .anyMatch(method -> method.getName().equals(target.method()));
+                }
+            }
+        }
     }
 
     /** A scenario that does not complete without the mutant proves nothing, and fails the test. */

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongFunction;
 
-import io.kadmos.dht.register.coordinator.ReceiptCases;
+import io.kadmos.dht.register.coordinator.IdempotencyRecordCases;
 import io.kadmos.dht.register.coordinator.SentCases;
 import io.kadmos.dht.slot.transfer.StoredLate;
 import io.kadmos.dht.slot.transfer.StragglerHandedOver;
@@ -60,19 +60,19 @@ public enum Shape {
     /** Two members propose different reconfigurations concurrently. */
     TWO_WILLS(ReconfigurationScenarios::twoWills),
     /** A joining replica has pre-copied a row that was later deleted. */
-    WARM_UP_KEPT(ReconfigurationScenarios::warmUpKept),
+    PRE_COPY_KEPT(ReconfigurationScenarios::preCopyKept),
     /** A member misses a delete just as older tombstones are purged. */
     PRESENT_FORGOTTEN(ReconfigurationScenarios::presentForgotten),
     /** A member is lost just before another is replaced, and the joining replica is lost shortly afterwards. */
     GONE_BEFORE_A_CHANGE(ReconfigurationScenarios::goneBeforeAChange),
     /** A reconfiguration is proposed before most current members have finished their state transfer. */
-    CHANGE_BEFORE_THE_TAKEOVER(ReconfigurationScenarios::changeBeforeTheTakeover),
+    CHANGE_BEFORE_THE_STATE_TRANSFER(ReconfigurationScenarios::changeBeforeTheStateTransfer),
     /** The disk of a joining replica is lost just after the replica was chosen. */
-    NEWCOMER_LOST(ReconfigurationScenarios::newcomerLost),
+    JOINER_LOST(ReconfigurationScenarios::joinerLost),
     /** A joining replica leaves before it learns that it was chosen. */
-    NEWCOMER_GONE(ReconfigurationScenarios::newcomerGone),
+    JOINER_GONE(ReconfigurationScenarios::joinerGone),
     /** A joining replica drains while the only member, which has chosen it, is down. */
-    NEWCOMER_UNTOLD(ReconfigurationScenarios::newcomerUntold),
+    JOINER_UNREPORTED(ReconfigurationScenarios::joinerUnreported),
     /** Two members consider each other lost, and each sees a joining replica. */
     TWO_HALVES(ReconfigurationScenarios::twoHalves),
     /** A cluster in three zones grows, and then loses each zone in turn. */
@@ -98,9 +98,9 @@ public enum Shape {
     /** A write is conditional on a successor of the write that it is queued behind. */
     SEEN_BEFORE_IT_CAME(RetryScenarios::seenBeforeItCame),
     /** A gateway evicts a write from the history of a record that only one member holds. */
-    RECEIPT_OF_A_STRAGGLER(rare("a write that was never chosen has a receipt", ReceiptCases::receiptOfAStraggler)),
+    IDEMPOTENCY_RECORD_OF_A_STRAGGLER(rare("a write that was never chosen has a receipt", IdempotencyRecordCases::idempotencyRecordOfAStraggler)),
     /** A write is applied and forgotten between two rounds of its retry. */
-    APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", ReceiptCases::appliedBetweenTwoRounds)),
+    APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", IdempotencyRecordCases::appliedBetweenTwoRounds)),
     /** The only member that accepted a write is not among those that respond in its next round. */
     ACCEPTED_BY_ANOTHER(rare("a write that may yet be applied has failed", SentCases::acceptedByAnother)),
     /** A gateway restarts with its clock set back to an earlier time. */
@@ -120,7 +120,7 @@ public enum Shape {
     /** A promise is forgotten in a restart while two gateways write. */
     PROMISE_LOST_IN_A_RESTART(CompetingWritersScenario::forgottenInARestart),
     /** A promise is lost with a corrupt row while two gateways write. */
-    PROMISE_LOST_WITH_A_ROW(CompetingWritersScenario::forgottenWithADamagedRow),
+    PROMISE_LOST_WITH_A_ROW(CompetingWritersScenario::forgottenWithACorruptRow),
     /** A client reads a record from an older epoch that only a few members hold. */
     STRAGGLER_READ(StragglerScenario::readWhereItIs),
     /** A majority of the new epoch reports a key absent, while a few members hold a record from an older epoch. */
@@ -132,7 +132,7 @@ public enum Shape {
     /** All members that could report a write to a subscriber have forgotten it. */
     FORGOTTEN_BY_ALL_MEMBERS(WatchScenarios::forgottenByAllMembers),
     /** The only member that accepted a write reports it to a subscriber's gateway. */
-    TOLD_BY_ONE_MEMBER(WatchScenarios::toldByOneMember),
+    REPORTED_BY_ONE_MEMBER(WatchScenarios::reportedByOneMember),
     /** A write is accepted long after its ballot was generated. */
     ACCEPTED_LATE(WatchScenarios::acceptedLate),
     /** A chunk is rejected, and the client commits nevertheless. */

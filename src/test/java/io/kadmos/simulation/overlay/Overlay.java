@@ -52,10 +52,10 @@ final class Overlay {
     private final Set<Id> silent = new HashSet<>();
     private int joined;
 
-    Overlay(long seed, NetworkConditions weather) {
+    Overlay(long seed, NetworkConditions conditions) {
         random = new SplittableRandom(seed);
         scheduler = new Scheduler(random.split());
-        network = new OverlayNetwork(scheduler, random.split(), weather);
+        network = new OverlayNetwork(scheduler, random.split(), conditions);
     }
 
     int size() {

@@ -7,4 +7,4 @@ import java.time.Duration;
  *
  * @param shareFound the fraction of the true k closest live nodes that the lookup found
  */
-record OverlayLookup(int hops, int questions, Duration elapsed, double shareFound) {}
+record OverlayLookup(int hops, int requests, Duration elapsed, double shareFound) {}

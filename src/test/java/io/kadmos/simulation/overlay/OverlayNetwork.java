@@ -33,15 +33,15 @@ final class OverlayNetwork {
 
     private final Scheduler scheduler;
     private final RandomGenerator random;
-    private final NetworkConditions weather;
+    private final NetworkConditions conditions;
     private final Map<Endpoint, Plug> plugs = new HashMap<>();
     /** Endpoints that neither send nor receive. Used only for membership tests, never iterated. */
     private final Set<Endpoint> silent = new HashSet<>();
 
-    OverlayNetwork(Scheduler scheduler, RandomGenerator random, NetworkConditions weather) {
+    OverlayNetwork(Scheduler scheduler, RandomGenerator random, NetworkConditions conditions) {
         this.scheduler = scheduler;
         this.random = random;
-        this.weather = weather;
+        this.conditions = conditions;
     }
 
     /** Connects a node. */
@@ -63,7 +63,7 @@ final class OverlayNetwork {
         if (silent.contains(from) || silent.contains(to)) {
             return;
         }
-        scheduler.after(weather.delayNanos(random), () -> {
+        scheduler.after(conditions.delayNanos(random), () -> {
             Plug receiver = plugs.get(to);
             if (receiver != null && !receiver.loop.isDead()) {
                 arrival.accept(receiver);
@@ -170,7 +170,7 @@ final class OverlayNetwork {
             }
             end(response instanceof Response.Busy
                     ? new CallResult.Refused("busy")
-                    : new CallResult.Answered(response, elapsed));
+                    : new CallResult.Responded(response, elapsed));
         }
 
         private void end(CallResult result) {

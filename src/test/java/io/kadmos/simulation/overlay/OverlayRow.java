@@ -53,7 +53,7 @@ record OverlayRow(Circumstance circumstance, int nodes, double contacts, double 
     public String toString() {
         return String.format(Locale.ROOT, "| %d | %.0f | %s | %.1f %% | %.0f / %.0f | %.0f | %.2f %% | %.1f | %.1f |",
                 nodes, contacts, circumstance.words, 100 * deadShare, hops(0.5), hops(0.9),
-                percentile(OverlayLookup::questions, 0.5), 100 * shareFound(), millis(0.5), millis(0.99));
+                percentile(OverlayLookup::requests, 0.5), 100 * shareFound(), millis(0.5), millis(0.99));
     }
 
     /** The smallest value that this fraction of the lookups does not exceed. */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.runtime.Disk;
-import io.kadmos.simulation.faults.DamageLedger;
+import io.kadmos.simulation.faults.CorruptionLedger;
 
 /**
  * The disk of one machine; it outlives the processes that use it. Reads see every batch immediately, but a crash loses
@@ -35,7 +35,7 @@ public final class SimulatedDisk {
     private final int machine;
     private final Scheduler scheduler;
     private final RandomGenerator random;
-    private final DamageLedger ledger;
+    private final CorruptionLedger ledger;
     private final Consumer<RowWrite> observer;
     private final TreeMap<RowName, byte[]> durable = new TreeMap<>();
     private final TreeMap<RowName, byte[]> visible = new TreeMap<>();
@@ -43,8 +43,8 @@ public final class SimulatedDisk {
     private DiskHealth health = DiskHealth.GOOD;
     private final SimulatedVolume volume = new SimulatedVolume();
     private boolean hanging;
-    private @Nullable RowName worn;
-    private @Nullable RowName spoiled;
+    private @Nullable RowName failing;
+    private @Nullable RowName corrupted;
     /** Completions that are delayed while the disk hangs. */
     private final List<Runnable> held = new ArrayList<>();
     private long durableEdits;
@@ -60,7 +60,7 @@ public final class SimulatedDisk {
 
     private record Batch(List<Disk.Edit> edits, Runnable durable) {}
 
-    public SimulatedDisk(int machine, Scheduler scheduler, RandomGenerator random, DamageLedger ledger,
+    public SimulatedDisk(int machine, Scheduler scheduler, RandomGenerator random, CorruptionLedger ledger,
             Consumer<RowWrite> observer) {
         this.machine = machine;
         this.scheduler = scheduler;
@@ -103,8 +103,8 @@ public final class SimulatedDisk {
         visible.clear();
         durableEdits = 0;
         snapshot = null;
-        worn = null;
-        spoiled = null;
+        failing = null;
+        corrupted = null;
         ledger.replaced(machine);
     }
 
@@ -179,7 +179,7 @@ public final class SimulatedDisk {
 
     /** Makes every range that contains this row unreadable; null makes all ranges readable again. */
     public void wear(@Nullable RowName row) {
-        worn = row;
+        failing = row;
     }
 
     /**
@@ -190,13 +190,13 @@ public final class SimulatedDisk {
         List<RowName> others = durable.entrySet().stream()
                 .filter(entry -> !entry.getKey().row().isRecord() && entry.getValue().length > 0).map(Map.Entry::getKey)
                 .toList();
-        spoiled = others.isEmpty() ? null : others.get(random.nextInt(others.size()));
-        return spoiled != null;
+        corrupted = others.isEmpty() ? null : others.get(random.nextInt(others.size()));
+        return corrupted != null;
     }
 
     /** The corrupted entry may be empty in a snapshot to which the disk was rolled back. */
     private byte[] asRead(RowName name, byte[] value) {
-        if (!name.equals(spoiled) || value.length == 0) {
+        if (!name.equals(corrupted) || value.length == 0) {
             return value;
         }
         byte[] altered = value.clone();
@@ -211,7 +211,7 @@ public final class SimulatedDisk {
             return false;
         }
         RowName row = records.get(random.nextInt(records.size()));
-        if (!ledger.mayDamage(row, machine)) {
+        if (!ledger.mayCorrupt(row, machine)) {
             return false;
         }
         RowName entry = durable.containsKey(row.body()) && random.nextInt(3) > 0 ? row.body() : row;
@@ -228,7 +228,7 @@ public final class SimulatedDisk {
     }
 
     /** Flips one bit of a stored record, even if the cluster cannot tolerate that. */
-    public void damage(RowName row) {
+    public void corruption(RowName row) {
         byte[] rotten = Objects.requireNonNull(durable.get(row)).clone();
         rotten[rotten.length / 2] ^= 1;
         put(row, rotten);
@@ -287,8 +287,8 @@ public final class SimulatedDisk {
         }
     }
 
-    private boolean isWorn(RowName from, RowName to) {
-        return worn != null && worn.compareTo(from) >= 0 && worn.compareTo(to) < 0;
+    private boolean hasReadErrors(RowName from, RowName to) {
+        return failing != null && failing.compareTo(from) >= 0 && failing.compareTo(to) < 0;
     }
 
     private boolean happens(double rate) {
@@ -316,7 +316,7 @@ public final class SimulatedDisk {
                     observer.accept(RowWrite.of(machine, change, batch, visible));
                 }
                 apply(visible, name, change.value());
-                spoiled = name.equals(spoiled) ? null : spoiled;
+                corrupted = name.equals(corrupted) ? null : corrupted;
             }
             unsynced.add(new Batch(batch, durable));
             sync();
@@ -328,10 +328,10 @@ public final class SimulatedDisk {
             RowName name = new RowName(key);
             byte[] value = visible.get(name);
             Reading reading = value == null ? new Reading.Absent() : new Reading.Found(asRead(name, value));
-            if (name.row().isRecord() && happens(health.readErrorRate()) && ledger.mayDamage(name.row(), machine)) {
+            if (name.row().isRecord() && happens(health.readErrorRate()) && ledger.mayCorrupt(name.row(), machine)) {
                 reading = new Reading.Unreadable("simulated read error");
             }
-            answerSoon(reading, reply);
+            respondSoon(reading, reply);
         }
 
         @Override
@@ -340,11 +340,11 @@ public final class SimulatedDisk {
             Scanned found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
                     .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
                     .iterator());
-            boolean unreadable = isWorn(new RowName(from), new RowName(to))
+            boolean unreadable = hasReadErrors(new RowName(from), new RowName(to))
                     || (new RowName(from).isRecord() && happens(health.readErrorRate()));
             openScans++;
             mostOpenScans = Math.max(mostOpenScans, openScans);
-            answerSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, scanned -> {
+            respondSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, scanned -> {
                 openScans--;
                 reply.accept(scanned);
             });
@@ -376,7 +376,7 @@ public final class SimulatedDisk {
         }
 
         /** Half of the reads are served from a cache, before the call returns. */
-        private <T> void answerSoon(T found, Consumer<T> reply) {
+        private <T> void respondSoon(T found, Consumer<T> reply) {
             if (random.nextBoolean()) {
                 reply.accept(found);
             } else {

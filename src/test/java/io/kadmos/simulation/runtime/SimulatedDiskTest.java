@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.dht.runtime.Disk;
 import io.kadmos.dht.runtime.Disk.Edit;
 import io.kadmos.dht.runtime.Disk.Reading;
-import io.kadmos.simulation.faults.DamageLedger;
+import io.kadmos.simulation.faults.CorruptionLedger;
 
 class SimulatedDiskTest {
 
@@ -23,7 +23,7 @@ class SimulatedDiskTest {
 
     private final Scheduler scheduler = new Scheduler(new SplittableRandom(1));
     private final List<RowWrite> observed = new ArrayList<>();
-    private final DamageLedger ledger = new DamageLedger(() -> true);
+    private final CorruptionLedger ledger = new CorruptionLedger(() -> true);
 
     @Test
     void aReadSeesWhatWasHandedOverBefore() {
@@ -100,19 +100,19 @@ class SimulatedDiskTest {
         first.rot();
         assertThat(read(open(first), "n-fact")).isEqualTo("kept");
         assertThat(read(open(first), "r-record")).isNotEqualTo("rots");
-        assertThat(ledger.mayDamage(new RowName(bytes("r-record")), 2)).isFalse();
+        assertThat(ledger.mayCorrupt(new RowName(bytes("r-record")), 2)).isFalse();
         assertThat(observed).hasSize(1);
     }
 
     @Test
     void aCopyIsNotDamagedAgainWhenThatCanNoMoreBeBorne() {
         AtomicBoolean isBearable = new AtomicBoolean(true);
-        DamageLedger changing = new DamageLedger(isBearable::get);
+        CorruptionLedger changing = new CorruptionLedger(isBearable::get);
         RowName row = new RowName(bytes("r-record"));
-        assertThat(changing.mayDamage(row, 1)).isTrue();
-        assertThat(changing.mayDamage(row, 1)).isTrue();
+        assertThat(changing.mayCorrupt(row, 1)).isTrue();
+        assertThat(changing.mayCorrupt(row, 1)).isTrue();
         isBearable.set(false);
-        assertThat(changing.mayDamage(row, 1)).isFalse();
+        assertThat(changing.mayCorrupt(row, 1)).isFalse();
     }
 
     private SimulatedDisk disk(long seed) {

@@ -75,9 +75,9 @@ public final class SimulatedLoop implements EventLoop {
     }
 
     /** Runs a query on the process immediately, even while it is frozen; no simulated time passes. */
-    public void inspect(Runnable question) {
+    public void inspect(Runnable request) {
         isInspected = true;
-        question.run();
+        request.run();
         isInspected = false;
     }
 

@@ -35,7 +35,7 @@ public final class SimulatedNetwork {
     private final List<Partition> partitions = new ArrayList<>();
     private final Map<Endpoint, Link> links = new HashMap<>();
     private Supplier<Link> newLink = Link::wide;
-    private NetworkConditions weather = NetworkConditions.CALM;
+    private NetworkConditions conditions = NetworkConditions.CALM;
     private int pathBytes = MAX_DATAGRAM_BYTES;
     private long carried;
     private BiConsumer<Endpoint, byte[]> recorder = (to, datagram) -> {};
@@ -57,8 +57,8 @@ public final class SimulatedNetwork {
         recorder = listener;
     }
 
-    public void weather(NetworkConditions changed) {
-        weather = changed;
+    public void conditions(NetworkConditions changed) {
+        conditions = changed;
     }
 
     /** From now on, silently drops datagrams above this size, and carries all others. */
@@ -90,7 +90,7 @@ public final class SimulatedNetwork {
     public void calm() {
         partitions.clear();
         links(Link::wide);
-        weather = NetworkConditions.CALM;
+        conditions = NetworkConditions.CALM;
     }
 
     /** The number of datagrams delivered. */
@@ -102,12 +102,12 @@ public final class SimulatedNetwork {
         scheduler.note(hash(datagram));
         recorder.accept(to, datagram);
         Socket receiver = sockets.get(to);
-        boolean lost = datagram.length > pathBytes || happens(weather.lossRate())
+        boolean lost = datagram.length > pathBytes || happens(conditions.lossRate())
                 || (receiver != null && isCut(from.machine, receiver.machine));
         if (!lost) {
             carry(from, to, datagram);
         }
-        if (happens(weather.duplicateRate()) && !lost && !happens(EXTRA_LOSS_OF_DUPLICATES)) {
+        if (happens(conditions.duplicateRate()) && !lost && !happens(EXTRA_LOSS_OF_DUPLICATES)) {
             carry(from, to, datagram.clone());
         }
     }
@@ -117,13 +117,13 @@ public final class SimulatedNetwork {
     }
 
     private void carry(Socket from, Endpoint to, byte[] datagram) {
-        if (happens(weather.flipRate()) && datagram.length > 0) {
+        if (happens(conditions.flipRate()) && datagram.length > 0) {
             datagram[random.nextInt(datagram.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
         }
         from.busyUntilNanos = Math.max(from.busyUntilNanos, scheduler.nowNanos()) + NANOS_PER_DATAGRAM;
         long queued = links.computeIfAbsent(to, _ -> newLink.get()).pass(datagram.length, scheduler.nowNanos());
         if (queued != Link.FULL) {
-            long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + weather.delayNanos(random);
+            long delay = from.busyUntilNanos - scheduler.nowNanos() + queued + conditions.delayNanos(random);
             scheduler.after(delay, () -> arrive(from.endpoint, to, datagram));
         }
     }

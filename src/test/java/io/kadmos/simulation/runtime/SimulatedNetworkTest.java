@@ -44,11 +44,11 @@ class SimulatedNetworkTest {
     @Test
     void badWeatherLosesDoublesAndAlters() {
         listen(THERE, 1);
-        network.weather(new NetworkConditions(Duration.ofMillis(1), 0.005, 0.3, 0, 0));
+        network.conditions(new NetworkConditions(Duration.ofMillis(1), 0.005, 0.3, 0, 0));
         send(1_000, 10);
         assertThat(arrived).hasSizeBetween(600, 800);
         arrived.clear();
-        network.weather(new NetworkConditions(Duration.ofMillis(1), 0, 0, 0.2, 0.5));
+        network.conditions(new NetworkConditions(Duration.ofMillis(1), 0, 0, 0.2, 0.5));
         send(1_000, 10);
         assertThat(arrived).hasSizeBetween(1_100, 1_300).anyMatch(datagram -> !Arrays.equals(datagram,
                 new byte[10]));

@@ -25,19 +25,19 @@ public final class BootstrapCoordinatorScenario {
 
     private static final int MACHINES = 3;
     private static final Duration VERY_SLOW = Duration.ofSeconds(6);
-    private static final RowName BEGINNING = new RowName(DurableRows.nameOfFormation());
-    private static final RowName INITIATOR = new RowName(DurableRows.nameOfInitiator());
+    private static final RowName BEGINNING = new RowName(DurableRows.nameOfBootstrapRecord());
+    private static final RowName COORDINATOR = new RowName(DurableRows.nameOfCoordinator());
 
-    private final ScriptedScenario story;
-    private final int initiator;
+    private final ScriptedScenario script;
+    private final int coordinator;
     private final int prompt;
     private final int late;
 
-    private BootstrapCoordinatorScenario(ScriptedScenario story) {
-        this.story = story;
+    private BootstrapCoordinatorScenario(ScriptedScenario script) {
+        this.script = script;
         List<Integer> bySmallestId = IntStream.range(0, MACHINES).boxed()
-                .sorted(Comparator.comparing(machine -> Cluster.idOf(story.machine(machine).identity()))).toList();
-        initiator = bySmallestId.get(0);
+                .sorted(Comparator.comparing(machine -> Cluster.idOf(script.machine(machine).identity()))).toList();
+        coordinator = bySmallestId.get(0);
         prompt = bySmallestId.get(1);
         late = bySmallestId.get(2);
     }
@@ -45,28 +45,28 @@ public final class BootstrapCoordinatorScenario {
     /** An offer from the first bootstrap arrives during the second. */
     public static Ending lateOffer(long seed) {
         return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, MACHINES),
-                story -> new BootstrapCoordinatorScenario(story).tellOfALateOffer());
+                script -> new BootstrapCoordinatorScenario(script).runLateOffer());
     }
 
-    private void tellOfALateOffer() {
-        story.bootAll();
-        story.within(Duration.ofSeconds(20), knowsTheBeginning(initiator));
-        story.slowNetwork(VERY_SLOW);
-        story.pass(Duration.ofMillis(300));
-        story.expect(knowsTheBeginning(prompt).not().and(knowsTheBeginning(late).not()));
-        byte @Nullable [] firstInitiator = row(late, INITIATOR);
-        story.loseDisk(initiator);
-        story.calm();
-        story.boot(initiator);
-        story.within(Duration.ofSeconds(1), new Fact("node-" + late + " follows the initiator with its new disk",
-                _ -> !Arrays.equals(firstInitiator, row(late, INITIATOR))));
-        story.pass(Duration.ofMillis(2));
-        Partition lateHearsNothing = story.cut((from, to) -> to == late);
-        story.within(Duration.ofSeconds(10), knowsTheBeginning(prompt));
-        story.pass(Duration.ofSeconds(40));
+    private void runLateOffer() {
+        script.bootAll();
+        script.within(Duration.ofSeconds(20), knowsTheBeginning(coordinator));
+        script.slowNetwork(VERY_SLOW);
+        script.pass(Duration.ofMillis(300));
+        script.expect(knowsTheBeginning(prompt).not().and(knowsTheBeginning(late).not()));
+        byte @Nullable [] firstCoordinator = row(late, COORDINATOR);
+        script.loseDisk(coordinator);
+        script.calm();
+        script.boot(coordinator);
+        script.within(Duration.ofSeconds(1), new Fact("node-" + late + " follows the initiator with its new disk",
+                _ -> !Arrays.equals(firstCoordinator, row(late, COORDINATOR))));
+        script.pass(Duration.ofMillis(2));
+        Partition lateHearsNothing = script.cut((from, to) -> to == late);
+        script.within(Duration.ofSeconds(10), knowsTheBeginning(prompt));
+        script.pass(Duration.ofSeconds(40));
         onceAtMost();
-        story.heal(lateHearsNothing);
-        story.within(Duration.ofSeconds(20), knowsTheBeginning(late));
+        script.heal(lateHearsNothing);
+        script.within(Duration.ofSeconds(20), knowsTheBeginning(late));
         onceAtMost();
     }
 
@@ -74,7 +74,7 @@ public final class BootstrapCoordinatorScenario {
         byte @Nullable [] one = row(prompt, BEGINNING);
         byte @Nullable [] other = row(late, BEGINNING);
         if (one != null && other != null && !Arrays.equals(one, other)) {
-            story.contradict("one cluster began twice");
+            script.contradict("one cluster began twice");
         }
     }
 
@@ -83,6 +83,6 @@ public final class BootstrapCoordinatorScenario {
     }
 
     private byte @Nullable [] row(int machine, RowName name) {
-        return story.machine(machine).disk().durable().get(name);
+        return script.machine(machine).disk().durable().get(name);
     }
 }

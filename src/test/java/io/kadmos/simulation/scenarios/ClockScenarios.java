@@ -38,43 +38,43 @@ public final class ClockScenarios {
 
     /** A process with the cluster secret sends one message with a timestamp that is ahead by {@code later}. */
     public static Ending readingFromTheFuture(long seed, Duration later) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.put(0, "before");
-            story.insider().ping(story.machine(1), HybridClock.at(story.wallTime(1).plus(later)));
-            story.pass(Duration.ofSeconds(5));
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(0, "before");
+            script.insider().ping(script.machine(1), HybridClock.at(script.wallTime(1).plus(later)));
+            script.pass(Duration.ofSeconds(5));
             for (int node = 0; node < 3; node++) {
-                mustPutNear(story, node, "through-" + node);
+                mustPutNear(script, node, "through-" + node);
             }
-            story.restart(1);
-            story.within(SOON, isReady(1));
-            mustPutNear(story, 1, "after");
-            story.mustRead(2, "after");
+            script.restart(1);
+            script.within(SOON, isReady(1));
+            mustPutNear(script, 1, "after");
+            script.mustRead(2, "after");
         });
     }
 
     /** All clocks were years ahead and have been corrected; then nodes with empty disks join. */
     public static Ending clusterSetBack(long seed) {
-        return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, 3).withSpares(2, 3), story -> {
+        return ScriptedScenario.runFromBootstrap(SimulationOptions.calm(seed, 3).withSpares(2, 3), script -> {
             for (int node = 0; node < 3; node++) {
-                story.machine(node).clock().step(YEARS);
+                script.machine(node).clock().step(YEARS);
             }
-            story.bootAll();
-            story.untilReady();
-            story.put(0, "ahead");
+            script.bootAll();
+            script.untilReady();
+            script.put(0, "ahead");
             for (int node = 0; node < 3; node++) {
-                story.machine(node).clock().step(YEARS.negated());
-                story.restart(node);
+                script.machine(node).clock().step(YEARS.negated());
+                script.restart(node);
             }
-            story.boot(3, 4);
-            story.within(SOON, isReady(3).and(isReady(4)));
+            script.boot(3, 4);
+            script.within(SOON, isReady(3).and(isReady(4)));
             for (int node = 0; node < 5; node++) {
-                story.mustPut(node, "right-" + node, SOON);
+                script.mustPut(node, "right-" + node, SOON);
             }
-            story.within(Duration.ofMinutes(5), isSettled());
+            script.within(Duration.ofMinutes(5), isSettled());
             for (int node = 0; node < 5; node++) {
-                story.mustPut(node, "settled-" + node, Duration.ofSeconds(2));
+                script.mustPut(node, "settled-" + node, Duration.ofSeconds(2));
             }
-            story.mustRead(3, "settled-4");
+            script.mustRead(3, "settled-4");
         });
     }
 
@@ -85,37 +85,37 @@ public final class ClockScenarios {
 
     /** A node restarts with a wrong clock, and clients immediately write through it. */
     static Ending nodeWithAnotherClock(long seed, Duration ahead) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.put(1, "before");
-            story.crash(1);
-            story.machine(1).clock().step(ahead);
-            story.boot(1);
-            story.within(SOON, isServing(1));
-            mustPutNear(story, 1, "at once");
-            story.within(SOON, isReady(1).not());
-            story.isolate(2);
-            mustPutNear(story, 0, "through a right one");
-            mustPutNear(story, 1, "through the wrong one");
-            story.mustRead(0, "through the wrong one");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(1, "before");
+            script.crash(1);
+            script.machine(1).clock().step(ahead);
+            script.boot(1);
+            script.within(SOON, isServing(1));
+            mustPutNear(script, 1, "at once");
+            script.within(SOON, isReady(1).not());
+            script.isolate(2);
+            mustPutNear(script, 0, "through a right one");
+            mustPutNear(script, 1, "through the wrong one");
+            script.mustRead(0, "through the wrong one");
         });
     }
 
     /** The clock of a running node steps, and clients immediately write through that node. */
     static Ending clockStepsWhileRunning(long seed, Duration ahead) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.put(1, "before");
-            story.machine(1).clock().step(ahead);
-            mustPutNear(story, 1, "at once");
-            story.within(SOON, isReady(1).not());
-            story.restart(1);
-            story.within(SOON, isServing(1));
-            story.isolate(0);
-            mustPutNear(story, 2, "through a right one");
-            mustPutNear(story, 1, "through the wrong one");
-            story.machine(1).clock().correct();
-            story.calm();
-            story.within(SOON, isReady(1));
-            mustPutNear(story, 1, "set right");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(1, "before");
+            script.machine(1).clock().step(ahead);
+            mustPutNear(script, 1, "at once");
+            script.within(SOON, isReady(1).not());
+            script.restart(1);
+            script.within(SOON, isServing(1));
+            script.isolate(0);
+            mustPutNear(script, 2, "through a right one");
+            mustPutNear(script, 1, "through the wrong one");
+            script.machine(1).clock().correct();
+            script.calm();
+            script.within(SOON, isReady(1));
+            mustPutNear(script, 1, "set right");
         });
     }
 
@@ -124,105 +124,105 @@ public final class ClockScenarios {
      * corrected.
      */
     static Ending startWhileAllAreAhead(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.put(1, "before");
-            story.crash(1);
-            stepAll(story, YEARS);
-            story.boot(1);
-            story.within(SOON, isServing(1));
-            mustPutNear(story, 1, "while they are ahead", YEARS);
-            stepAll(story, YEARS.negated());
-            story.within(SOON, isReady(1));
-            story.isolate(2);
-            mustPutNear(story, 0, "with the vote of the one that started");
-            mustPutNear(story, 1, "through the one that started");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(1, "before");
+            script.crash(1);
+            stepAll(script, YEARS);
+            script.boot(1);
+            script.within(SOON, isServing(1));
+            mustPutNear(script, 1, "while they are ahead", YEARS);
+            stepAll(script, YEARS.negated());
+            script.within(SOON, isReady(1));
+            script.isolate(2);
+            mustPutNear(script, 0, "with the vote of the one that started");
+            mustPutNear(script, 1, "through the one that started");
         });
     }
 
     /** A node whose clock is years ahead restarts repeatedly, and receives a write before it has a trusted clock. */
     static Ending startsAgainWhileYearsAhead(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.put(1, "before");
-            story.slowNetwork(SLOW);
-            story.machine(1).clock().step(YEARS);
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(1, "before");
+            script.slowNetwork(SLOW);
+            script.machine(1).clock().step(YEARS);
             for (int start = 0; start < 5; start++) {
-                story.restart(1);
-                story.within(SOON, isServing(1));
-                mustPutNear(story, 1, "start-" + start);
+                script.restart(1);
+                script.within(SOON, isServing(1));
+                mustPutNear(script, 1, "start-" + start);
             }
-            story.isolate(2);
-            mustPutNear(story, 0, "with the vote of the one that started");
-            mustPutNear(story, 1, "through the one that started");
+            script.isolate(2);
+            mustPutNear(script, 0, "with the vote of the one that started");
+            mustPutNear(script, 1, "through the one that started");
         });
     }
 
     /** A node's promise ceiling is years ahead. The node reports clock skew until it gets a new disk. */
     static Ending promiseYearsAhead(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.put(1, "before");
-            story.crash(1);
-            story.machine(1).disk().put(new RowName(DurableRows.nameOfPromiseCeiling()),
-                    DurableRows.writeNumber(HybridClock.at(story.wallTime(1).plus(YEARS))));
-            story.boot(1);
-            story.within(SOON, isServing(1));
-            mustPutNear(story, 0, "without its vote");
-            story.within(SOON, says(1, Reason.CLOCK_SKEW));
-            story.loseDisk(1);
-            story.boot(1);
-            story.within(SOON, isReady(1));
-            mustPutNear(story, 1, "through its successor");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.put(1, "before");
+            script.crash(1);
+            script.machine(1).disk().put(new RowName(DurableRows.nameOfPromiseCeiling()),
+                    DurableRows.writeNumber(HybridClock.at(script.wallTime(1).plus(YEARS))));
+            script.boot(1);
+            script.within(SOON, isServing(1));
+            mustPutNear(script, 0, "without its vote");
+            script.within(SOON, says(1, Reason.CLOCK_SKEW));
+            script.loseDisk(1);
+            script.boot(1);
+            script.within(SOON, isReady(1));
+            mustPutNear(script, 1, "through its successor");
         });
     }
 
     /** All nodes start with clocks that are years apart; then the clocks are corrected. */
     static Ending allClocksDiffer(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 4), story -> {
-            story.put(0, "before");
-            story.slowNetwork(SLOW);
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 4), script -> {
+            script.put(0, "before");
+            script.slowNetwork(SLOW);
             for (int node = 0; node < 4; node++) {
-                story.crash(node);
-                story.machine(node).clock().step(YEARS.multipliedBy(node));
+                script.crash(node);
+                script.machine(node).clock().step(YEARS.multipliedBy(node));
             }
-            story.bootAll();
+            script.bootAll();
             for (int node = 0; node < 4; node++) {
-                story.within(SOON, isServing(node));
-                story.mustPut(node, "apart-" + node, Duration.ofSeconds(10));
-            }
-            for (int node = 0; node < 4; node++) {
-                story.machine(node).clock().correct();
+                script.within(SOON, isServing(node));
+                script.mustPut(node, "apart-" + node, Duration.ofSeconds(10));
             }
             for (int node = 0; node < 4; node++) {
-                story.within(SOON, isReady(node));
+                script.machine(node).clock().correct();
             }
-            for (int member : story.nearest().subList(0, 3)) {
-                Partition partition = story.isolate(member);
+            for (int node = 0; node < 4; node++) {
+                script.within(SOON, isReady(node));
+            }
+            for (int member : script.nearest().subList(0, 3)) {
+                Partition partition = script.isolate(member);
                 for (int node = 0; node < 4; node++) {
                     if (node != member) {
-                        mustPutNear(story, node, "without-" + member);
+                        mustPutNear(script, node, "without-" + member);
                     }
                 }
-                story.heal(partition);
-                story.within(SOON, isReady(member));
+                script.heal(partition);
+                script.within(SOON, isReady(member));
             }
         });
     }
 
-    private static void stepAll(ScriptedScenario story, Duration by) {
+    private static void stepAll(ScriptedScenario script, Duration by) {
         for (int node = 0; node < 3; node++) {
-            story.machine(node).clock().step(by);
+            script.machine(node).clock().step(by);
         }
     }
 
-    private static void mustPutNear(ScriptedScenario story, int through, String value) {
-        mustPutNear(story, through, value, Duration.ZERO);
+    private static void mustPutNear(ScriptedScenario script, int through, String value) {
+        mustPutNear(script, through, value, Duration.ZERO);
     }
 
     /** Asserts a prompt write whose version has the time that the nodes trust while all wall clocks are ahead. */
-    private static void mustPutNear(ScriptedScenario story, int through, String value, Duration ahead) {
-        Version version = story.mustPut(through, value, Duration.ofSeconds(10));
-        Instant now = story.wallTime(0).minus(ahead);
+    private static void mustPutNear(ScriptedScenario script, int through, String value, Duration ahead) {
+        Version version = script.mustPut(through, value, Duration.ofSeconds(10));
+        Instant now = script.wallTime(0).minus(ahead);
         if (Duration.between(now, version.time()).abs().compareTo(NEARLY) > 0) {
-            story.contradict("a write through node-" + through + " is of " + version.time() + ", now it is " + now);
+            script.contradict("a write through node-" + through + " is of " + version.time() + ", now it is " + now);
         }
     }
 }

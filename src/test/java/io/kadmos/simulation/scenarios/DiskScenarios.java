@@ -27,49 +27,49 @@ public final class DiskScenarios {
 
     /** A member returns with an empty disk before another node has replaced it; its vote must not count. */
     public static Ending newDisk(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
-            Partition without = story.isolate(2);
-            story.put(0, "hello");
-            story.loseDisk(1);
-            story.isolate(0);
-            story.heal(without);
-            story.boot(1);
-            story.pass(Duration.ofSeconds(8));
-            story.mayOnlyRead(2, "hello");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
+            Partition without = script.isolate(2);
+            script.put(0, "hello");
+            script.loseDisk(1);
+            script.isolate(0);
+            script.heal(without);
+            script.boot(1);
+            script.pass(Duration.ofSeconds(8));
+            script.mayOnlyRead(2, "hello");
         });
     }
 
     /** A member has lost the separate value of a write that only one other member has. */
     public static Ending bodyLost(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
-            Partition without = story.isolate(2);
-            story.put(0, UpgradeScenarios.VALUE);
-            story.crash(1);
-            story.machine(1).disk().loseBodies();
-            story.isolate(0);
-            story.heal(without);
-            story.boot(1);
-            story.pass(Duration.ofSeconds(8));
-            story.mayOnlyRead(2, UpgradeScenarios.VALUE);
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
+            Partition without = script.isolate(2);
+            script.put(0, UpgradeScenarios.VALUE);
+            script.crash(1);
+            script.machine(1).disk().loseBodies();
+            script.isolate(0);
+            script.heal(without);
+            script.boot(1);
+            script.pass(Duration.ofSeconds(8));
+            script.mayOnlyRead(2, UpgradeScenarios.VALUE);
         });
     }
 
     /** A member's disk is rolled back to before a write that only one other member has. */
     public static Ending putBackToBeforeAWrite(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
-            story.put(0, "old");
-            story.pass(Duration.ofSeconds(1));
-            story.takeSnapshot(1);
-            story.put(0, "another key", "later");
-            story.within(Duration.ofSeconds(20), mayRollBack(1));
-            Partition without = story.isolate(2);
-            story.put(0, "new");
-            story.rollBack(1);
-            story.isolate(0);
-            story.heal(without);
-            story.boot(1);
-            story.pass(Duration.ofSeconds(8));
-            story.mayOnlyRead(2, "new");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
+            script.put(0, "old");
+            script.pass(Duration.ofSeconds(1));
+            script.takeSnapshot(1);
+            script.put(0, "another key", "later");
+            script.within(Duration.ofSeconds(20), mayRollBack(1));
+            Partition without = script.isolate(2);
+            script.put(0, "new");
+            script.rollBack(1);
+            script.isolate(0);
+            script.heal(without);
+            script.boot(1);
+            script.pass(Duration.ofSeconds(8));
+            script.mayOnlyRead(2, "new");
         });
     }
 
@@ -78,20 +78,20 @@ public final class DiskScenarios {
      * from the copy. At most one client may create the key.
      */
     public static Ending copiedWhileItRuns(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
-            story.startCopy(0, 2);
-            story.pass(Duration.ofMillis(500));
-            story.cut((from, to) -> (from == 2) != (to == 2));
-            story.pass(Duration.ofSeconds(10));
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
+            script.startCopy(0, 2);
+            script.pass(Duration.ofMillis(500));
+            script.cut((from, to) -> (from == 2) != (to == 2));
+            script.pass(Duration.ofSeconds(10));
             Conditions absent = new Conditions(null, new Conditions.Tags.Any());
-            ScriptedScenario.Writing one = story.beginPut(0, "one", absent, Duration.ofSeconds(5));
-            ScriptedScenario.Writing other = story.beginPut(2, "other", absent, Duration.ofSeconds(5));
-            story.reply(one.outcome());
-            story.reply(other.outcome());
-            if (one.isAcknowledged().and(other.isAcknowledged()).isTrueIn(story)) {
-                story.contradict("two clients have created one key");
+            ScriptedScenario.Writing one = script.beginPut(0, "one", absent, Duration.ofSeconds(5));
+            ScriptedScenario.Writing other = script.beginPut(2, "other", absent, Duration.ofSeconds(5));
+            script.reply(one.outcome());
+            script.reply(other.outcome());
+            if (one.isAcknowledged().and(other.isAcknowledged()).isTrueIn(script)) {
+                script.contradict("two clients have created one key");
             }
-            story.expect(one.isAcknowledged());
+            script.expect(one.isAcknowledged());
         });
     }
 
@@ -100,22 +100,22 @@ public final class DiskScenarios {
      * its clients from its stale data.
      */
     public static Ending replacedByACopyWhileCutOff(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
-            story.put(0, "old");
-            story.pass(Duration.ofSeconds(5));
-            Partition alone = story.isolate(0);
-            Machine copy = story.startCopy(0, 2);
-            story.within(Duration.ofSeconds(20), new Fact("the copy is ready", _ -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
+            script.put(0, "old");
+            script.pass(Duration.ofSeconds(5));
+            Partition alone = script.isolate(0);
+            Machine copy = script.startCopy(0, 2);
+            script.within(Duration.ofSeconds(20), new Fact("the copy is ready", _ -> {
                 copy.askReadiness();
                 return copy.isReady();
             }));
-            story.pass(Duration.ofSeconds(5));
-            Partition withoutOne = story.isolate(1);
-            story.put(2, "new");
-            story.isolate(2);
-            story.heal(alone);
-            story.heal(withoutOne);
-            story.mayOnlyRead(0, "new");
+            script.pass(Duration.ofSeconds(5));
+            Partition withoutOne = script.isolate(1);
+            script.put(2, "new");
+            script.isolate(2);
+            script.heal(alone);
+            script.heal(withoutOne);
+            script.mayOnlyRead(0, "new");
         });
     }
 
@@ -124,24 +124,24 @@ public final class DiskScenarios {
      * temporarily. At first, the node cannot reach the other nodes.
      */
     public static Ending putBackToWhenItWasAlone(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), story -> {
-            story.put(0, "old");
-            story.drain(1);
-            story.within(LONGEST_MOVE, hasLeft(1));
-            story.drain(2);
-            story.within(LONGEST_MOVE, hasLeft(2));
-            story.takeSnapshot(0);
-            story.boot(1, 2);
-            story.within(LONGEST_MOVE, isSettled());
-            story.put(1, "new");
-            story.rollBack(0);
-            Partition alone = story.isolate(0);
-            story.boot(0);
-            story.within(Duration.ofMillis(500), isServing(0));
-            CompletableFuture<ReadOutcome> reading = story.beginGet(0);
-            story.pass(Duration.ofMillis(100));
-            story.heal(alone);
-            story.mayOnlyAnswer(reading, "new");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES), script -> {
+            script.put(0, "old");
+            script.drain(1);
+            script.within(LONGEST_MOVE, hasLeft(1));
+            script.drain(2);
+            script.within(LONGEST_MOVE, hasLeft(2));
+            script.takeSnapshot(0);
+            script.boot(1, 2);
+            script.within(LONGEST_MOVE, isSettled());
+            script.put(1, "new");
+            script.rollBack(0);
+            Partition alone = script.isolate(0);
+            script.boot(0);
+            script.within(Duration.ofMillis(500), isServing(0));
+            CompletableFuture<ReadOutcome> reading = script.beginGet(0);
+            script.pass(Duration.ofMillis(100));
+            script.heal(alone);
+            script.mayOnlyRespond(reading, "new");
         });
     }
 }

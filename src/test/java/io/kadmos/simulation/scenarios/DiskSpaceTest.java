@@ -115,7 +115,7 @@ class DiskSpaceTest {
                 scenario.restart(1);
             }
             Instant corrupted = scenario.wallTime(1);
-            scenario.expect(Facts.isDamaged(1));
+            scenario.expect(Facts.isCorrupt(1));
             scenario.pass(Duration.ofSeconds(15));
             scenario.expect(Facts.holds(1, VALUE));
             assertThat(maintenance(scenario, 1).lastScrub()).isAfter(corrupted);

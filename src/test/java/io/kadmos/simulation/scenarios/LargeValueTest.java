@@ -36,92 +36,92 @@ class LargeValueTest {
 
     @Test
     void anUploadWhoseGatewayCrashesLeavesTheOldValueAndIsCollected() {
-        run(story -> {
-            story.put(0, "old");
-            send(story, open(story, 0));
-            story.crash(0);
-            assertThat(story.cluster().chunks().garbage()).hasSize(1);
-            story.within(UNTIL_COLLECTED, isCollected());
-            story.mustRead(1, "old");
+        run(script -> {
+            script.put(0, "old");
+            send(script, open(script, 0));
+            script.crash(0);
+            assertThat(script.cluster().chunks().garbage()).hasSize(1);
+            script.within(UNTIL_COLLECTED, isCollected());
+            script.mustRead(1, "old");
         });
     }
 
     @Test
     void aRetryReturnsTheFirstVersionAndItsChunksAreCollected() {
-        run(story -> {
-            Written first = (Written) story.reply(commit(send(story, open(story, 0)), 7));
-            Manifest stored = existingManifest(story, 0);
-            Written retry = (Written) story.reply(commit(send(story, open(story, 1)), 7));
+        run(script -> {
+            Written first = (Written) script.reply(commit(send(script, open(script, 0)), 7));
+            Manifest stored = existingManifest(script, 0);
+            Written retry = (Written) script.reply(commit(send(script, open(script, 1)), 7));
             assertThat(retry.applied().version()).isEqualTo(first.applied().version());
-            story.within(UNTIL_COLLECTED, isCollected());
-            mustDownload(story, node(story, 2).download(existingManifest(story, 2)), stored);
+            script.within(UNTIL_COLLECTED, isCollected());
+            mustDownload(script, node(script, 2).download(existingManifest(script, 2)), stored);
         });
     }
 
     @Test
     void aReplacedValueIsReportedAsReclaimableUntilItIsCollected() {
-        run(story -> {
-            Manifest stored = store(story, 1);
-            story.pass(Duration.ofSeconds(2));
-            assertThat(reclaimable(story)).isZero();
-            story.put(0, "small");
-            story.pass(Duration.ofSeconds(3));
-            assertThat(reclaimable(story)).isGreaterThanOrEqualTo(stored.length());
-            story.pass(UNTIL_COLLECTED);
-            assertThat(reclaimable(story)).isZero();
-            assertThat(story.reply(node(story, 0).download(stored).chunk(0, CALL)))
+        run(script -> {
+            Manifest stored = store(script, 1);
+            script.pass(Duration.ofSeconds(2));
+            assertThat(reclaimable(script)).isZero();
+            script.put(0, "small");
+            script.pass(Duration.ofSeconds(3));
+            assertThat(reclaimable(script)).isGreaterThanOrEqualTo(stored.length());
+            script.pass(UNTIL_COLLECTED);
+            assertThat(reclaimable(script)).isZero();
+            assertThat(script.reply(node(script, 0).download(stored).chunk(0, CALL)))
                     .isEqualTo(new ChunkOutcome.Missing());
         });
     }
 
     @Test
     void fullDisksRejectUploadsButStillCollect() {
-        run(story -> {
-            store(story, 1);
-            story.cluster().machines().forEach(machine -> machine.disk().full(true));
-            assertThat(story.reply(node(story, 0).upload(Key.of("other")).open(CALL)))
+        run(script -> {
+            store(script, 1);
+            script.cluster().machines().forEach(machine -> machine.disk().full(true));
+            assertThat(script.reply(node(script, 0).upload(Key.of("other")).open(CALL)))
                     .contains(new NotApplied(NotApplied.Reason.STORAGE_FULL));
-            story.delete(0);
-            story.within(UNTIL_COLLECTED, isCollected());
+            script.delete(0);
+            script.within(UNTIL_COLLECTED, isCollected());
         });
     }
 
     @Test
     void aValueSurvivesTheReplacementOfEveryNodeAndDownloadsRewriteNoChunk() {
-        assertThat(ScriptedScenario.run(SimulationOptions.calm(1, 3).withSpares(3, 3), story -> {
-            Manifest stored = store(story, 1);
+        assertThat(ScriptedScenario.run(SimulationOptions.calm(1, 3).withSpares(3, 3), script -> {
+            Manifest stored = store(script, 1);
             for (int machine = 0; machine < 3; machine++) {
-                story.boot(machine + 3);
-                story.within(ScriptedScenario.LONG, Facts.isReady(machine + 3));
-                story.drain(machine);
-                story.within(ScriptedScenario.LONG, Facts.hasLeft(machine));
+                script.boot(machine + 3);
+                script.within(ScriptedScenario.LONG, Facts.isReady(machine + 3));
+                script.drain(machine);
+                script.within(ScriptedScenario.LONG, Facts.hasLeft(machine));
             }
             Key chunk = stored.upload().chunkKey(0);
-            List<ReplicaInvariants.Durable> before = story.cluster().durable(chunk);
-            mustDownload(story, node(story, 4).download(existingManifest(story, 4)), stored);
-            assertThat(story.cluster().durable(chunk).getFirst()).isEqualTo(before.getFirst());
+            List<ReplicaInvariants.Durable> before = script.cluster().durable(chunk);
+            mustDownload(script, node(script, 4).download(existingManifest(script, 4)), stored);
+            assertThat(script.cluster().durable(chunk).getFirst()).isEqualTo(before.getFirst());
         })).isEqualTo(Ending.HELD);
     }
 
     @Test
     void aSlotThatShrinksToOneCopyKeepsAValueThatIsSilentlyCorruptThere() {
-        run(story -> {
-            story.put(0, LargeValueScenarios.VALUE);
-            story.pass(Duration.ofSeconds(1));
-            story.crash(2);
-            story.machine(2).disk().loseBodies();
-            story.boot(2);
-            story.within(ScriptedScenario.LONG, Facts.isReady(2));
+        run(script -> {
+            script.put(0, LargeValueScenarios.VALUE);
+            script.pass(Duration.ofSeconds(1));
+            script.crash(2);
+            script.machine(2).disk().loseBodies();
+            script.boot(2);
+            script.within(ScriptedScenario.LONG, Facts.isReady(2));
             for (int leaving = 0; leaving < 2; leaving++) {
-                story.drain(leaving);
-                story.within(ScriptedScenario.LONG, Facts.hasLeft(leaving));
+                script.drain(leaving);
+                script.within(ScriptedScenario.LONG, Facts.hasLeft(leaving));
             }
-            story.mustRead(2, LargeValueScenarios.VALUE);
+            script.mustRead(2, LargeValueScenarios.VALUE);
         });
     }
 
-    private static long reclaimable(ScriptedScenario story) {
-        return story.reply(node(story, 1).measurements()).maintenance().storage().reclaimableBytes();
+    private static long reclaimable(ScriptedScenario script) {
+        return script.reply(node(script, 1).measurements()).maintenance().storage().reclaimableBytes();
     }
 
     private static void run(Consumer<ScriptedScenario> steps) {

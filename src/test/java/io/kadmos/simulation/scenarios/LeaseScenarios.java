@@ -36,21 +36,21 @@ public final class LeaseScenarios {
 
     /** One of three clocks steps by three hours, and no client sends a request to its node. */
     public static Ending sweptByAWrongClock(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.lease(story.nearest().getLast(), "held", HOURS);
-            story.machine(story.nearest().getFirst()).clock().step(Duration.ofHours(3));
-            story.pass(SWEPT);
-            story.mustRead(story.nearest().getLast(), "held");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.lease(script.nearest().getLast(), "held", HOURS);
+            script.machine(script.nearest().getFirst()).clock().step(Duration.ofHours(3));
+            script.pass(SWEPT);
+            script.mustRead(script.nearest().getLast(), "held");
         });
     }
 
     /** A node whose clock is three hours behind receives a write with a TTL of one minute. */
     public static Ending leasedByAWrongClock(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
-            story.machine(0).clock().step(Duration.ofHours(-3));
-            story.pass(SOON);
-            if (story.tryLease(0, "held", Duration.ofMinutes(1))) {
-                story.mustRead(1, "held");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
+            script.machine(0).clock().step(Duration.ofHours(-3));
+            script.pass(SOON);
+            if (script.tryLease(0, "held", Duration.ofMinutes(1))) {
+                script.mustRead(1, "held");
             }
         });
     }
@@ -63,84 +63,84 @@ public final class LeaseScenarios {
     /** Clocks step while their nodes run; leases expire on time both before and after the step. */
     static Ending clocksStep(SimulationOptions options, List<Integer> stepping, Duration by) {
         int machines = options.machines();
-        return ScriptedScenario.run(options, story -> {
-            story.lease(machines - 1, "held", HOURS);
-            stepping.forEach(machine -> story.machine(machine).clock().step(by));
-            all(machines).forEach(machine -> mustNotTake(story, machine));
-            story.pass(SWEPT);
-            all(machines).forEach(machine -> mustNotTake(story, machine));
-            all(machines).forEach(machine -> story.mustRead(machine, "held"));
-            endsInTime(story, machines);
+        return ScriptedScenario.run(options, script -> {
+            script.lease(machines - 1, "held", HOURS);
+            stepping.forEach(machine -> script.machine(machine).clock().step(by));
+            all(machines).forEach(machine -> mustNotTake(script, machine));
+            script.pass(SWEPT);
+            all(machines).forEach(machine -> mustNotTake(script, machine));
+            all(machines).forEach(machine -> script.mustRead(machine, "held"));
+            endsInTime(script, machines);
         });
     }
 
     /** A node starts with a wrong clock, and receives requests for the key as soon as it is serving. */
     static Ending startsWithAWrongClock(int machines, Duration by) {
-        return ScriptedScenario.run(SimulationOptions.calm(1, machines), story -> {
-            story.lease(machines - 1, "held", HOURS);
-            story.crash(0);
-            story.machine(0).clock().step(by);
-            story.boot(0);
-            story.within(SOON, isServing(0));
-            mustNotTake(story, 0);
-            story.pass(SWEPT);
-            all(machines).forEach(machine -> mustNotTake(story, machine));
-            all(machines).forEach(machine -> story.mustRead(machine, "held"));
-            endsInTime(story, machines);
+        return ScriptedScenario.run(SimulationOptions.calm(1, machines), script -> {
+            script.lease(machines - 1, "held", HOURS);
+            script.crash(0);
+            script.machine(0).clock().step(by);
+            script.boot(0);
+            script.within(SOON, isServing(0));
+            mustNotTake(script, 0);
+            script.pass(SWEPT);
+            all(machines).forEach(machine -> mustNotTake(script, machine));
+            all(machines).forEach(machine -> script.mustRead(machine, "held"));
+            endsInTime(script, machines);
         });
     }
 
     /** Two of five nodes start with the same wrong time, and reach each other before they reach the other nodes. */
     static Ending twoStartWithOneWrongTime(Duration by) {
-        return ScriptedScenario.run(SimulationOptions.calm(1, 5), story -> {
-            story.lease(4, "held", HOURS);
-            story.crash(0, 1);
-            story.machine(0).clock().step(by);
-            story.machine(1).clock().step(by);
-            Partition partition = story.cut((from, to) -> from < 2 != to < 2);
-            story.boot(0, 1);
-            story.pass(Duration.ofSeconds(5));
-            story.heal(partition);
-            mustNotTake(story, 0);
-            mustNotTake(story, 1);
-            story.pass(SWEPT);
-            all(5).forEach(machine -> story.mustRead(machine, "held"));
-            endsInTime(story, 5);
+        return ScriptedScenario.run(SimulationOptions.calm(1, 5), script -> {
+            script.lease(4, "held", HOURS);
+            script.crash(0, 1);
+            script.machine(0).clock().step(by);
+            script.machine(1).clock().step(by);
+            Partition partition = script.cut((from, to) -> from < 2 != to < 2);
+            script.boot(0, 1);
+            script.pass(Duration.ofSeconds(5));
+            script.heal(partition);
+            mustNotTake(script, 0);
+            mustNotTake(script, 1);
+            script.pass(SWEPT);
+            all(5).forEach(machine -> script.mustRead(machine, "held"));
+            endsInTime(script, 5);
         });
     }
 
     /** Asserts that a lease of a few seconds exists at first and then expires, through every node. */
-    private static void endsInTime(ScriptedScenario story, int machines) {
-        story.lease(machines - 1, "short", SECONDS);
-        story.pass(SECONDS.dividedBy(2));
-        all(machines).forEach(machine -> story.mustRead(machine, "short"));
-        story.pass(SWEPT);
-        all(machines).forEach(machine -> story.mustRead(machine, "nothing"));
+    private static void endsInTime(ScriptedScenario script, int machines) {
+        script.lease(machines - 1, "short", SECONDS);
+        script.pass(SECONDS.dividedBy(2));
+        all(machines).forEach(machine -> script.mustRead(machine, "short"));
+        script.pass(SWEPT);
+        all(machines).forEach(machine -> script.mustRead(machine, "nothing"));
     }
 
     /** Asserts that no read, listing or create-only write expires or hides a lease that has hours left. */
-    private static void mustNotTake(ScriptedScenario story, int through) {
-        story.mayOnlyRead(through, "held");
-        mustNotHide(story, through);
-        ScriptedScenario.Writing thief = story.beginPut(through, "stolen", new Conditions(null, new Tags.Any()), SOON);
-        if (story.reply(thief.outcome()) instanceof Written) {
-            story.contradict("node-" + through + " lets a client take a lease that another one holds");
+    private static void mustNotTake(ScriptedScenario script, int through) {
+        script.mayOnlyRead(through, "held");
+        mustNotHide(script, through);
+        ScriptedScenario.Writing thief = script.beginPut(through, "stolen", new Conditions(null, new Tags.Any()), SOON);
+        if (script.reply(thief.outcome()) instanceof Written) {
+            script.contradict("node-" + through + " lets a client take a lease that another one holds");
         }
     }
 
     /** An export lists the keys of each slot, and reads them as clients do. */
-    private static void mustNotHide(ScriptedScenario story, int through) {
-        Node node = story.machine(through).node().orElseThrow();
-        Key key = Key.of(story.key());
-        story.mayOnlyAnswer(node.get(key, Consistency.LOCAL, Call.within(Scenario.TIMEOUT)), "held");
-        KeyRanges range = new KeyRanges(List.of(KeyRange.of(story.key(), "")));
-        if (story.reply(node.list(range, 1, Call.within(Scenario.TIMEOUT))) instanceof RangePage page
+    private static void mustNotHide(ScriptedScenario script, int through) {
+        Node node = script.machine(through).node().orElseThrow();
+        Key key = Key.of(script.key());
+        script.mayOnlyRespond(node.get(key, Consistency.LOCAL, Call.within(Scenario.TIMEOUT)), "held");
+        KeyRanges range = new KeyRanges(List.of(KeyRange.of(script.key(), "")));
+        if (script.reply(node.list(range, 1, Call.within(Scenario.TIMEOUT))) instanceof RangePage page
                 && page.entries().isEmpty()) {
-            story.contradict("node-" + through + " does not list a lease that a client holds");
+            script.contradict("node-" + through + " does not list a lease that a client holds");
         }
-        if (story.reply(node.list(story.slot(), null, Call.within(Scenario.TIMEOUT))) instanceof KeyPage page
+        if (script.reply(node.list(script.slot(), null, Call.within(Scenario.TIMEOUT))) instanceof KeyPage page
                 && !page.keys().contains(key)) {
-            story.contradict("node-" + through + " would not export a lease that a client holds");
+            script.contradict("node-" + through + " would not export a lease that a client holds");
         }
     }
 

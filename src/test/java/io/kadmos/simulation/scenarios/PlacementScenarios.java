@@ -31,155 +31,155 @@ public final class PlacementScenarios {
 
     /** Six machines in three zones become nine. No step crowds a zone, and then any zone may be cut off. */
     public static Ending growsInThreeZones(long seed) {
-        return ScriptedScenario.run(balanced(seed, 6).withSpares(3, COPIES).withSlotBits(7), story -> {
-            keys().forEach(key -> story.put(0, key, "hello"));
-            settleWithoutCrowding(story);
-            story.boot(6, 7, 8);
-            settleWithoutCrowding(story);
+        return ScriptedScenario.run(balanced(seed, 6).withSpares(3, COPIES).withSlotBits(7), script -> {
+            keys().forEach(key -> script.put(0, key, "hello"));
+            settleWithoutCrowding(script);
+            script.boot(6, 7, 8);
+            settleWithoutCrowding(script);
             for (int zone = 0; zone < COPIES; zone++) {
                 int lost = zone;
-                Partition without = story.cut((from, to) -> from % COPIES == lost != (to % COPIES == lost));
-                keys().forEach(key -> story.put((lost + 1) % COPIES, key, "without zone " + lost));
-                story.heal(without);
-                story.pass(Duration.ofSeconds(5));
+                Partition without = script.cut((from, to) -> from % COPIES == lost != (to % COPIES == lost));
+                keys().forEach(key -> script.put((lost + 1) % COPIES, key, "without zone " + lost));
+                script.heal(without);
+                script.pass(Duration.ofSeconds(5));
             }
         });
     }
 
     /** One machine of each zone drains at the same time. No epoch on the way has two copies in one zone. */
     static Ending shrinksInThreeZones(long seed) {
-        return ScriptedScenario.run(balanced(seed, 6).withSlotBits(7), story -> {
-            settleWithoutCrowding(story);
-            List.of(3, 4, 5).forEach(story::drain);
-            keepZonesApart(story, Duration.ofSeconds(30));
-            story.expect(Facts.hasLeft(3).and(Facts.hasLeft(4)).and(Facts.hasLeft(5)));
+        return ScriptedScenario.run(balanced(seed, 6).withSlotBits(7), script -> {
+            settleWithoutCrowding(script);
+            List.of(3, 4, 5).forEach(script::drain);
+            keepZonesApart(script, Duration.ofSeconds(30));
+            script.expect(Facts.hasLeft(3).and(Facts.hasLeft(4)).and(Facts.hasLeft(5)));
         });
     }
 
     /** A machine without a zone joins three zones. Nothing moves until it restarts with its zone. */
     static Ending joinsWithoutZone(long seed) {
-        return ScriptedScenario.run(balanced(seed, 6).withSpares(1, COPIES).withSlotBits(6), story -> {
-            settleWithoutCrowding(story);
-            List<Integer> before = epochs(story);
-            story.cluster().nodes().useTopology(story.machine(6), new Topology(Topology.Rule.BALANCED, 0));
-            story.boot(6);
-            story.pass(Duration.ofSeconds(20));
-            mustHaveEpochs(story, before, "a node without a zone");
-            story.cluster().nodes().useTopology(story.machine(6), Topology.THREE_ZONES);
-            story.restart(6);
-            settleWithoutCrowding(story);
+        return ScriptedScenario.run(balanced(seed, 6).withSpares(1, COPIES).withSlotBits(6), script -> {
+            settleWithoutCrowding(script);
+            List<Integer> before = epochs(script);
+            script.cluster().nodes().useTopology(script.machine(6), new Topology(Topology.Rule.BALANCED, 0));
+            script.boot(6);
+            script.pass(Duration.ofSeconds(20));
+            mustHaveEpochs(script, before, "a node without a zone");
+            script.cluster().nodes().useTopology(script.machine(6), Topology.THREE_ZONES);
+            script.restart(6);
+            settleWithoutCrowding(script);
         });
     }
 
-    private static void keepZonesApart(ScriptedScenario story, Duration duration) {
+    private static void keepZonesApart(ScriptedScenario script, Duration duration) {
         Duration step = Duration.ofMillis(100);
         for (long left = duration.dividedBy(step); left > 0; left--) {
-            story.pass(step);
-            configurations(story).stream().map(List::getFirst)
-                    .filter(latest -> story.cluster().placement().mostInOneZone(latest.members()) > 1).findFirst()
-                    .ifPresent(latest -> story.contradict("a slot has two copies in one zone: " + latest));
+            script.pass(step);
+            configurations(script).stream().map(List::getFirst)
+                    .filter(latest -> script.cluster().placement().mostInOneZone(latest.members()) > 1).findFirst()
+                    .ifPresent(latest -> script.contradict("a slot has two copies in one zone: " + latest));
         }
     }
 
-    private static void settleWithoutCrowding(ScriptedScenario story) {
-        PlacementInvariants placement = story.cluster().placement();
-        for (long left = TO_SETTLE.dividedBy(STEP); left > 0 && !story.cluster().isSettled(); left--) {
-            story.pass(STEP);
-            for (List<Configuration> known : configurations(story)) {
+    private static void settleWithoutCrowding(ScriptedScenario script) {
+        PlacementInvariants placement = script.cluster().placement();
+        for (long left = TO_SETTLE.dividedBy(STEP); left > 0 && !script.cluster().isSettled(); left--) {
+            script.pass(STEP);
+            for (List<Configuration> known : configurations(script)) {
                 if (known.size() > 1 && placement.mostInOneZone(known.get(0).members()) > placement
                         .mostInOneZone(known.get(1).members())) {
-                    story.contradict("an optional move crowds a zone: " + known);
+                    script.contradict("an optional move crowds a zone: " + known);
                 }
             }
         }
-        story.expect(Facts.isSettled());
+        script.expect(Facts.isSettled());
         placement.checkAtRest();
     }
 
     /** Every machine restarts in turn, and then all restart while one is down, whose zone they have forgotten. */
     public static Ending restartsMoveNothing(long seed) {
         return ScriptedScenario.run(balanced(seed, 6).withSlotBits(6).with(new Topology(Topology.Rule.BALANCED, 4)),
-                story -> {
-                    story.within(TO_SETTLE, Facts.isSettled());
-                    List<Integer> before = epochs(story);
+                script -> {
+                    script.within(TO_SETTLE, Facts.isSettled());
+                    List<Integer> before = epochs(script);
                     for (int machine = 0; machine < 6; machine++) {
-                        story.crash(machine);
-                        story.pass(Duration.ofSeconds(10));
-                        story.boot(machine);
-                        story.untilReady();
+                        script.crash(machine);
+                        script.pass(Duration.ofSeconds(10));
+                        script.boot(machine);
+                        script.untilReady();
                     }
-                    story.crash(0, 1, 2, 3, 4, 5);
-                    story.boot(0, 1, 2, 3, 4);
-                    story.pass(Duration.ofSeconds(10));
-                    story.boot(5);
-                    story.pass(Duration.ofSeconds(10));
-                    mustHaveEpochs(story, before, "a restart");
+                    script.crash(0, 1, 2, 3, 4, 5);
+                    script.boot(0, 1, 2, 3, 4);
+                    script.pass(Duration.ofSeconds(10));
+                    script.boot(5);
+                    script.pass(Duration.ofSeconds(10));
+                    mustHaveEpochs(script, before, "a restart");
                 });
     }
 
     /** One machine of an upgraded cluster still places by distance. The slots move only once it opts in, too. */
     public static Ending lastNodeOptsIn(long seed) {
-        return ScriptedScenario.run(balanced(seed, 6).with(new Topology(Topology.Rule.FIRST_DECLINES, 3)), story -> {
-            List<Integer> before = epochs(story);
-            story.pass(Duration.ofSeconds(20));
-            mustHaveEpochs(story, before, "a setting that one node lacks");
-            story.cluster().nodes().useTopology(story.machine(0), Topology.THREE_ZONES);
-            story.restart(0);
-            settleWithoutCrowding(story);
+        return ScriptedScenario.run(balanced(seed, 6).with(new Topology(Topology.Rule.FIRST_DECLINES, 3)), script -> {
+            List<Integer> before = epochs(script);
+            script.pass(Duration.ofSeconds(20));
+            mustHaveEpochs(script, before, "a setting that one node lacks");
+            script.cluster().nodes().useTopology(script.machine(0), Topology.THREE_ZONES);
+            script.restart(0);
+            settleWithoutCrowding(script);
         });
     }
 
     /** One link is cut for longer than {@code replace-after}. Both ends are alive, so neither is replaced. */
     public static Ending oneBrokenLink(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
-            List<Integer> members = story.nearest().subList(0, 2);
-            story.pass(Duration.ofSeconds(2));
-            List<Integer> before = epochs(story);
-            story.cut((from, to) -> members.contains(from) && members.contains(to));
-            story.pass(REPLACE_AFTER.multipliedBy(3));
-            mustHaveEpochs(story, before, "one broken link");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), script -> {
+            List<Integer> members = script.nearest().subList(0, 2);
+            script.pass(Duration.ofSeconds(2));
+            List<Integer> before = epochs(script);
+            script.cut((from, to) -> members.contains(from) && members.contains(to));
+            script.pass(REPLACE_AFTER.multipliedBy(3));
+            mustHaveEpochs(script, before, "one broken link");
         });
     }
 
     /** Two members of a slot cannot reach the third and replace it. Its replacement, which can, must not undo that. */
     public static Ending memberCutFromItsSlot(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
-            List<Integer> members = story.nearest().subList(0, COPIES);
-            story.pass(Duration.ofSeconds(2));
-            story.cut((from, to) -> from == members.getFirst() && members.contains(to));
-            story.within(TO_SETTLE, Facts.hasBegun(2));
-            story.cluster().placement().awaitRest();
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), script -> {
+            List<Integer> members = script.nearest().subList(0, COPIES);
+            script.pass(Duration.ofSeconds(2));
+            script.cut((from, to) -> from == members.getFirst() && members.contains(to));
+            script.within(TO_SETTLE, Facts.hasBegun(2));
+            script.cluster().placement().awaitRest();
         });
     }
 
     /** A machine with a full disk joins, and another machine drains. The full one gets slots only when it has space. */
     public static Ending fullDiskJoins(long seed) {
-        return ScriptedScenario.run(balanced(seed, 3).withSpares(1, COPIES), story -> {
-            List<Integer> before = epochs(story);
-            story.machine(3).disk().full(true);
-            story.boot(3);
-            story.pass(Duration.ofSeconds(10));
-            story.drain(0);
-            story.pass(Duration.ofSeconds(10));
-            mustHaveEpochs(story, before, "a node above its watermark");
-            story.machine(3).disk().full(false);
-            story.within(TO_SETTLE, Facts.hasLeft(0));
+        return ScriptedScenario.run(balanced(seed, 3).withSpares(1, COPIES), script -> {
+            List<Integer> before = epochs(script);
+            script.machine(3).disk().full(true);
+            script.boot(3);
+            script.pass(Duration.ofSeconds(10));
+            script.drain(0);
+            script.pass(Duration.ofSeconds(10));
+            mustHaveEpochs(script, before, "a node above its watermark");
+            script.machine(3).disk().full(false);
+            script.within(TO_SETTLE, Facts.hasLeft(0));
         });
     }
 
     /** Epoch 1 is never stored, so every version must look for its rows on the same machines: the nearest ones. */
     public static Ending firstEpochIsNearest(long seed) {
         SimulationOptions options = SimulationOptions.calm(seed, 9);
-        return ScriptedScenario.run(options, story -> {
+        return ScriptedScenario.run(options, script -> {
             for (String key : keys()) {
-                story.put(0, key, "hello");
-                story.pass(STEP);
+                script.put(0, key, "hello");
+                script.pass(STEP);
                 Comparator<Id> nearestFirst = options.slots().point(options.slots().slotOf(Key.of(key).id()))
                         .nearestFirst();
-                if (story.cluster().present().stream()
+                if (script.cluster().present().stream()
                         .sorted(Comparator.comparing(machine -> machine.member().node(), nearestFirst)).limit(COPIES)
-                        .anyMatch(machine -> story.cluster().durable(machine, Key.of(key)).isEmpty())) {
-                    story.contradict(key + " is not where an earlier version has stored it");
+                        .anyMatch(machine -> script.cluster().durable(machine, Key.of(key)).isEmpty())) {
+                    script.contradict(key + " is not where an earlier version has stored it");
                 }
             }
         });
@@ -193,18 +193,18 @@ public final class PlacementScenarios {
         return IntStream.range(0, KEYS).mapToObj(i -> "key-" + i).toList();
     }
 
-    private static void mustHaveEpochs(ScriptedScenario story, List<Integer> expected, String cause) {
-        if (!epochs(story).equals(expected)) {
-            story.contradict(cause + " has moved slots: the epochs were " + expected + " and are " + epochs(story));
+    private static void mustHaveEpochs(ScriptedScenario script, List<Integer> expected, String cause) {
+        if (!epochs(script).equals(expected)) {
+            script.contradict(cause + " has moved slots: the epochs were " + expected + " and are " + epochs(script));
         }
     }
 
-    private static List<Integer> epochs(ScriptedScenario story) {
-        return configurations(story).stream().map(known -> known.getFirst().epoch()).toList();
+    private static List<Integer> epochs(ScriptedScenario script) {
+        return configurations(script).stream().map(known -> known.getFirst().epoch()).toList();
     }
 
-    private static List<List<Configuration>> configurations(ScriptedScenario story) {
-        return IntStream.range(0, story.cluster().formation().slots().count()).mapToObj(Slot::new)
-                .map(story.cluster()::configurations).toList();
+    private static List<List<Configuration>> configurations(ScriptedScenario script) {
+        return IntStream.range(0, script.cluster().bootstrapRecord().slots().count()).mapToObj(Slot::new)
+                .map(script.cluster()::configurations).toList();
     }
 }

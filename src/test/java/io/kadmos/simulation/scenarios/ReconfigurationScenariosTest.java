@@ -13,19 +13,19 @@ class ReconfigurationScenariosTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aSlotGoesOnWithoutANewcomerWhoseDiskIsLostAtOnce(long seed) {
-        assertThat(ReconfigurationScenarios.newcomerLost(seed)).isEqualTo(Ending.HELD);
+        assertThat(ReconfigurationScenarios.joinerLost(seed)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aSlotGoesOnWithoutANewcomerThatLeftWhileItsMembersStoodStill(long seed) {
-        assertThat(ReconfigurationScenarios.newcomerGone(seed)).isEqualTo(Ending.HELD);
+        assertThat(ReconfigurationScenarios.joinerGone(seed)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aNewcomerDoesNotLeaveBeforeItHasHeardThatItWasDecidedUpon(long seed) {
-        assertThat(ReconfigurationScenarios.newcomerUntold(seed)).isEqualTo(Ending.HELD);
+        assertThat(ReconfigurationScenarios.joinerUnreported(seed)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest

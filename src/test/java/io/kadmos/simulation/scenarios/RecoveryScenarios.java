@@ -27,29 +27,29 @@ public final class RecoveryScenarios {
 
     /** Only one of the members that accepted a write survives; most survivors never received the write. */
     public static Ending keptByOneSurvivor(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES).withSpares(0, MACHINES), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, MACHINES).withSpares(0, MACHINES), script -> {
             int holder = 3;
-            story.put(0, "old");
-            story.pass(Duration.ofSeconds(2));
-            story.cut((from, to) -> from > holder != to > holder);
-            story.put(holder, "new");
-            story.crash(0, 1, 2, holder, 4, 5);
-            Set<Member> lost = Stream.of(0, 1, 2).map(story::machine).map(Machine::member).collect(Collectors.toSet());
-            Stream.of(0, 1, 2).map(story::machine).forEach(Machine::depart);
-            story.calm();
-            story.boot(holder, 4, 5);
-            story.pass(Duration.ofSeconds(15)); // until they suspect the others
-            recover(story, holder, lost);
-            story.within(BOUND, Facts.isSettled());
-            story.isolate(holder);
-            story.mustRead(4, "new");
+            script.put(0, "old");
+            script.pass(Duration.ofSeconds(2));
+            script.cut((from, to) -> from > holder != to > holder);
+            script.put(holder, "new");
+            script.crash(0, 1, 2, holder, 4, 5);
+            Set<Member> lost = Stream.of(0, 1, 2).map(script::machine).map(Machine::member).collect(Collectors.toSet());
+            Stream.of(0, 1, 2).map(script::machine).forEach(Machine::depart);
+            script.calm();
+            script.boot(holder, 4, 5);
+            script.pass(Duration.ofSeconds(15)); // until they suspect the others
+            recover(script, holder, lost);
+            script.within(BOUND, Facts.isSettled());
+            script.isolate(holder);
+            script.mustRead(4, "new");
         });
     }
 
-    private static void recover(ScriptedScenario story, int through, Set<Member> lost) {
-        CompletableFuture<RecoveryOutcome> recovery = story.machine(through).node().orElseThrow()
+    private static void recover(ScriptedScenario script, int through, Set<Member> lost) {
+        CompletableFuture<RecoveryOutcome> recovery = script.machine(through).node().orElseThrow()
                 .recover(new RecoveryOrder(lost, Intent.ACT));
-        story.within(BOUND, new Fact("the slots have begun anew",
+        script.within(BOUND, new Fact("the slots have begun anew",
                 _ -> recovery.getNow(null) instanceof RecoveryOutcome.Report));
     }
 }

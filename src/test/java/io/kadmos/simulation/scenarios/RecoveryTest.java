@@ -93,7 +93,7 @@ public class RecoveryTest {
         IntStream.range(holder, copies).forEach(each -> scenario.cluster().boot(scenario.machine(each)));
         scenario.pass(UNTIL_SUSPECT);
         report(scenario, copies - 1, orderToActWithout(scenario, lost));
-        scenario.until(() -> hasBegunAnew(scenario) && scenario.cluster().isSettled());
+        scenario.until(() -> hasStartedOver(scenario) && scenario.cluster().isSettled());
         scenario.isolate(holder);
         for (int i = 0; i < KEYS; i++) {
             assertThat(text(scenario.get(copies - 1, key(i)))).as(key(i)).isEqualTo("later-" + i);
@@ -121,7 +121,7 @@ public class RecoveryTest {
         Scenario scenario = writtenBy(6, 6);
         lose(scenario, 0, 1, 2);
         CompletableFuture<RecoveryOutcome> recovery = recover(scenario, 3, orderToActWithout(scenario, 0, 1, 2));
-        scenario.network().weather(new NetworkConditions(Duration.ofMillis(100), 0, 0, 0, 0));
+        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(100), 0, 0, 0, 0));
         scenario.join(recovery);
         scenario.network().calm();
         lose(scenario, 5);
@@ -139,7 +139,7 @@ public class RecoveryTest {
     void twoRecoveriesAtOneTimeDecideTheSame(long seed) {
         Scenario scenario = writtenBy(seed, 5, 3);
         lose(scenario, 1, 2);
-        scenario.network().weather(new NetworkConditions(Duration.ofMillis(5 * seed), 0, 0.02, 0.05, 0));
+        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(5 * seed), 0, 0.02, 0.05, 0));
         RecoveryOrder order = orderToActWithout(scenario, 1, 2);
         CompletableFuture<RecoveryOutcome> one = recover(scenario, 0, order);
         scenario.pass(Duration.ofMillis(7 * seed));
@@ -248,7 +248,7 @@ public class RecoveryTest {
     /**
      * Whether a disk knows a later epoch of every slot. Until then, a slot that keeps its lost members looks settled.
      */
-    private static boolean hasBegunAnew(Scenario scenario) {
+    private static boolean hasStartedOver(Scenario scenario) {
         return IntStream.range(0, SimulationOptions.FEW_SLOTS.count()).mapToObj(Slot::new)
                 .allMatch(slot -> scenario.cluster().configurations(slot).getFirst().epoch() > BootstrapRecord.EPOCH);
     }

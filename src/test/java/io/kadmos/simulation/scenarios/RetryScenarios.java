@@ -29,45 +29,45 @@ public final class RetryScenarios {
     /** A gateway gets no response to its write until the key has been deleted and its tombstone purged. */
     public static Ending lateRetry(long seed) {
         int replica = 0;
-        int newcomer = 1;
+        int joiner = 1;
         int gateway = 2;
         return ScriptedScenario.run(SimulationOptions.calm(seed, 1).withSpares(2, 1),
-                List.of(newcomer, replica, gateway),
-                story -> {
-                    story.boot(gateway);
-                    story.within(Duration.ofSeconds(60), isReady(gateway));
-                    story.pass(Duration.ofSeconds(5));
-                    story.slowDisk(replica, SLOW_SYNC);
-                    story.slowNetwork(SLOW_DATAGRAMS);
-                    ScriptedScenario.Writing writing = story.beginPut(gateway, "hello");
-                    story.within(Duration.ofSeconds(5), hasWritten(replica));
-                    story.cut((from, to) -> from == replica && to == gateway);
-                    story.freeze(gateway);
-                    story.pass(Duration.ofSeconds(1));
-                    story.find(replica, "hello");
-                    story.delete(replica);
-                    story.boot(newcomer);
-                    story.within(Duration.ofSeconds(20), isActive(newcomer, 2));
-                    story.pass(ScriptedScenario.UNTIL_FORGOTTEN);
-                    story.calm();
-                    story.wake(gateway);
-                    story.within(Duration.ofSeconds(20), writing.isAnswered());
-                    story.mayOnlyRead(newcomer, "nothing");
+                List.of(joiner, replica, gateway),
+                script -> {
+                    script.boot(gateway);
+                    script.within(Duration.ofSeconds(60), isReady(gateway));
+                    script.pass(Duration.ofSeconds(5));
+                    script.slowDisk(replica, SLOW_SYNC);
+                    script.slowNetwork(SLOW_DATAGRAMS);
+                    ScriptedScenario.Writing writing = script.beginPut(gateway, "hello");
+                    script.within(Duration.ofSeconds(5), hasWritten(replica));
+                    script.cut((from, to) -> from == replica && to == gateway);
+                    script.freeze(gateway);
+                    script.pass(Duration.ofSeconds(1));
+                    script.find(replica, "hello");
+                    script.delete(replica);
+                    script.boot(joiner);
+                    script.within(Duration.ofSeconds(20), isActive(joiner, 2));
+                    script.pass(ScriptedScenario.UNTIL_FORGOTTEN);
+                    script.calm();
+                    script.wake(gateway);
+                    script.within(Duration.ofSeconds(20), writing.isAnswered());
+                    script.mayOnlyRead(joiner, "nothing");
                 });
     }
 
     /** A write that the replica has accepted, and the partition that keeps the response from the gateway. */
     private record Unheard(ScriptedScenario.Writing writing, Partition silence) {}
 
-    private static Unheard beginUnheard(ScriptedScenario story, int gateway, int replica) {
-        story.put(gateway, "old");
-        story.slowDisk(replica, SLOW_SYNC);
-        story.slowNetwork(SLOW_DATAGRAMS);
-        ScriptedScenario.Writing writing = story.beginPut(gateway, "hello");
-        story.within(Duration.ofSeconds(5), hasWritten(replica, "hello"));
-        Partition silence = story.cut((from, to) -> from == replica && to == gateway);
-        story.goodDisk(replica);
-        story.within(Duration.ofSeconds(1), holds(replica, "hello"));
+    private static Unheard beginUnheard(ScriptedScenario script, int gateway, int replica) {
+        script.put(gateway, "old");
+        script.slowDisk(replica, SLOW_SYNC);
+        script.slowNetwork(SLOW_DATAGRAMS);
+        ScriptedScenario.Writing writing = script.beginPut(gateway, "hello");
+        script.within(Duration.ofSeconds(5), hasWritten(replica, "hello"));
+        Partition silence = script.cut((from, to) -> from == replica && to == gateway);
+        script.goodDisk(replica);
+        script.within(Duration.ofSeconds(1), holds(replica, "hello"));
         return new Unheard(writing, silence);
     }
 
@@ -76,15 +76,15 @@ public final class RetryScenarios {
         int replica = 0;
         int gateway = 1;
         return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway),
-                story -> {
-                    Unheard write = beginUnheard(story, gateway, replica);
+                script -> {
+                    Unheard write = beginUnheard(script, gateway, replica);
                     for (int i = 0; i <= WriteHistory.REMEMBERED; i++) {
-                        story.put(replica, "later-" + i);
+                        script.put(replica, "later-" + i);
                     }
-                    story.restart(replica);
-                    story.heal(write.silence);
-                    story.within(Duration.ofSeconds(20), write.writing.isAnswered());
-                    story.mayOnlyRead(replica, "later-" + WriteHistory.REMEMBERED);
+                    script.restart(replica);
+                    script.heal(write.silence);
+                    script.within(Duration.ofSeconds(20), write.writing.isAnswered());
+                    script.mayOnlyRead(replica, "later-" + WriteHistory.REMEMBERED);
                 });
     }
 
@@ -96,31 +96,31 @@ public final class RetryScenarios {
         int replica = 0;
         int gateway = 1;
         return ScriptedScenario.run(SimulationOptions.calm(seed, 2).withSpares(0, 1), List.of(replica, gateway),
-                story -> {
-                    Unheard first = beginUnheard(story, gateway, replica);
-                    Conditions ifSecond = new Conditions(new Tags.OneOf(Set.of(story.put(replica, "second"))), null);
-                    ScriptedScenario.Writing third = story.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
-                    story.pass(Duration.ofMillis(10));
-                    story.heal(first.silence);
-                    story.within(Duration.ofSeconds(20), first.writing.isAnswered());
-                    story.within(Duration.ofSeconds(20), third.isAnswered());
-                    if (!third.isAcknowledged().isTrueIn(story)) {
-                        story.contradict(third.write() + " ends as " + third.outcome().getNow(null));
+                script -> {
+                    Unheard first = beginUnheard(script, gateway, replica);
+                    Conditions ifSecond = new Conditions(new Tags.OneOf(Set.of(script.put(replica, "second"))), null);
+                    ScriptedScenario.Writing third = script.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
+                    script.pass(Duration.ofMillis(10));
+                    script.heal(first.silence);
+                    script.within(Duration.ofSeconds(20), first.writing.isAnswered());
+                    script.within(Duration.ofSeconds(20), third.isAnswered());
+                    if (!third.isAcknowledged().isTrueIn(script)) {
+                        script.contradict(third.write() + " ends as " + third.outcome().getNow(null));
                     }
                 });
     }
 
     /** A node restarts with its clock set to the exact time of an earlier write. */
     public static Ending clockSetBack(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 1), story -> {
-            Instant moment = story.wallTime(0);
-            story.put(0, "one");
-            story.restart(0);
-            story.pass(Duration.ofSeconds(1));
-            story.machine(0).clock().step(Duration.between(story.wallTime(0), moment));
-            ScriptedScenario.Writing writing = story.beginPut(0, "two");
-            story.within(ScriptedScenario.LONG, writing.isAcknowledged());
-            story.mayOnlyRead(0, "two");
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 1), script -> {
+            Instant moment = script.wallTime(0);
+            script.put(0, "one");
+            script.restart(0);
+            script.pass(Duration.ofSeconds(1));
+            script.machine(0).clock().step(Duration.between(script.wallTime(0), moment));
+            ScriptedScenario.Writing writing = script.beginPut(0, "two");
+            script.within(ScriptedScenario.LONG, writing.isAcknowledged());
+            script.mayOnlyRead(0, "two");
         });
     }
 }

@@ -26,7 +26,7 @@ public final class StragglerScenario {
     private static final int COPIES = 5;
     private static final Duration SLOW_DATAGRAMS = Duration.ofMillis(20);
 
-    private final ScriptedScenario story;
+    private final ScriptedScenario script;
     /** The majority that ends up with the straggler, excluding the bridge. */
     private final List<Integer> with;
     /** The majority without the straggler, excluding the bridge. */
@@ -34,52 +34,52 @@ public final class StragglerScenario {
     /** The replica that belongs to both majorities. */
     private final int bridge;
 
-    private StragglerScenario(ScriptedScenario story) {
-        this.story = story;
-        with = story.nearest().subList(0, 2);
-        bridge = story.nearest().get(2);
-        without = story.nearest().subList(3, COPIES);
+    private StragglerScenario(ScriptedScenario script) {
+        this.script = script;
+        with = script.nearest().subList(0, 2);
+        bridge = script.nearest().get(2);
+        without = script.nearest().subList(3, COPIES);
     }
 
-    private static Ending tell(long seed, Consumer<StragglerScenario> tale) {
+    private static Ending report(long seed, Consumer<StragglerScenario> tale) {
         return ScriptedScenario.run(SimulationOptions.calm(seed, COPIES).withSpares(0, COPIES),
-                story -> tale.accept(new StragglerScenario(story)));
+                script -> tale.accept(new StragglerScenario(script)));
     }
 
     /** The straggler is read through a replica that has it, and must then be visible through the others too. */
     public static Ending readWhereItIs(long seed) {
-        return tell(seed, it -> {
+        return report(seed, it -> {
             it.takesOver(Stream.concat(it.with.stream(), Stream.of(it.bridge)).toList());
-            it.story.find(it.with.getFirst(), "straggler");
-            it.story.mayOnlyRead(it.without.getFirst(), "straggler");
+            it.script.find(it.with.getFirst(), "straggler");
+            it.script.mayOnlyRead(it.without.getFirst(), "straggler");
         });
     }
 
     /** A majority of the new epoch reports the key absent, so it must be absent through the other replicas too. */
     public static Ending deniedWhereItIsNot(long seed) {
-        return tell(seed, it -> {
+        return report(seed, it -> {
             it.takesOver(it.with);
-            it.story.find(it.without.getFirst(), "nothing");
-            it.story.mayOnlyRead(it.with.getFirst(), "nothing");
+            it.script.find(it.without.getFirst(), "nothing");
+            it.script.mayOnlyRead(it.with.getFirst(), "nothing");
         });
     }
 
     /** Advances to the second epoch, in which these replicas hold the straggler. */
     private void takesOver(List<Integer> holders) {
         makeTwoTombstones();
-        story.pass(SimulatedNodes.SLOTS.forgetAfter().minusSeconds(10));
+        script.pass(SimulatedNodes.SLOTS.forgetAfter().minusSeconds(10));
         int writer = with.getFirst();
-        story.slowNetwork(SLOW_DATAGRAMS);
-        ScriptedScenario.Writing writing = story.beginPut(writer, "straggler", Conditions.NONE, Scenario.TIMEOUT);
-        story.pass(Duration.ofMillis(4));
-        story.cut((from, to) -> from == writer);
-        story.reply(writing.outcome());
-        story.expect(onlyHold(List.of(writer)));
-        story.calm();
-        story.within(Duration.ofMinutes(2), hasBegun(2));
-        story.cut((from, to) -> isAcross(from, to) || isAcross(to, from));
-        story.within(Duration.ofSeconds(3), areActive(story.nearest(), 2));
-        story.expect(onlyHold(holders));
+        script.slowNetwork(SLOW_DATAGRAMS);
+        ScriptedScenario.Writing writing = script.beginPut(writer, "straggler", Conditions.NONE, Scenario.TIMEOUT);
+        script.pass(Duration.ofMillis(4));
+        script.cut((from, to) -> from == writer);
+        script.reply(writing.outcome());
+        script.expect(onlyHold(List.of(writer)));
+        script.calm();
+        script.within(Duration.ofMinutes(2), hasBegun(2));
+        script.cut((from, to) -> isAcross(from, to) || isAcross(to, from));
+        script.within(Duration.ofSeconds(3), areActive(script.nearest(), 2));
+        script.expect(onlyHold(holders));
     }
 
     private boolean isAcross(int from, int to) {
@@ -88,9 +88,9 @@ public final class StragglerScenario {
 
     /** Tombstones cause the slot to begin a new epoch after a while. */
     private void makeTwoTombstones() {
-        story.otherKeys(2).forEach(other -> {
-            story.put(bridge, other, "x");
-            story.delete(bridge, other);
+        script.otherKeys(2).forEach(other -> {
+            script.put(bridge, other, "x");
+            script.delete(bridge, other);
         });
     }
 }

@@ -32,62 +32,62 @@ public final class UpgradeScenarios {
     public static Ending onOldCluster(long seed, Consumer<ScriptedScenario> tale) {
         return ScriptedScenario.runFromBootstrap(
                 SimulationOptions.calm(seed, MACHINES).withSpares(1, MACHINES).with(Topology.UNSET),
-                story -> {
-                    story.cluster().nodes().releases().choose(Release.OLD, 0, 1, 2);
-                    story.bootAll();
-                    story.untilReady();
-                    tale.accept(story);
+                script -> {
+                    script.cluster().nodes().releases().choose(Release.OLD, 0, 1, 2);
+                    script.bootAll();
+                    script.untilReady();
+                    tale.accept(script);
                 });
     }
 
     /** Two members opt in. The third runs the old version, and later is down while the others restart. */
     public static Ending oneMemberBehind(long seed) {
-        return onOldCluster(seed, story -> {
-            restartAs(story, Release.OPTED_IN, 0, 1);
-            keepsOldFormat(story, "a member runs the old version");
-            story.crash(2);
-            story.restart(0);
-            story.restart(1);
-            keepsOldFormat(story, "a member has not been heard from");
+        return onOldCluster(seed, script -> {
+            restartAs(script, Release.OPTED_IN, 0, 1);
+            keepsOldFormat(script, "a member runs the old version");
+            script.crash(2);
+            script.restart(0);
+            script.restart(1);
+            keepsOldFormat(script, "a member has not been heard from");
 
-            restartAs(story, Release.OPTED_IN, 2);
-            story.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
-            story.mustRead(2, VALUE);
+            restartAs(script, Release.OPTED_IN, 2);
+            script.within(LONG_WHILE, hasLargeValues(0).and(hasLargeValues(1)).and(hasLargeValues(2)));
+            script.mustRead(2, VALUE);
         });
     }
 
     /** All members are upgraded without the opt-in. Then a disk is replaced, and a node is added. */
     public static Ending newDisksAfterTheUpgrade(long seed) {
-        return onOldCluster(seed, story -> {
-            restartAs(story, Release.NEW, 0, 1, 2);
-            story.loseDisk(1);
-            story.boot(1);
-            keepsOldFormat(story, "a disk was replaced");
-            story.within(LONG_WHILE, isSettled());
-            story.boot(MACHINES);
-            keepsOldFormat(story, "a node was added");
+        return onOldCluster(seed, script -> {
+            restartAs(script, Release.NEW, 0, 1, 2);
+            script.loseDisk(1);
+            script.boot(1);
+            keepsOldFormat(script, "a disk was replaced");
+            script.within(LONG_WHILE, isSettled());
+            script.boot(MACHINES);
+            keepsOldFormat(script, "a node was added");
         });
     }
 
-    public static void restartAs(ScriptedScenario story, Release release, int... machines) {
-        story.cluster().nodes().releases().choose(release, machines);
+    public static void restartAs(ScriptedScenario script, Release release, int... machines) {
+        script.cluster().nodes().releases().choose(release, machines);
         for (int machine : machines) {
-            story.crash(machine);
-            story.boot(machine);
-            story.passUntil(isReady(machine), LONG_WHILE);
+            script.crash(machine);
+            script.boot(machine);
+            script.passUntil(isReady(machine), LONG_WHILE);
         }
     }
 
     public static Fact hasLargeValues(int machine) {
         return new Fact("node-" + machine + " has large values on",
-                story -> story.machine(machine).node().filter(node -> node.isOn(Feature.LARGE_VALUES)).isPresent());
+                script -> script.machine(machine).node().filter(node -> node.isOn(Feature.LARGE_VALUES)).isPresent());
     }
 
-    private static void keepsOldFormat(ScriptedScenario story, String situation) {
-        story.pass(LONG_WHILE);
-        if (story.cluster().machines().stream().anyMatch(Releases::hasNewFormat)) {
-            story.contradict("a disk format has changed when " + situation);
+    private static void keepsOldFormat(ScriptedScenario script, String situation) {
+        script.pass(LONG_WHILE);
+        if (script.cluster().machines().stream().anyMatch(Releases::hasNewFormat)) {
+            script.contradict("a disk format has changed when " + situation);
         }
-        story.put(0, VALUE);
+        script.put(0, VALUE);
     }
 }

@@ -33,25 +33,25 @@ public final class WatchScenarios {
      * disconnects. When the client reconnects, it must receive the write.
      */
     public static Ending acceptedLate(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), story -> {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 3), script -> {
             RecordingSubscriber first = new RecordingSubscriber();
-            WatchHandle following = follow(story, 0, WatchHandle.NOW, first);
-            story.slowNetwork(SLOW);
-            Writing writing = story.beginPut(1, "late");
-            story.pass(SLOW.dividedBy(10)); // PREPARE is in flight
-            story.freeze(1);
-            story.fastNetwork();
-            story.pass(Duration.ofSeconds(15));
-            long position = following.position();
-            following.end();
-            story.expect(new Fact("the write is not accepted yet", _ -> first.value(Key.of(story.key())) == null));
-            story.wake(1);
-            story.within(LONG, writing.isAcknowledged());
+            WatchHandle watching = watch(script, 0, WatchHandle.NOW, first);
+            script.slowNetwork(SLOW);
+            Writing writing = script.beginPut(1, "late");
+            script.pass(SLOW.dividedBy(10)); // PREPARE is in flight
+            script.freeze(1);
+            script.fastNetwork();
+            script.pass(Duration.ofSeconds(15));
+            long position = watching.position();
+            watching.end();
+            script.expect(new Fact("the write is not accepted yet", _ -> first.value(Key.of(script.key())) == null));
+            script.wake(1);
+            script.within(LONG, writing.isAcknowledged());
             RecordingSubscriber second = new RecordingSubscriber();
-            follow(story, 2, position, second);
-            story.pass(Duration.ofSeconds(5));
-            if (second.value(Key.of(story.key())) == null) {
-                story.contradict("the follower was not told of a write that was acknowledged behind its position");
+            watch(script, 2, position, second);
+            script.pass(Duration.ofSeconds(5));
+            if (second.value(Key.of(script.key())) == null) {
+                script.contradict("the follower was not told of a write that was acknowledged behind its position");
             }
         });
     }
@@ -60,53 +60,53 @@ public final class WatchScenarios {
      * Only one member accepts a write, reports it to a gateway whose client watches the key, and is partitioned. The
      * other members choose a different value, so the first write never took effect.
      */
-    public static Ending toldByOneMember(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
-            int alone = story.nearest().get(2);
-            int through = story.nearest().get(3);
-            RecordingSubscriber follower = new RecordingSubscriber();
-            follow(story, story.nearest().getLast(), WatchHandle.NOW, follower);
-            story.slowNetwork(SLOW.dividedBy(10));
-            story.beginPut(through, "accepted by one");
-            story.pass(Duration.ofMillis(1)); // PREPARE is in flight
-            story.cut((from, to) -> from == through && to != alone);
-            story.within(LONG, Facts.onlyHold(List.of(alone)));
-            story.fastNetwork();
-            story.pass(Duration.ofMillis(50));
-            story.isolate(alone);
-            story.crash(through);
-            Version chosen = story.put(story.nearest().getFirst(), "chosen");
-            story.pass(SHORT);
-            if (!follower.versions().equals(List.of(chosen))) {
-                story.contradict("the follower was told of " + follower.versions() + " where only " + chosen + " was");
+    public static Ending reportedByOneMember(long seed) {
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), script -> {
+            int alone = script.nearest().get(2);
+            int through = script.nearest().get(3);
+            RecordingSubscriber subscriber = new RecordingSubscriber();
+            watch(script, script.nearest().getLast(), WatchHandle.NOW, subscriber);
+            script.slowNetwork(SLOW.dividedBy(10));
+            script.beginPut(through, "accepted by one");
+            script.pass(Duration.ofMillis(1)); // PREPARE is in flight
+            script.cut((from, to) -> from == through && to != alone);
+            script.within(LONG, Facts.onlyHold(List.of(alone)));
+            script.fastNetwork();
+            script.pass(Duration.ofMillis(50));
+            script.isolate(alone);
+            script.crash(through);
+            Version chosen = script.put(script.nearest().getFirst(), "chosen");
+            script.pass(SHORT);
+            if (!subscriber.versions().equals(List.of(chosen))) {
+                script.contradict("the follower was told of " + subscriber.versions() + " where only " + chosen + " was");
             }
         });
     }
 
-    private static WatchHandle follow(ScriptedScenario story, int through, long since, RecordingSubscriber follower) {
-        WatchHandle following = story.machine(through).node().orElseThrow().follow(
-                new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), since, follower);
-        story.within(LONG, new Fact("the follower is live", _ -> follower.isLive()));
-        return following;
+    private static WatchHandle watch(ScriptedScenario script, int through, long since, RecordingSubscriber subscriber) {
+        WatchHandle watching = script.machine(through).node().orElseThrow().watch(
+                new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), since, subscriber);
+        script.within(LONG, new Fact("the follower is live", _ -> subscriber.isLive()));
+        return watching;
     }
 
     /** A gateway is partitioned for a few seconds. Meanwhile, all members of a key accept a write and restart. */
     public static Ending forgottenByAllMembers(long seed) {
-        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), story -> {
-            int through = story.nearest().getLast();
-            RecordingSubscriber follower = new RecordingSubscriber();
-            follow(story, through, WatchHandle.NOW, follower);
-            Partition without = story.isolate(through);
-            Version written = story.put(story.nearest().getFirst(), "new");
-            for (int member : story.nearest().subList(0, 3)) {
-                story.restart(member);
-                story.pass(SHORT);
+        return ScriptedScenario.run(SimulationOptions.calm(seed, 5), script -> {
+            int through = script.nearest().getLast();
+            RecordingSubscriber subscriber = new RecordingSubscriber();
+            watch(script, through, WatchHandle.NOW, subscriber);
+            Partition without = script.isolate(through);
+            Version written = script.put(script.nearest().getFirst(), "new");
+            for (int member : script.nearest().subList(0, 3)) {
+                script.restart(member);
+                script.pass(SHORT);
             }
-            story.heal(without);
-            story.pass(LONG);
-            Found told = follower.value(Key.of(story.key()));
-            if (told == null || !told.version().equals(written)) {
-                story.contradict("the follower believes that the key has " + told);
+            script.heal(without);
+            script.pass(LONG);
+            Found reported = subscriber.value(Key.of(script.key()));
+            if (reported == null || !reported.version().equals(written)) {
+                script.contradict("the follower believes that the key has " + reported);
             }
         });
     }

@@ -34,7 +34,7 @@ class WatchTest {
     private static final Duration SOON = Duration.ofMillis(50);
 
     private final Scenario cluster = new Scenario(SimulationOptions.calm(13, 5));
-    private final RecordingSubscriber follower = new RecordingSubscriber();
+    private final RecordingSubscriber subscriber = new RecordingSubscriber();
 
     @AfterEach
     void nothingWasFound() {
@@ -44,24 +44,24 @@ class WatchTest {
     @Test
     void hearsWhatHappensToItsKeysAndNoOthers() {
         cluster.put(1, "users/0", "old");
-        follow(0, USERS, WatchHandle.NOW);
+        watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.put(2, "others/1", "x");
         cluster.put(3, "users/1", "y");
         cluster.delete(4, "users/0");
         cluster.pass(SOON);
-        assertThat(follower.told()).containsExactly("put users/1", "put users/1", "delete users/0");
+        assertThat(subscriber.reported()).containsExactly("put users/1", "put users/1", "delete users/0");
     }
 
     @Test
     void hearsOfOneKeyWithinMilliseconds() {
-        follow(0, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
+        watch(0, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
         cluster.put(1, "lock2", "x");
         cluster.put(1, "lock", "x");
         long responded = cluster.world().scheduler().nowNanos();
-        cluster.until(() -> !follower.told().isEmpty());
+        cluster.until(() -> !subscriber.reported().isEmpty());
         assertThat(cluster.world().scheduler().nowNanos() - responded).isLessThan(Duration.ofMillis(20).toNanos());
-        assertThat(follower.told()).containsExactly("put lock");
+        assertThat(subscriber.reported()).containsExactly("put lock");
     }
 
     /** An identity round would preempt the write and transfer the whole value again. */
@@ -72,7 +72,7 @@ class WatchTest {
                 .members();
         List<Machine> holders = cluster.cluster().machines().stream().filter(each -> members.contains(each.member()))
                 .toList();
-        follow(0, USERS, WatchHandle.NOW);
+        watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, key.text(), "small");
         cluster.pass(SOON);
 
@@ -87,20 +87,20 @@ class WatchTest {
 
         assertThat(write.getNow(null)).isInstanceOf(Written.class);
         assertThat(cluster.cluster().durable(holders.getFirst(), key).orElseThrow().accepted()).isEqualTo(own);
-        assertThat(follower.told()).containsExactly("put users/photo", "put users/photo");
+        assertThat(subscriber.reported()).containsExactly("put users/photo", "put users/photo");
     }
 
     @Test
     void hearsSoonThatAValueHasEnded() {
         cluster.write(0, "lock", cluster.mutation(new Effect.Put(Scenario.body("x"), Duration.ofSeconds(1))));
-        follow(1, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
+        watch(1, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
         cluster.pass(Duration.ofSeconds(1).plusMillis(500));
-        assertThat(follower.told()).containsExactly("expire lock");
+        assertThat(subscriber.reported()).containsExactly("expire lock");
     }
 
     @Test
     void missesNothingWhileMachinesStartAnewOneByOne() {
-        follow(0, USERS, WatchHandle.NOW);
+        watch(0, USERS, WatchHandle.NOW);
         for (int i = 1; i < 5; i++) {
             cluster.machine(i).crash();
             cluster.put(0, "users/down-" + i, "x");
@@ -110,13 +110,13 @@ class WatchTest {
             cluster.put(0, "users/up-" + i, "x");
         }
         cluster.pass(Duration.ofSeconds(1));
-        assertThat(follower.told()).contains(IntStream.range(1, 5).boxed()
+        assertThat(subscriber.reported()).contains(IntStream.range(1, 5).boxed()
                 .flatMap(i -> List.of("put users/down-" + i, "put users/up-" + i).stream()).toArray(String[]::new));
     }
 
     @Test
     void goesOnThroughAnotherNodeWhereItStopped() {
-        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
+        WatchHandle first = watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.put(1, "users/2", "x");
         cluster.pass(Duration.ofSeconds(20));
@@ -125,67 +125,67 @@ class WatchTest {
         cluster.put(1, "users/3", "x");
         cluster.delete(1, "users/1");
         cluster.machine(0).crash();
-        follower.forget();
-        follow(2, USERS, position);
+        subscriber.forget();
+        watch(2, USERS, position);
         cluster.pass(Duration.ofSeconds(1));
-        assertThat(follower.told()).containsExactlyInAnyOrder("put users/3", "delete users/1");
+        assertThat(subscriber.reported()).containsExactlyInAnyOrder("put users/3", "delete users/1");
     }
 
     @Test
     void hearsWhatHappenedWhileItsNodeWasCutOff() {
-        follow(0, USERS, WatchHandle.NOW);
+        watch(0, USERS, WatchHandle.NOW);
         Partition partition = cluster.isolate(0);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofSeconds(30));
         cluster.put(1, "users/2", "x");
-        assertThat(follower.told()).isEmpty();
+        assertThat(subscriber.reported()).isEmpty();
         cluster.network().heal(partition);
         cluster.pass(Duration.ofSeconds(10));
-        assertThat(follower.told()).contains("put users/1", "put users/2");
+        assertThat(subscriber.reported()).contains("put users/1", "put users/2");
     }
 
     @Test
     void hearsWhatItWasNotReadyForWhenItIs() {
-        WatchHandle following = follow(0, USERS, WatchHandle.NOW);
+        WatchHandle watching = watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofSeconds(20));
-        follower.forget();
-        follower.takeChanges(false);
+        subscriber.forget();
+        subscriber.takeChanges(false);
         cluster.put(1, "users/2", "x");
         cluster.put(1, "users/2", "y");
         cluster.delete(1, "users/1");
         cluster.pass(Duration.ofSeconds(20));
-        long position = following.position();
-        assertThat(follower.told()).isEmpty();
+        long position = watching.position();
+        assertThat(subscriber.reported()).isEmpty();
 
-        follower.takeChanges(true);
+        subscriber.takeChanges(true);
         cluster.pass(Duration.ofSeconds(2));
-        assertThat(follower.told()).containsExactlyInAnyOrder("put users/2", "delete users/1");
-        assertThat(following.position()).isGreaterThan(position);
-        follower.forget();
+        assertThat(subscriber.reported()).containsExactlyInAnyOrder("put users/2", "delete users/1");
+        assertThat(watching.position()).isGreaterThan(position);
+        subscriber.forget();
         cluster.put(1, "users/3", "x");
         cluster.pass(SOON);
-        assertThat(follower.told()).containsExactly("put users/3");
+        assertThat(subscriber.reported()).containsExactly("put users/3");
     }
 
     @Test
     void isToldWhenItWasNotReadyForTooLong() {
-        follow(0, USERS, WatchHandle.NOW);
-        follower.takeChanges(false);
+        watch(0, USERS, WatchHandle.NOW);
+        subscriber.takeChanges(false);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofMinutes(30));
-        assertThat(follower.end()).contains(End.TOO_OLD);
+        assertThat(subscriber.end()).contains(End.TOO_OLD);
     }
 
     @Test
     void isToldThatItComesTooLate() {
-        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
+        WatchHandle first = watch(0, USERS, WatchHandle.NOW);
         long position = first.position();
         first.end();
         cluster.pass(Duration.ofMinutes(30));
-        cluster.machine(0).node().orElseThrow().follow(USERS, position, follower);
-        cluster.until(() -> follower.end().isPresent());
-        assertThat(follower.end()).contains(End.TOO_OLD);
+        cluster.machine(0).node().orElseThrow().watch(USERS, position, subscriber);
+        cluster.until(() -> subscriber.end().isPresent());
+        assertThat(subscriber.end()).contains(End.TOO_OLD);
     }
 
     /** The member's log is empty after a restart, and no HLC timestamp shows how long the gap is. */
@@ -194,13 +194,13 @@ class WatchTest {
         Scenario two = new Scenario(SimulationOptions.calm(13, 2).withSpares(0, 1));
         haveClocksStandStill(two, 20);
         String key = keyOf(two, two.machine(1));
-        two.machine(0).node().orElseThrow().follow(new WatchedKeys.One(Key.of(key)), WatchHandle.NOW, follower);
-        two.until(follower::isLive);
+        two.machine(0).node().orElseThrow().watch(new WatchedKeys.One(Key.of(key)), WatchHandle.NOW, subscriber);
+        two.until(subscriber::isLive);
         two.pass(Duration.ofSeconds(2));
         restart(two, two.machine(1));
         two.put(1, key, "x");
         two.pass(Duration.ofSeconds(20));
-        assertThat(follower.told()).contains("put " + key);
+        assertThat(subscriber.reported()).contains("put " + key);
     }
 
     /** The tombstones are purged, so the subscriber must either learn that its position expired or get the deletes. */
@@ -212,14 +212,14 @@ class WatchTest {
                 .limit(SimulatedNodes.SLOTS.tombstoneLimit() + 1).toList();
         haveClocksStandStill(cluster, 120);
         keys.forEach(key -> cluster.put(1, key, "x"));
-        WatchHandle first = follow(0, USERS, WatchHandle.NOW);
+        WatchHandle first = watch(0, USERS, WatchHandle.NOW);
         long position = first.position();
         first.end();
         keys.forEach(key -> cluster.delete(1, key));
         cluster.pass(SimulatedNodes.SLOTS.forgetAfter().multipliedBy(3));
-        follower.forget();
-        cluster.machine(0).node().orElseThrow().follow(USERS, position, follower);
-        cluster.until(() -> follower.end().isPresent() || follower.told().size() >= keys.size());
+        subscriber.forget();
+        cluster.machine(0).node().orElseThrow().watch(USERS, position, subscriber);
+        cluster.until(() -> subscriber.end().isPresent() || subscriber.reported().size() >= keys.size());
     }
 
     /** Each restart puts a node's HLC after its earlier promises, and all other nodes adopt its timestamp. */
@@ -245,9 +245,9 @@ class WatchTest {
         cluster.untilReady();
     }
 
-    private WatchHandle follow(int through, WatchedKeys keys, long since) {
-        WatchHandle following = cluster.machine(through).node().orElseThrow().follow(keys, since, follower);
-        cluster.until(follower::isLive);
-        return following;
+    private WatchHandle watch(int through, WatchedKeys keys, long since) {
+        WatchHandle watching = cluster.machine(through).node().orElseThrow().watch(keys, since, subscriber);
+        cluster.until(subscriber::isLive);
+        return watching;
     }
 }

@@ -5,8 +5,8 @@ import java.util.function.Predicate;
 /** A condition that may hold in a {@link ScriptedScenario}, with a sentence that describes it. */
 public record Fact(String sentence, Predicate<ScriptedScenario> holds) {
 
-    public boolean isTrueIn(ScriptedScenario story) {
-        return holds.test(story);
+    public boolean isTrueIn(ScriptedScenario script) {
+        return holds.test(script);
     }
 
     /** The conjunction of both conditions. */

@@ -29,7 +29,7 @@ import io.kadmos.simulation.runtime.World;
 public final class Scenario {
 
     public static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final long TICK_NANOS = 10_000_000L;
 
     private final World world;
@@ -56,7 +56,7 @@ public final class Scenario {
     }
 
     /** Creates a scenario whose machines have not been booted yet. */
-    public static Scenario beforeForming(SimulationOptions options) {
+    public static Scenario beforeBootstrap(SimulationOptions options) {
         return new Scenario(new World(options.seed()), options);
     }
 
@@ -141,13 +141,13 @@ public final class Scenario {
     }
 
     public void until(BooleanSupplier holds) {
-        long end = world.scheduler().nowNanos() + PATIENCE.toNanos();
+        long end = world.scheduler().nowNanos() + MAX_WAIT.toNanos();
         while (!holds.getAsBoolean()) {
             if (!world.findings().isEmpty()) {
                 throw new FoundError(world.findings());
             }
             if (world.scheduler().nowNanos() > end) {
-                throw new DidNotHappenError("it waited " + PATIENCE + " in vain");
+                throw new DidNotHappenError("it waited " + MAX_WAIT + " in vain");
             }
             world.scheduler().runUntil(world.scheduler().nowNanos() + tickNanos);
         }

@@ -74,15 +74,15 @@ public final class ScriptedScenario {
 
     /** Runs a scenario on machines that have not been booted yet. */
     public static Ending runFromBootstrap(SimulationOptions options, Consumer<ScriptedScenario> tale) {
-        return ending(() -> new ScriptedScenario(Scenario.beforeForming(options), Neighbourhood.of(options, List.of())),
+        return ending(() -> new ScriptedScenario(Scenario.beforeBootstrap(options), Neighbourhood.of(options, List.of())),
                 tale);
     }
 
     private static Ending ending(Supplier<ScriptedScenario> beginning, Consumer<ScriptedScenario> tale) {
         try {
-            ScriptedScenario story = beginning.get();
-            tale.accept(story);
-            story.checkFindings();
+            ScriptedScenario script = beginning.get();
+            tale.accept(script);
+            script.checkFindings();
             return Ending.HELD;
         } catch (FoundError found) {
             return Ending.contradiction(String.valueOf(found.getMessage()));
@@ -145,10 +145,10 @@ public final class ScriptedScenario {
 
     /** Drains a node; its machine then leaves permanently. */
     public void drain(int machine) {
-        Machine leaver = machine(machine);
-        leaver.drain(() -> {
-            leaver.depart();
-            leaver.crash();
+        Machine departing = machine(machine);
+        departing.drain(() -> {
+            departing.depart();
+            departing.crash();
         });
     }
 
@@ -190,9 +190,9 @@ public final class ScriptedScenario {
     }
 
     /** Corrupts the row of the key, which is the only row on the disk. */
-    public void damage(int machine) {
+    public void corruption(int machine) {
         machine(machine).disk().rot();
-        expect(Facts.isDamaged(machine));
+        expect(Facts.isCorrupt(machine));
     }
 
     public Instant wallTime(int machine) {
@@ -213,12 +213,12 @@ public final class ScriptedScenario {
     }
 
     public void slowNetwork(Duration latency) {
-        scenario.network().weather(new NetworkConditions(latency, 0, 0, 0, 0));
+        scenario.network().conditions(new NetworkConditions(latency, 0, 0, 0, 0));
     }
 
     /** Restores normal latency; partitions remain. */
     public void fastNetwork() {
-        scenario.network().weather(NetworkConditions.CALM);
+        scenario.network().conditions(NetworkConditions.CALM);
     }
 
     /** Restores normal latency and heals all partitions. */
@@ -365,11 +365,11 @@ public final class ScriptedScenario {
 
     /** Asserts that a read of the key returns this value or fails; any other value is a violation. */
     public void mayOnlyRead(int through, String expected) {
-        mayOnlyAnswer(beginGet(through), expected);
+        mayOnlyRespond(beginGet(through), expected);
     }
 
     /** Asserts that a read in progress returns this value or fails; any other value is a violation. */
-    public void mayOnlyAnswer(CompletableFuture<ReadOutcome> reading, String expected) {
+    public void mayOnlyRespond(CompletableFuture<ReadOutcome> reading, String expected) {
         ReadOutcome outcome = reply(reading);
         if (outcome instanceof Read && !text(outcome).equals(expected)) {
             contradict("reads " + text(outcome) + " where " + expected + " was acknowledged");

@@ -16,56 +16,56 @@ class ScriptedScenarioTest {
 
     @Test
     void holdsWhenEveryStepCameAboutAndEveryReadFoundWhatItMay() {
-        assertThat(told(story -> {
-            story.put(0, "hello");
-            story.mustRead(1, "hello");
-            story.isolate(2);
-            story.mayOnlyRead(2, "hello");
+        assertThat(reported(script -> {
+            script.put(0, "hello");
+            script.mustRead(1, "hello");
+            script.isolate(2);
+            script.mayOnlyRead(2, "hello");
         })).isEqualTo(Ending.HELD);
     }
 
     @Test
     void didNotHappenWhenAStepDoesNotComeAbout() {
-        Ending ending = told(story -> {
-            story.within(Duration.ofSeconds(1), NEVER);
-            story.contradict("a later step counts");
+        Ending ending = reported(script -> {
+            script.within(Duration.ofSeconds(1), NEVER);
+            script.contradict("a later step counts");
         });
         assertThat(ending).isEqualTo(Ending.didNotHappen("within PT1S: never"));
     }
 
     @Test
     void didNotHappenWhenAWriteIsNotAcknowledged() {
-        assertThat(told(story -> {
-            story.isolate(0);
-            story.put(0, "hello");
+        assertThat(reported(script -> {
+            script.isolate(0);
+            script.put(0, "hello");
         }).result()).isEqualTo(Result.DID_NOT_HAPPEN);
     }
 
     @Test
     void contradictsWhenAReadFindsSomethingElse() {
-        assertThat(told(story -> {
-            story.put(0, "hello");
-            story.mayOnlyRead(1, "nothing");
+        assertThat(reported(script -> {
+            script.put(0, "hello");
+            script.mayOnlyRead(1, "nothing");
         }).result()).isEqualTo(Result.CONTRADICTION);
     }
 
     @Test
     void contradictsWhenAReadThatMustHaveAnAnswerHasNone() {
-        assertThat(told(story -> {
-            story.put(0, "hello");
-            story.isolate(2);
-            story.mustRead(2, "hello");
+        assertThat(reported(script -> {
+            script.put(0, "hello");
+            script.isolate(2);
+            script.mustRead(2, "hello");
         }).result()).isEqualTo(Result.CONTRADICTION);
     }
 
     @Test
     void contradictsWhenAnInvariantIsBrokenWhileAStepWaits() {
-        Fact broken = new Fact("an invariant is broken", story -> {
-            story.find(0, "nothing");
-            story.contradict("a broken invariant");
+        Fact broken = new Fact("an invariant is broken", script -> {
+            script.find(0, "nothing");
+            script.contradict("a broken invariant");
             return false;
         });
-        Ending ending = told(story -> story.within(Duration.ofSeconds(1), broken));
+        Ending ending = reported(script -> script.within(Duration.ofSeconds(1), broken));
         assertThat(ending.result()).isEqualTo(Result.CONTRADICTION);
         assertThat(ending.what()).endsWith("a broken invariant");
     }
@@ -77,7 +77,7 @@ class ScriptedScenarioTest {
         assertThat(Ending.parse(Ending.HELD.toString())).isEqualTo(Ending.HELD);
     }
 
-    private static Ending told(Consumer<ScriptedScenario> tale) {
+    private static Ending reported(Consumer<ScriptedScenario> tale) {
         return ScriptedScenario.run(SimulationOptions.calm(1, 3), tale);
     }
 }

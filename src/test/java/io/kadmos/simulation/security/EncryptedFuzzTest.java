@@ -94,7 +94,7 @@ class EncryptedFuzzTest {
             scenario.network().onSend(this::alter);
             for (int step = 1; altered + made < end; step++) {
                 ask();
-                say();
+                vote();
                 if (step == STEPS_TO_A_DRAIN) {
                     scenario.machine(0).drain(() -> {});
                 }
@@ -123,7 +123,7 @@ class EncryptedFuzzTest {
         }
 
         /** Sends a random selection of altered requests from the process that is not a node. */
-        private void say() {
+        private void vote() {
             for (byte[] message : messages.encodedRequests()) {
                 if (random.nextInt(SAID_ONE_IN) == 0) {
                     change(ByteBuffer.wrap(message));

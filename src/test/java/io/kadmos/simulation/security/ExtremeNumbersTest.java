@@ -90,9 +90,9 @@ class ExtremeNumbersTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void noNumberHarmsTheNode(Class<? extends Request> type) {
         three.put(1, "key", "value");
-        long forms = requests().filter(type::isInstance).count();
-        assertThat(forms).as("questions that the node takes").isPositive();
-        for (int form = 0; form < forms; form++) {
+        long bootstraps = requests().filter(type::isInstance).count();
+        assertThat(bootstraps).as("questions that the node takes").isPositive();
+        for (int form = 0; form < bootstraps; form++) {
             int length = encoded(type, form).length;
             for (int offset = HEADER_BYTES; offset < length; offset++) {
                 for (int width = 1; width <= Math.min(Long.BYTES, length - offset); width *= 2) {
@@ -150,17 +150,17 @@ class ExtremeNumbersTest {
                 WriteHistory.beginningIn(1)), Scenario.body("x"));
         ConfigurationTransition next = new ConfigurationTransition(new Configuration(1, members),
                 new Configuration(2, members));
-        SlotTransition told = new SlotTransition(SLOT, next);
-        Member stranger = new Member(Id.ofNode(Cluster.NAME, "insider"), new DiskId(1, 2));
+        SlotTransition reported = new SlotTransition(SLOT, next);
+        Member outsider = new Member(Id.ofNode(Cluster.NAME, "insider"), new DiskId(1, 2));
         return Stream.of(
                 new Request.Hello(new Introduction("insider", new DiskId(1, 2), 1,
-                        Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().formation().clusterId(),
+                        Endpoint.of(new byte[]{10, 9, 9, 9}, 4_000), three.cluster().bootstrapRecord().clusterId(),
                         NodeState.ACTIVE, now() >>> 16, "x", 7, false,
                         new Announcement(NodeProfile.DEFAULT, FeatureSet.NONE))),
                 new Request.Ping(now() >>> 16), new Request.FindNode(members.getFirst().node()),
                 new Request.FindSlot(SLOT), new Request.ProbePath(20),
                 new Request.ProposeBootstrap(members.getFirst().disk(), three.cluster().names(), 3, 4),
-                new Request.OfferBootstrapRecord(members.getFirst().disk(), three.cluster().formation()),
+                new Request.OfferBootstrapRecord(members.getFirst().disk(), three.cluster().bootstrapRecord()),
                 new Request.AskBootstrapRecord(), new Request.Query(WHERE, KEY, Bodies.ALWAYS),
                 new Request.Prepare(WHERE, KEY, ballot, Bodies.ALWAYS), new Request.Accept(WHERE, KEY, record),
                 new Request.CompareSlots(List.of(new SlotDigest(WHERE, 1))), new Request.ListRows(WHERE, null),
@@ -171,9 +171,9 @@ class ExtremeNumbersTest {
                 new Request.PrepareReconfiguration(List.of(WHERE), Decree.ballot(now() + tried, 7)),
                 new Request.AcceptReconfiguration(List.of(WHERE), new Decree(Decree.ballot(now() + tried, 7), members)),
                 new Request.AcceptReconfiguration(List.of(WHERE), new Decree(Decree.recoveryBallot(now() + tried, 7), members)),
-                new Request.AnnounceTransitions(List.of(told)),
+                new Request.AnnounceTransitions(List.of(reported)),
                 new Request.CompareConfigurations(IntStream.range(0, 16).mapToObj(Long::valueOf).toList()),
-                new Request.PreCopy(List.of(WHERE), members), new Request.ListStateTransfer(told, KEY),
+                new Request.PreCopy(List.of(WHERE), members), new Request.ListStateTransfer(reported, KEY),
                 new Request.FetchRecords(WHERE, List.of(KEY)),
                 new Request.CompareDisk(members.getFirst().disk(), new DiskId(1, 2), 5),
                 new Request.AskRoutingTable(), new Request.SurveySlots(SLOT),
@@ -181,9 +181,9 @@ class ExtremeNumbersTest {
                 new Request.VerifyRow(WHERE, KEY),
                 new Request.ReportStorage(new StorageReport(3, 2, 1)),
                 new Request.CheckUploads(List.of(new UploadId(new Version(1, 2), 3).recordKey()),
-                        List.of(stranger.node())),
+                        List.of(outsider.node())),
                 new Request.AskRelease(new DiskId(1, 2)),
                 new Request.AskView(-1),
-                new Request.ForceRemoveDisks(List.of(stranger)));
+                new Request.ForceRemoveDisks(List.of(outsider)));
     }
 }

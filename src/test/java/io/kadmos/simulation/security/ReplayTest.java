@@ -23,7 +23,7 @@ class ReplayTest {
     /** Far larger than a request for the value. */
     private static final int VALUE_BYTES = 30_000;
     /** The attacker replays only requests and acknowledgements, which are the cheapest datagrams. */
-    private static final int MAX_QUESTION_BYTES = 400;
+    private static final int MAX_REQUEST_BYTES = 400;
     private static final int NO_MACHINE = -1;
     private static final Endpoint ADDRESS = Endpoint.of(new byte[]{10, 9, 9, 8}, 4_000);
 
@@ -67,7 +67,7 @@ class ReplayTest {
         Transport socket = five.network().open(ADDRESS, NO_MACHINE, loop);
         socket.onReceive((from, datagram) -> answeredBytes += datagram.length);
         for (Recorded each : recorded) {
-            if (each.datagram.length() > MAX_QUESTION_BYTES) {
+            if (each.datagram.length() > MAX_REQUEST_BYTES) {
                 continue;
             }
             sentBytes += each.datagram.length();

@@ -54,9 +54,9 @@ public final class Bootstrap {
     private final Consumer<Decision> decisions;
 
     private final BootstrapMember member;
-    private final CoordinatorCheck initiatorCheck;
+    private final CoordinatorCheck coordinatorCheck;
     private final BootstrapRound round;
-    private final boolean isInitiator;
+    private final boolean isCoordinator;
     /** The initial members that have the bootstrap record, as far as the coordinator knows. */
     private final Set<Id> acknowledged = new HashSet<>();
     /** Why a node rejects this bootstrap, by node ID: this node, or an initial member that it asked. */
@@ -65,7 +65,7 @@ public final class Bootstrap {
     /** The record that this node created as the coordinator. It is durable here, but maybe on no other disk yet. */
     private @Nullable BootstrapRecord decided;
     /** The adopted record. It is durable here and, unless this is the only member, on another disk as well. */
-    private @Nullable BootstrapRecord formation;
+    private @Nullable BootstrapRecord bootstrapRecord;
     /** Whether a record is being written. Until it is durable, this node reports neither blank nor formed. */
     private boolean isAdopting;
     private boolean isAsking;
@@ -78,10 +78,10 @@ public final class Bootstrap {
         this.context = context.membership();
         this.settings = settings;
         this.decisions = context.decisions();
-        this.member = new BootstrapMember(self, plan, this.context.metadata().initiator());
-        this.initiatorCheck = new CoordinatorCheck(this.context, context.introduction(), settings.callTimeout());
+        this.member = new BootstrapMember(self, plan, this.context.metadata().coordinator());
+        this.coordinatorCheck = new CoordinatorCheck(this.context, context.introduction(), settings.callTimeout());
         this.round = new BootstrapRound(self, plan, this.context.profile().supported());
-        this.isInitiator = BootstrapMember.initiator(self, plan).equals(Optional.of(self.id()));
+        this.isCoordinator = BootstrapMember.coordinator(self, plan).equals(Optional.of(self.id()));
     }
 
     /**
@@ -97,14 +97,14 @@ public final class Bootstrap {
     public sealed interface Decision {
 
         /** This node adopted the bootstrap record, which is durable here. Reported once per process. */
-        record Adopted(BootstrapRecord formation) implements Decision {}
+        record Adopted(BootstrapRecord bootstrapRecord) implements Decision {}
 
         /** A node with the same cluster name has a different bootstrap record. */
         record Conflict(Id node, BootstrapRecord theirs) implements Decision {}
     }
 
     public void start() {
-        context.metadata().formation().ifPresentOrElse(this::isDurable, this::tryToForm);
+        context.metadata().bootstrapRecord().ifPresentOrElse(this::isDurable, this::tryToForm);
         tick();
     }
 
@@ -115,8 +115,8 @@ public final class Bootstrap {
         }
     }
 
-    public Optional<BootstrapRecord> formation() {
-        return Optional.ofNullable(formation);
+    public Optional<BootstrapRecord> bootstrapRecord() {
+        return Optional.ofNullable(bootstrapRecord);
     }
 
     /**
@@ -124,10 +124,10 @@ public final class Bootstrap {
      * blank; on other nodes, those that are unknown or suspect. Empty once this node has the bootstrap record.
      */
     public List<String> missing() {
-        if (formation != null) {
+        if (bootstrapRecord != null) {
             return List.of();
         }
-        return isInitiator ? round.missing() : plan.initialMembers().stream().filter(this::isUnknown).toList();
+        return isCoordinator ? round.missing() : plan.initialMembers().stream().filter(this::isUnknown).toList();
     }
 
     /**
@@ -135,11 +135,11 @@ public final class Bootstrap {
      * the bootstrap record.
      */
     public Optional<String> disagreement() {
-        return formation == null ? disagreements.values().stream().findFirst() : Optional.empty();
+        return bootstrapRecord == null ? disagreements.values().stream().findFirst() : Optional.empty();
     }
 
     /** Requests the bootstrap record from a node that reported a cluster ID. */
-    private void askFormation(Contact contact) {
+    private void askBootstrapRecord(Contact contact) {
         isAsking = true;
         context.caller().call(contact, new Request.AskBootstrapRecord(), Call.within(settings.callTimeout()), result -> {
             isAsking = false;
@@ -151,8 +151,8 @@ public final class Bootstrap {
 
     /** Returns the bootstrap record, if this node has one. */
     public void reply(Request.AskBootstrapRecord request, Contact caller, Consumer<Response> reply) {
-        reply.accept(formation != null
-                ? new Response.AlreadyBootstrapped(formation)
+        reply.accept(bootstrapRecord != null
+                ? new Response.AlreadyBootstrapped(bootstrapRecord)
                 : new Response.Disagrees("has not joined a cluster yet"));
     }
 
@@ -164,10 +164,10 @@ public final class Bootstrap {
         Optional<String> objection = member.objection(proposal, caller.id());
         if (objection.isPresent()) {
             disagree(objection.get(), reply);
-        } else if (member.mayFollow(proposal.initiator())) {
-            follow(proposal.initiator(), reply);
+        } else if (member.mayFollow(proposal.coordinator())) {
+            follow(proposal.coordinator(), reply);
         } else {
-            initiatorCheck.ask(caller, member::told);
+            coordinatorCheck.ask(caller, member::reported);
             disagree("knows another disk of the bootstrap coordinator and is checking which is current", reply);
         }
     }
@@ -177,10 +177,10 @@ public final class Bootstrap {
         reply.accept(new Response.Disagrees(self.nodeName() + " " + objection));
     }
 
-    private void follow(DiskId initiator, Consumer<Response> reply) {
+    private void follow(DiskId coordinator, Consumer<Response> reply) {
         disagreements.clear();
-        member.follow(initiator);
-        context.metadata().rememberInitiator(initiator, () -> {
+        member.follow(coordinator);
+        context.metadata().rememberCoordinator(coordinator, () -> {
             if (!respondsWithoutProposal(reply)) {
                 reply.accept(new Response.Blank(self.disk(), context.profile().supported()));
             }
@@ -192,19 +192,19 @@ public final class Bootstrap {
         if (respondsWithoutProposal(reply)) {
             return;
         }
-        if (!member.follows(offer.initiator())) {
+        if (!member.follows(offer.coordinator())) {
             reply.accept(new Response.Disagrees(self.nodeName() + " knows another disk of the bootstrap coordinator"));
-        } else if (!offer.formation().members().contains(self.asMember())) {
+        } else if (!offer.bootstrapRecord().members().contains(self.asMember())) {
             reply.accept(new Response.Disagrees(self.nodeName() + " now has a different disk"));
         } else {
-            adopt(offer.formation(), () -> reply.accept(new Response.AlreadyBootstrapped(offer.formation())));
+            adopt(offer.bootstrapRecord(), () -> reply.accept(new Response.AlreadyBootstrapped(offer.bootstrapRecord())));
         }
     }
 
     /** Responds and returns true if this node is not blank, since the proposal or offer then does not matter. */
     private boolean respondsWithoutProposal(Consumer<Response> reply) {
-        if (formation != null) {
-            reply.accept(new Response.AlreadyBootstrapped(formation));
+        if (bootstrapRecord != null) {
+            reply.accept(new Response.AlreadyBootstrapped(bootstrapRecord));
             return true;
         }
         if (isBlank()) {
@@ -215,17 +215,17 @@ public final class Bootstrap {
     }
 
     private boolean isBlank() {
-        return formation == null && decided == null && !isAdopting;
+        return bootstrapRecord == null && decided == null && !isAdopting;
     }
 
     private void tick() {
-        if (isInitiator && !isAdopting) {
+        if (isCoordinator && !isAdopting) {
             others().stream().filter(peer -> !acknowledged.contains(peer.id())).forEach(this::address);
         }
-        if (formation == null && !isAdopting && !isAsking) {
-            anyFormed().ifPresent(peer -> askFormation(peer.contact()));
+        if (bootstrapRecord == null && !isAdopting && !isAsking) {
+            anyBootstrapped().ifPresent(peer -> askBootstrapRecord(peer.contact()));
         }
-        timer = context.loop().schedule(settings.formingInterval(), this::tick);
+        timer = context.loop().schedule(settings.bootstrapInterval(), this::tick);
     }
 
     /** The other initial members that are known and not suspect. */
@@ -235,16 +235,16 @@ public final class Bootstrap {
     }
 
     /** A random node among those that reported a cluster ID, because any one of them may never respond. */
-    private Optional<Peer> anyFormed() {
-        List<Peer> formed = book.peers().stream()
+    private Optional<Peer> anyBootstrapped() {
+        List<Peer> bootstrapped = book.peers().stream()
                 .filter(peer -> !peer.isSuspect() && peer.introduction().clusterId() != null).toList();
-        return formed.isEmpty() ? Optional.empty() : Optional.of(formed.get(context.random().nextInt(formed.size())));
+        return bootstrapped.isEmpty() ? Optional.empty() : Optional.of(bootstrapped.get(context.random().nextInt(bootstrapped.size())));
     }
 
     private void address(Peer peer) {
         if (decided != null) {
             offer(peer.contact(), decided);
-        } else if (formation == null) {
+        } else if (bootstrapRecord == null) {
             propose(peer.contact());
         }
     }
@@ -271,8 +271,8 @@ public final class Bootstrap {
         });
     }
 
-    private void offer(Contact to, BootstrapRecord formed) {
-        context.caller().call(to, new Request.OfferBootstrapRecord(self.disk(), formed), Call.within(settings.callTimeout()),
+    private void offer(Contact to, BootstrapRecord bootstrapped) {
+        context.caller().call(to, new Request.OfferBootstrapRecord(self.disk(), bootstrapped), Call.within(settings.callTimeout()),
                 result -> {
                     switch (reply(result)) {
                         case Response.AlreadyBootstrapped(BootstrapRecord theirs) -> {
@@ -289,8 +289,8 @@ public final class Bootstrap {
     }
 
     private void tryToForm() {
-        if (isInitiator && isBlank()) {
-            round.formation().ifPresent(formed -> adopt(formed, () -> {}));
+        if (isCoordinator && isBlank()) {
+            round.bootstrapRecord().ifPresent(bootstrapped -> adopt(bootstrapped, () -> {}));
         }
     }
 
@@ -299,38 +299,38 @@ public final class Bootstrap {
      * record is a conflict.
      */
     void learn(Id from, BootstrapRecord theirs) {
-        BootstrapRecord ours = formation != null ? formation : decided;
+        BootstrapRecord ours = bootstrapRecord != null ? bootstrapRecord : decided;
         if (isBlank()) {
             adopt(theirs, () -> {});
         } else if (ours != null && !theirs.clusterId().equals(ours.clusterId())) {
             decisions.accept(new Decision.Conflict(from, theirs));
-        } else if (ours != null && formation == null) {
-            context.metadata().rememberFormationConfirmed();
+        } else if (ours != null && bootstrapRecord == null) {
+            context.metadata().rememberBootstrapConfirmed();
             adopted(ours);
         }
     }
 
-    private void adopt(BootstrapRecord formed, Runnable durable) {
+    private void adopt(BootstrapRecord bootstrapped, Runnable durable) {
         isAdopting = true;
-        context.metadata().rememberFormation(formed, () -> {
+        context.metadata().rememberBootstrapRecord(bootstrapped, () -> {
             isAdopting = false;
-            isDurable(formed);
+            isDurable(bootstrapped);
             durable.run();
         });
     }
 
-    private void isDurable(BootstrapRecord formed) {
-        boolean isOurs = isInitiator && formed.members().contains(self.asMember());
-        decided = isOurs ? formed : null;
-        if (!isOurs || formed.members().size() == 1 || context.metadata().isFormationConfirmed()) {
-            adopted(formed);
+    private void isDurable(BootstrapRecord bootstrapped) {
+        boolean isOurs = isCoordinator && bootstrapped.members().contains(self.asMember());
+        decided = isOurs ? bootstrapped : null;
+        if (!isOurs || bootstrapped.members().size() == 1 || context.metadata().isBootstrapConfirmed()) {
+            adopted(bootstrapped);
         }
     }
 
-    private void adopted(BootstrapRecord formed) {
-        formation = formed;
+    private void adopted(BootstrapRecord bootstrapped) {
+        bootstrapRecord = bootstrapped;
         disagreements.clear();
-        decisions.accept(new Decision.Adopted(formed));
+        decisions.accept(new Decision.Adopted(bootstrapped));
     }
 
     private boolean isUnknown(String name) {
@@ -338,6 +338,6 @@ public final class Bootstrap {
     }
 
     private static Response reply(CallResult result) {
-        return result instanceof CallResult.Answered(Response response, Duration _) ? response : new Response.Busy();
+        return result instanceof CallResult.Responded(Response response, Duration _) ? response : new Response.Busy();
     }
 }

@@ -32,21 +32,21 @@ final class BootstrapMember {
     /** The coordinator's superseded disks, oldest first. This node never follows them again. */
     private final Deque<DiskId> superseded = new ArrayDeque<>();
 
-    private @Nullable DiskId initiator;
+    private @Nullable DiskId coordinator;
     /** The disk that the coordinator named in its latest response. */
     private @Nullable DiskId successor;
 
     /**
-     * @param initiator the coordinator's disk that this node followed when it stopped
+     * @param coordinator the coordinator's disk that this node followed when it stopped
      */
-    BootstrapMember(LocalNode self, BootstrapPlan plan, Optional<DiskId> initiator) {
+    BootstrapMember(LocalNode self, BootstrapPlan plan, Optional<DiskId> coordinator) {
         this.self = self;
         this.plan = plan;
-        this.initiator = initiator.orElse(null);
+        this.coordinator = coordinator.orElse(null);
     }
 
     /** The coordinator's ID, which is the smallest ID of an initial member; empty without initial members. */
-    static Optional<Id> initiator(LocalNode self, BootstrapPlan plan) {
+    static Optional<Id> coordinator(LocalNode self, BootstrapPlan plan) {
         return plan.initialMembers().stream().map(self::idOf).min(Comparator.naturalOrder());
     }
 
@@ -60,10 +60,10 @@ final class BootstrapMember {
                     + plan.replicationFactor() + ", slot bits " + plan.slots().bits() + ", not "
                     + proposal.initialMembers() + ", " + proposal.replicationFactor() + ", " + proposal.slotBits());
         }
-        if (!initiator(self, plan).equals(Optional.of(proposer))) {
+        if (!coordinator(self, plan).equals(Optional.of(proposer))) {
             return Optional.of("rejects the proposal: the coordinator must be the initial member with the smallest ID");
         }
-        return superseded.contains(proposal.initiator())
+        return superseded.contains(proposal.coordinator())
                 ? Optional.of("knows a newer disk of the bootstrap coordinator")
                 : Optional.empty();
     }
@@ -76,30 +76,30 @@ final class BootstrapMember {
 
     /** Whether this node follows this disk or may do so now. If not, it must ask the coordinator for its disk. */
     boolean mayFollow(DiskId disk) {
-        return initiator == null || disk.equals(initiator) || disk.equals(successor);
+        return coordinator == null || disk.equals(coordinator) || disk.equals(successor);
     }
 
     /**
      * Records the disk that the coordinator named. The caller sends a new request only after the previous one has
      * completed or timed out, so each response names the same disk as the previous one, or a later disk.
      */
-    void told(DiskId present) {
+    void reported(DiskId present) {
         successor = present;
     }
 
     /** Follows this disk of the coordinator from now on. */
     void follow(DiskId disk) {
-        if (initiator != null && !initiator.equals(disk)) {
-            superseded.addLast(initiator);
+        if (coordinator != null && !coordinator.equals(disk)) {
+            superseded.addLast(coordinator);
         }
         if (superseded.size() > MAX_SUPERSEDED) {
             superseded.removeFirst();
         }
-        initiator = disk;
+        coordinator = disk;
     }
 
     /** Whether this node follows this disk of the coordinator. */
     boolean follows(DiskId disk) {
-        return disk.equals(initiator);
+        return disk.equals(coordinator);
     }
 }

@@ -37,19 +37,19 @@ public record BootstrapPlan(List<String> initialMembers, int replicationFactor, 
      * How this plan differs from the cluster's bootstrap record, one sentence per setting. The record takes precedence,
      * so an operator who changed a setting must be warned that the change has no effect.
      */
-    public List<String> differences(BootstrapRecord formed, String clusterName) {
+    public List<String> differences(BootstrapRecord bootstrapped, String clusterName) {
         List<String> differences = new ArrayList<>();
-        if (replicationFactor != formed.replicationFactor()) {
+        if (replicationFactor != bootstrapped.replicationFactor()) {
             differences.add("replication.factor=" + replicationFactor + " is ignored: this cluster was formed with "
-                    + formed.replicationFactor());
+                    + bootstrapped.replicationFactor());
         }
-        Set<Id> formedBy = formed.members().stream().map(Member::node).collect(Collectors.toSet());
-        List<String> strangers = initialMembers.stream()
-                .filter(name -> !formedBy.contains(Id.ofNode(clusterName, name))).toList();
-        if (!initialMembers.isEmpty() && (!strangers.isEmpty() || initialMembers.size() != formedBy.size())) {
+        Set<Id> recorded = bootstrapped.members().stream().map(Member::node).collect(Collectors.toSet());
+        List<String> unauthenticated = initialMembers.stream()
+                .filter(name -> !recorded.contains(Id.ofNode(clusterName, name))).toList();
+        if (!initialMembers.isEmpty() && (!unauthenticated.isEmpty() || initialMembers.size() != recorded.size())) {
             differences.add("cluster.initial-members=" + String.join(",", initialMembers) + " is ignored: this cluster"
-                    + " was formed by " + formedBy.size() + (formedBy.size() == 1 ? " node, " : " nodes, ")
-                    + (strangers.isEmpty() ? "more than these" : "not by " + String.join(",", strangers)));
+                    + " was formed by " + recorded.size() + (recorded.size() == 1 ? " node, " : " nodes, ")
+                    + (unauthenticated.isEmpty() ? "more than these" : "not by " + String.join(",", unauthenticated)));
         }
         return differences;
     }

@@ -48,7 +48,7 @@ final class BootstrapRound {
     }
 
     /** The bootstrap record, once all initial members have reported blank. */
-    Optional<BootstrapRecord> formation() {
+    Optional<BootstrapRecord> bootstrapRecord() {
         return missing().isEmpty()
                 ? Optional.of(new BootstrapRecord(List.copyOf(blank.values()), plan.replicationFactor(), plan.slots(),
                         supportedByAll()))

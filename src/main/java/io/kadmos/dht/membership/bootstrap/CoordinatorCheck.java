@@ -31,15 +31,15 @@ final class CoordinatorCheck {
     }
 
     /** Asks the coordinator unless a request is in flight, and reports the disk. A timeout is not reported. */
-    void ask(Contact initiator, Consumer<DiskId> told) {
+    void ask(Contact coordinator, Consumer<DiskId> reported) {
         if (isUnderWay) {
             return;
         }
         isUnderWay = true;
-        context.caller().call(initiator, new Request.Hello(introduction.get()), Call.within(timeout), result -> {
+        context.caller().call(coordinator, new Request.Hello(introduction.get()), Call.within(timeout), result -> {
             isUnderWay = false;
-            if (result instanceof CallResult.Answered(Response.Welcome(Introduction theirs), Duration _)) {
-                told.accept(theirs.disk());
+            if (result instanceof CallResult.Responded(Response.Welcome(Introduction theirs), Duration _)) {
+                reported.accept(theirs.disk());
             }
         });
     }

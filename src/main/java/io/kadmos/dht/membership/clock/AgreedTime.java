@@ -47,7 +47,7 @@ final class AgreedTime {
      *
      * @param isAlone whether there is no other node to ask
      */
-    boolean look(Moment now, boolean isAlone) {
+    boolean check(Moment now, boolean isAlone) {
         boolean hasStepped = !isNear(seen.wall().plus(now.since(seen)), now.wall());
         seen = now;
         if (hasStepped) {
@@ -66,7 +66,7 @@ final class AgreedTime {
     }
 
     /** Records the time that another node uses. A response to a request from before the last step may be very old. */
-    void told(Id node, long millis, Duration roundTrip, Moment now) {
+    void reported(Id node, long millis, Duration roundTrip, Moment now) {
         if (now.uptime().minus(roundTrip).compareTo(evenSince) >= 0) {
             others.measured(node, millis, roundTrip, now.uptime());
         }

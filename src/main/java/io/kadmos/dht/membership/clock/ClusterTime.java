@@ -66,7 +66,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
      * after a start or a wall clock step until other nodes have confirmed the time.
      */
     public TrustedTime trusted() {
-        Moment now = look();
+        Moment now = check();
         return agreed.isConfirmed() && skew.isTrusted()
                 ? TrustedTime.of(agreed.at(now), agreed.counted(now))
                 : TrustedTime.UNKNOWN;
@@ -74,7 +74,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
 
     /** Whether this node needs input from other nodes: its time is unknown, or differs from its wall clock. */
     public boolean isInDoubt() {
-        Moment now = look();
+        Moment now = check();
         return !agreed.isConfirmed() || Skew.isTooFar(agreed.lead(now));
     }
 
@@ -83,29 +83,29 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
      * time.
      */
     public Skew skew() {
-        Moment now = look();
+        Moment now = check();
         Duration step = agreed.lead(now);
         return skew.isTrusted() && Skew.isTooFar(step) ? new Skew(step, Skew.Level.ALARM) : skew;
     }
 
     /** Records another node's wall clock. */
-    public void told(Id node, long wallMillis, Duration roundTrip) {
-        Moment now = look();
+    public void reported(Id node, long wallMillis, Duration roundTrip) {
+        Moment now = check();
         walls.measured(node, wallMillis, roundTrip, now.uptime());
         skew = walls.skew(now);
     }
 
     /** Records another node's response to a ping. */
-    public void told(Id node, Response.Pong pong, Duration roundTrip) {
-        told(node, pong.wallMillis(), roundTrip);
-        Moment now = look();
-        agreed.told(node, pong.agreedMillis(), roundTrip, now);
+    public void reported(Id node, Response.Pong pong, Duration roundTrip) {
+        reported(node, pong.wallMillis(), roundTrip);
+        Moment now = check();
+        agreed.reported(node, pong.agreedMillis(), roundTrip, now);
         decide(now);
     }
 
     /** This node's response to a ping. */
     public Response.Pong pong() {
-        Moment now = look();
+        Moment now = check();
         return new Response.Pong(now.wall().toEpochMilli(), agreed.own(now).wall().toEpochMilli());
     }
 
@@ -165,7 +165,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
 
     @Override
     public Optional<Instant> time() {
-        Moment now = look();
+        Moment now = check();
         return agreed.isKnown() ? Optional.of(agreed.at(now)) : Optional.empty();
     }
 
@@ -189,7 +189,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
     }
 
     /** The current moment, after checking for a wall clock step. */
-    Moment look() {
+    Moment check() {
         Moment now = clock.get();
         boolean isFirstCount = others.isEmpty();
         if (isFirstCount || now.uptime().minus(countedAt).compareTo(COUNTED_FOR) >= 0) {
@@ -200,7 +200,7 @@ public final class ClusterTime implements HybridClock.Evidence, Rpc.Readings {
         if (isAlone) {
             forgetTimesOfDay(); // otherwise the times of departed nodes would count forever
         }
-        if (agreed.look(now, isAlone)) {
+        if (agreed.check(now, isAlone)) {
             forgetTimesOfDay();
             LOG.warn("clock-step: wall clock jumped to {} (expected {}); TTLs follow the monotonic clock until the time"
                     + " is confirmed; check the clock", now.wall(), agreed.at(now));

@@ -75,7 +75,7 @@ public final class AddressBook {
         boolean hasOtherDisk = !known.disk().equals(introduction.disk());
         boolean isElsewhere = !holderOf(known).equals(contact);
         if (hasOtherDisk || (isElsewhere && known.introduction().isOfAnotherProcess(introduction))) {
-            return new AddressUpdate.Rival(known);
+            return new AddressUpdate.Competitor(known);
         }
         if (isOutdated(introduction, known)) {
             return new AddressUpdate.Outdated(known);
@@ -149,7 +149,7 @@ public final class AddressBook {
             Optional<Peer> longestSilent = peers.values().stream().filter(Peer::isSuspect)
                     .min(Comparator.comparing(suspect -> suspect.lastHeard().uptime()));
             if (longestSilent.isEmpty()) {
-                return new AddressUpdate.NoRoom();
+                return new AddressUpdate.NoCapacity();
             }
             forget(longestSilent.get().id());
         }

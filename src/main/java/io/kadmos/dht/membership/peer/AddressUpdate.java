@@ -19,8 +19,8 @@ public sealed interface AddressUpdate {
      * Another process is known by this name, with another disk or with this disk at another address. The caller must
      * check that process before replacing it.
      */
-    record Rival(Peer known) implements AddressUpdate {}
+    record Competitor(Peer known) implements AddressUpdate {}
 
     /** The book is full and has no suspect node to evict. */
-    record NoRoom() implements AddressUpdate {}
+    record NoCapacity() implements AddressUpdate {}
 }

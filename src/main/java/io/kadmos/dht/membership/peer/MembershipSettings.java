@@ -15,12 +15,12 @@ import java.time.Duration;
  * @param lonelyBackoffMax maximum of that delay, far shorter than a startup probe waits
  * @param seedInterval how often a connected node resolves the seeds and looks up a random ID, to find the other nodes
  *     after a partition during which addresses changed
- * @param formingInterval how often the bootstrap coordinator repeats its proposals and offers
+ * @param bootstrapInterval how often the bootstrap coordinator repeats its proposals and offers
  * @param probeInterval how often the path to one other node is probed with a full-size datagram
  */
 public record MembershipSettings(Duration callTimeout, Duration pingInterval, int missedPings,
         Duration introductionAge, Duration lonelyBackoffMin, Duration lonelyBackoffMax, Duration seedInterval,
-        Duration formingInterval, Duration probeInterval) {
+        Duration bootstrapInterval, Duration probeInterval) {
 
     /**
      * With these defaults, a silent node is suspect after 4 to 7 s, and a path that drops large datagrams is detected
@@ -35,7 +35,7 @@ public record MembershipSettings(Duration callTimeout, Duration pingInterval, in
         if (missedPings < 1) {
             throw new IllegalArgumentException("missed pings must be positive: " + missedPings);
         }
-        if (!callTimeout.isPositive() || !pingInterval.isPositive() || !formingInterval.isPositive()
+        if (!callTimeout.isPositive() || !pingInterval.isPositive() || !bootstrapInterval.isPositive()
                 || !introductionAge.isPositive() || !seedInterval.isPositive() || !lonelyBackoffMin.isPositive()
                 || !probeInterval.isPositive()) {
             throw new IllegalArgumentException("every interval must be positive");

@@ -102,16 +102,16 @@ final class AnyCopyRead {
 
         private void ended(CallResult result) {
             switch (result) {
-                case CallResult.Answered(Response.Current(var header, var body), _) when header != null
+                case CallResult.Responded(Response.Current(var header, var body), _) when header != null
                         && !header.tombstone() ->
                     done.accept(new ReplicaValue(header, body).read());
-                case CallResult.Answered(Response.WrongEpoch(var newer), _) when newer
+                case CallResult.Responded(Response.WrongEpoch(var newer), _) when newer
                         .isAfter(query.where().epoch()) -> {
                     gateway.table().learn(query.where().slot(), newer);
                     start();
                 }
                 default -> {
-                    absent += result instanceof CallResult.Answered(Response.Current _, _) ? 1 : 0;
+                    absent += result instanceof CallResult.Responded(Response.Current _, _) ? 1 : 0;
                     hasTimedOut |= result instanceof CallResult.TimedOut;
                     askNext();
                 }

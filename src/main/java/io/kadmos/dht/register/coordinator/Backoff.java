@@ -15,7 +15,7 @@ final class Backoff {
     private static final int MAX_DOUBLINGS = 3;
     private static final int MAX_LARGE_DOUBLINGS = 6;
     private static final int MAX_BRIEF_MILLIS = 8;
-    private static final int MAX_PATIENCE_DOUBLINGS = 10;
+    private static final int MAX_TIMEOUT_DOUBLINGS = 10;
 
     private final RandomGenerator random;
     private int retries;
@@ -62,7 +62,7 @@ final class Backoff {
      * member again.
      */
     Duration waitLimit(Duration usual, Duration left) {
-        return atMost(left.dividedBy(2), usual.multipliedBy(1L << Math.min(retries, MAX_PATIENCE_DOUBLINGS)));
+        return atMost(left.dividedBy(2), usual.multipliedBy(1L << Math.min(retries, MAX_TIMEOUT_DOUBLINGS)));
     }
 
     private static Duration atMost(Duration most, Duration wanted) {

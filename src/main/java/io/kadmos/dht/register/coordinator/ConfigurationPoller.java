@@ -20,7 +20,7 @@ final class ConfigurationPoller {
     private final Runnable moved;
     private @Nullable Timer timer;
 
-    /** Does nothing before {@link #look}. Runs {@code moved} at most once. */
+    /** Does nothing before {@link #check}. Runs {@code moved} at most once. */
     ConfigurationPoller(GatewayContext gateway, SlotEpoch where, Runnable moved) {
         this.gateway = gateway;
         this.where = where;
@@ -28,7 +28,7 @@ final class ConfigurationPoller {
     }
 
     /** Polls once per interval, starting after the first, until the slot has moved or the round has ended. */
-    void look() {
+    void check() {
         timer = gateway.loop().schedule(INTERVAL, () -> {
             boolean hasMoved = gateway.table().configuration(where.slot())
                     .filter(known -> known.epoch() != where.epoch()).isPresent();
@@ -36,7 +36,7 @@ final class ConfigurationPoller {
                 moved.run();
             } else {
                 gateway.locator().accept(where.slot());
-                look();
+                check();
             }
         });
     }

@@ -19,7 +19,7 @@ sealed interface Decision {
     record Propose(StoredRecord record, Result result) implements Decision {}
 
     /** The quorum agrees that the key is absent, so there is nothing to accept. */
-    record Answer(Result result) implements Decision {}
+    record Resolution(Result result) implements Decision {}
 
     /** A quorum must accept the record again, but the promises omitted its body: run a round that requests it. */
     record NeedsBody() implements Decision {}
@@ -31,11 +31,11 @@ sealed interface Decision {
     record Untraceable() implements Decision {}
 
     /** The history may have dropped the mutation: read its idempotency record, then decide again. */
-    record FindReceipt(OpId op) implements Decision {}
+    record FindIdempotencyRecord(OpId op) implements Decision {}
 
     /** The mutation may be proposed only if its guard holds: read that register, then decide again. */
     record CheckGuard(CommitGuard guard) implements Decision {}
 
     /** The mutation would drop this write from the history: store its idempotency record, then decide again. */
-    record WriteReceipt(AppliedOp applied) implements Decision {}
+    record WriteIdempotencyRecord(AppliedOp applied) implements Decision {}
 }

@@ -38,53 +38,53 @@ final class IdempotencyRecords {
     }
 
     /** The result of reading or writing an idempotency record. */
-    sealed interface Answer {
+    sealed interface Resolution {
 
         /** A quorum holds this value. Its write history shows whether it is an idempotency record. */
-        record Known(ReplicaValue held) implements Answer {}
+        record Known(ReplicaValue held) implements Resolution {}
 
         /** The operation failed. */
-        record Missing(NotApplied.Reason reason) implements Answer {}
+        record Missing(NotApplied.Reason reason) implements Resolution {}
     }
 
     /** Whether a retry of the write may still arrive. True if the time of the write or the current time is unknown. */
-    static boolean isYoung(AppliedOp applied, TrustedTime now) {
+    static boolean isRecent(AppliedOp applied, TrustedTime now) {
         return !applied.version().isDated() || !now.isPast(applied.version().time(), YOUTH);
     }
 
     /** Reads the idempotency record of a write from a quorum. */
-    void find(OpId op, Consumer<Answer> done) {
-        read(receipt(op), done);
+    void find(OpId op, Consumer<Resolution> done) {
+        read(idempotencyRecord(op), done);
     }
 
     /** Reads another register from a quorum, between the phases of a round. */
-    void read(Key other, Consumer<Answer> done) {
+    void read(Key other, Consumer<Resolution> done) {
         new ReadRun(gateway, other, deadline, () -> {}, ending -> {
             switch (ending) {
-                case ReadRun.Ending.Agreed(var held) -> done.accept(new Answer.Known(held));
-                case ReadRun.Ending.Failed(var reason) -> done.accept(new Answer.Missing(reason));
+                case ReadRun.Ending.Agreed(var held) -> done.accept(new Resolution.Known(held));
+                case ReadRun.Ending.Failed(var reason) -> done.accept(new Resolution.Missing(reason));
                 case ReadRun.Ending.NeedsIdentityRound() -> run(other, new IdentityRound(), done);
             }
         }).start();
     }
 
     /** Stores the idempotency record of a write, unless it exists. */
-    void write(AppliedOp applied, Consumer<Answer> done) {
-        run(receipt(applied.op()), new IdempotencyRecordWrite(applied), done);
+    void write(AppliedOp applied, Consumer<Resolution> done) {
+        run(idempotencyRecord(applied.op()), new IdempotencyRecordWrite(applied), done);
     }
 
     /** The key of an idempotency record. It is in the same slot as the client's key, so both have the same members. */
-    private Key receipt(OpId op) {
+    private Key idempotencyRecord(OpId op) {
         Slot slot = gateway.table().slotOf(key);
-        return Key.receipt(op.hex(), id -> gateway.table().space().slotOf(id).equals(slot));
+        return Key.idempotencyRecord(op.hex(), id -> gateway.table().space().slotOf(id).equals(slot));
     }
 
-    private void run(Key receipt, Operation operation, Consumer<Answer> done) {
-        new ProposalRun(gateway, receipt, operation, deadline, ending -> done.accept(switch (ending) {
-            case Ending.Succeeded(Result.Kept(var held), _, _, _) -> new Answer.Known(held);
-            case Ending.Succeeded _ -> new Answer.Known(ReplicaValue.NOTHING);
-            case Ending.NothingDone(var reason) -> new Answer.Missing(reason);
-            case Ending.Uncertain() -> new Answer.Missing(NotApplied.Reason.NO_QUORUM);
+    private void run(Key idempotencyRecord, Operation operation, Consumer<Resolution> done) {
+        new ProposalRun(gateway, idempotencyRecord, operation, deadline, ending -> done.accept(switch (ending) {
+            case Ending.Succeeded(Result.Kept(var held), _, _, _) -> new Resolution.Known(held);
+            case Ending.Succeeded _ -> new Resolution.Known(ReplicaValue.NOTHING);
+            case Ending.NothingDone(var reason) -> new Resolution.Missing(reason);
+            case Ending.Uncertain() -> new Resolution.Missing(NotApplied.Reason.NO_QUORUM);
         })).start();
     }
 }

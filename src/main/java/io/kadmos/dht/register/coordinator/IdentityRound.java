@@ -14,7 +14,7 @@ record IdentityRound() implements Operation {
         ReplicaValue current = promises.newest(ballot.epoch()).at(now, ballot);
         Result kept = new Result.Kept(current);
         return promises.areAllAbsent(ballot.epoch())
-                ? new Decision.Answer(kept)
+                ? new Decision.Resolution(kept)
                 : Decision.reaccept(current, ballot, kept);
     }
 }

@@ -30,7 +30,7 @@ final class JointUpdate implements Function {
 
     static final int MAX_UPDATES = 64;
     /** The batch has the deadline of its first update. An update that would lose more time than this runs alone. */
-    private static final Duration MOST_GIVEN_UP = Duration.ofSeconds(1);
+    private static final Duration MOST_FORCE_REMOVED = Duration.ofSeconds(1);
 
     /** On the monotonic clock. */
     private final Duration deadline;
@@ -68,9 +68,9 @@ final class JointUpdate implements Function {
 
     /** Adds an update. Returns false if the batch is closed or full, or its deadline does not suit the update. */
     boolean join(Part part, Duration itsDeadline) {
-        Duration givenUp = itsDeadline.minus(deadline);
-        return !isClosed && parts.size() < MAX_UPDATES && !givenUp.isNegative()
-                && givenUp.compareTo(MOST_GIVEN_UP) <= 0 && parts.add(part);
+        Duration shortenedBy = itsDeadline.minus(deadline);
+        return !isClosed && parts.size() < MAX_UPDATES && !shortenedBy.isNegative()
+                && shortenedBy.compareTo(MOST_FORCE_REMOVED) <= 0 && parts.add(part);
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.Subscriber;
-import io.kadmos.dht.register.coordinator.KeysToRead.Answer;
+import io.kadmos.dht.register.coordinator.KeysToRead.Resolution;
 import io.kadmos.dht.register.coordinator.ListedKey.Verdict;
 import io.kadmos.dht.register.coordinator.RangeResponses.Candidate;
 import io.kadmos.dht.register.coordinator.RangeResponses.Merged;
@@ -48,15 +48,15 @@ final class KeyChangesRun {
         }, () -> done.accept(Optional.empty())));
     }
 
-    private void deliver(Merged merged, Map<Key, Answer> reads) {
+    private void deliver(Merged merged, Map<Key, Resolution> reads) {
         List<KeyChange> changes = new ArrayList<>(merged.candidates().size());
         for (Candidate candidate : merged.candidates()) {
             switch (reads.get(candidate.key())) {
                 case null -> changes.add(KeyChange.of(candidate.key(), candidate.found().orElse(null),
                         isExpired(candidate.verdict())));
-                case Answer.Known(var value) ->
+                case Resolution.Known(var value) ->
                     changes.add(KeyChange.of(candidate.key(), value.orElse(null), isExpired(candidate.verdict())));
-                case Answer.Unknown _ -> {
+                case Resolution.Unknown _ -> {
                     done.accept(Optional.empty());
                     return;
                 }

@@ -24,21 +24,21 @@ final class KeysToRead {
 
     private final RangeContext context;
     private final Deadline deadline;
-    private final Consumer<Map<Key, Answer>> done;
-    private final Map<Key, Answer> replies = new HashMap<>();
+    private final Consumer<Map<Key, Resolution>> done;
+    private final Map<Key, Resolution> replies = new HashMap<>();
     private int open;
 
     /** The result of reading a key. */
-    sealed interface Answer {
+    sealed interface Resolution {
 
         /** The key has a value, or none. */
-        record Known(Optional<Found> value) implements Answer {}
+        record Known(Optional<Found> value) implements Resolution {}
 
         /** The read failed. */
-        record Unknown(NotApplied.Reason reason) implements Answer {}
+        record Unknown(NotApplied.Reason reason) implements Resolution {}
     }
 
-    KeysToRead(RangeContext context, Deadline deadline, Consumer<Map<Key, Answer>> done) {
+    KeysToRead(RangeContext context, Deadline deadline, Consumer<Map<Key, Resolution>> done) {
         this.context = context;
         this.deadline = deadline;
         this.done = done;
@@ -70,10 +70,10 @@ final class KeysToRead {
         }
     }
 
-    private static Answer reply(Key key, ReadOutcome outcome) {
+    private static Resolution reply(Key key, ReadOutcome outcome) {
         return switch (outcome) {
-            case NotApplied(var reason) -> new Answer.Unknown(reason);
-            case Read(var value) -> new Answer.Known(value.map(held -> Found.of(key, held)));
+            case NotApplied(var reason) -> new Resolution.Unknown(reason);
+            case Read(var value) -> new Resolution.Known(value.map(held -> Found.of(key, held)));
         };
     }
 }

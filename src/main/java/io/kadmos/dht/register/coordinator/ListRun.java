@@ -70,7 +70,7 @@ final class ListRun {
             this.whereabouts = new ConfigurationPoller(gateway, request.where(), () -> end(new Step.Impossible()));
             this.fanout = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                    this::ended, whereabouts::look);
+                    this::ended, whereabouts::check);
         }
 
         void start() {
@@ -80,7 +80,7 @@ final class ListRun {
         }
 
         private void ended(Member member, CallResult result) {
-            Step step = result instanceof CallResult.Answered(var response, _)
+            Step step = result instanceof CallResult.Responded(var response, _)
                     ? listing.responded(member, response)
                     : listing.failed(member);
             if (!(step instanceof Step.Wait)) {

@@ -36,29 +36,29 @@ final class ListedKey {
     /**
      * Evaluates a key.
      *
-     * @param told what each responding member holds; empty if it has no row. A member whose row is corrupt is omitted
+     * @param reported what each responding member holds; empty if it has no row. A member whose row is corrupt is omitted
      */
-    static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> told) {
+    static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> reported) {
         Ballot floor = Ballot.absentIn(configuration.epoch());
-        Ballot newest = told.values().stream().map(row -> accepted(row, floor)).max(Comparator.naturalOrder())
+        Ballot newest = reported.values().stream().map(row -> accepted(row, floor)).max(Comparator.naturalOrder())
                 .orElse(floor);
         Votes alike = Votes.cast(configuration, member -> {
-            Optional<Summary> row = told.get(member);
+            Optional<Summary> row = reported.get(member);
             return row != null && accepted(row, floor).equals(newest);
         });
         if (newest.epoch() == floor.epoch() && alike.isWon()) {
-            return verdict(told.getOrDefault(alike.granting().iterator().next(), Optional.empty()));
+            return verdict(reported.getOrDefault(alike.granting().iterator().next(), Optional.empty()));
         }
         boolean isOfThisEpoch = floor.isBelow(newest);
-        return isOfThisEpoch || told.size() < configuration.members().size() ? new Verdict.Open() : unanimous(told);
+        return isOfThisEpoch || reported.size() < configuration.members().size() ? new Verdict.Open() : unanimous(reported);
     }
 
     /** No member has a record of the current epoch. If all hold the same value, or none, every quorum finds that. */
-    private static Verdict unanimous(Map<Member, Optional<Summary>> told) {
-        Set<Optional<Object>> values = told.values().stream()
+    private static Verdict unanimous(Map<Member, Optional<Summary>> reported) {
+        Set<Optional<Object>> values = reported.values().stream()
                 .map(row -> row.filter(Summary::hasValue).<Object>map(value -> value.header().version()))
                 .collect(Collectors.toSet());
-        return values.size() == 1 ? verdict(told.values().iterator().next()) : new Verdict.Open();
+        return values.size() == 1 ? verdict(reported.values().iterator().next()) : new Verdict.Open();
     }
 
     private static Ballot accepted(Optional<Summary> row, Ballot floor) {

@@ -24,7 +24,7 @@ import io.kadmos.dht.rpc.Rpc;
 public final class PreferredMembers {
 
     /** A response is always overdue after the remaining time divided by this number. */
-    private static final int PATIENCE_DIVISOR = 4;
+    private static final int TIMEOUT_DIVISOR = 4;
 
     private static final int SAME_ZONE = 1;
     private static final int OTHER_ZONE = 2;
@@ -117,7 +117,7 @@ public final class PreferredMembers {
     /** Whether the member, or this node on its behalf, rejected the request. The same request may succeed later. */
     static boolean isRefusal(CallResult result) {
         return switch (result) {
-            case CallResult.Answered(var response, _) -> response instanceof Response.Refusal;
+            case CallResult.Responded(var response, _) -> response instanceof Response.Refusal;
             case CallResult.Refused _ -> true;
             case CallResult.TimedOut() -> false;
         };
@@ -129,7 +129,7 @@ public final class PreferredMembers {
      * which leaves time to ask the other members.
      */
     Duration hedgeDelay(List<Member> asked, Deadline deadline) {
-        Duration latest = deadline.share(PATIENCE_DIVISOR);
+        Duration latest = deadline.share(TIMEOUT_DIVISOR);
         Duration slowest = slowest(asked);
         return slowest.compareTo(latest) < 0 ? slowest : latest;
     }

@@ -36,7 +36,7 @@ final class Proposal {
     private boolean isRefused;
     private boolean full;
     /** The highest ballot that a member returned with a rejection. */
-    private @Nullable Ballot outbid;
+    private @Nullable Ballot preempted;
     /** What the quorum of the first phase promised. */
     private @Nullable Promises promises;
     private @Nullable Result proposed;
@@ -91,13 +91,13 @@ final class Proposal {
         record Untraceable() implements Step {}
 
         /** Read the idempotency record of this write, then continue. */
-        record FindReceipt(OpId op) implements Step {}
+        record FindIdempotencyRecord(OpId op) implements Step {}
 
         /** Read the register of this guard, and continue if the guard holds. */
         record CheckGuard(CommitGuard guard) implements Step {}
 
         /** Store an idempotency record for this write, then continue. */
-        record WriteReceipt(AppliedOp applied) implements Step {}
+        record WriteIdempotencyRecord(AppliedOp applied) implements Step {}
     }
 
     /** Processes a member's response to PREPARE. */
@@ -110,7 +110,7 @@ final class Proposal {
                 full |= isFull;
                 yield promised(member, List.of(new ReplicaValue(header, body)), now);
             }
-            case Response.Damaged() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
+            case Response.Corrupt() when operation instanceof DiscardCorruptRows -> promised(member, List.of(), now);
             default -> refusal(member, response);
         };
     }
@@ -180,13 +180,13 @@ final class Proposal {
                 isRefused = false;
                 yield new Step.Accept(record);
             }
-            case Decision.Answer(var result) -> new Step.Done(result, votes.granted());
+            case Decision.Resolution(var result) -> new Step.Done(result, votes.granted());
             case Decision.NeedsBody() -> new Step.NeedsBody();
             case Decision.Full() -> new Step.Full();
             case Decision.Untraceable() -> new Step.Untraceable();
-            case Decision.FindReceipt(var op) -> new Step.FindReceipt(op);
+            case Decision.FindIdempotencyRecord(var op) -> new Step.FindIdempotencyRecord(op);
             case Decision.CheckGuard(var guard) -> new Step.CheckGuard(guard);
-            case Decision.WriteReceipt(var applied) -> new Step.WriteReceipt(applied);
+            case Decision.WriteIdempotencyRecord(var applied) -> new Step.WriteIdempotencyRecord(applied);
         };
     }
 
@@ -195,7 +195,7 @@ final class Proposal {
         return switch (response) {
             case Response.WrongEpoch(var newer) when newer.isAfter(configuration.epoch()) -> new Step.Moved(newer);
             case Response.Preempted(var higher) -> {
-                outbid = outbid == null ? higher : Ballot.max(outbid, higher);
+                preempted = preempted == null ? higher : Ballot.max(preempted, higher);
                 yield again();
             }
             default -> again();
@@ -207,6 +207,6 @@ final class Proposal {
     }
 
     private Step lost() {
-        return outbid == null ? new Step.NoQuorum() : new Step.Preempted(outbid);
+        return preempted == null ? new Step.NoQuorum() : new Step.Preempted(preempted);
     }
 }

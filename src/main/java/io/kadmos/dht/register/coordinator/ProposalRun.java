@@ -123,16 +123,16 @@ final class ProposalRun {
 
     private void askForBodies() {
         bodies = Bodies.ALWAYS;
-        permit.hold(deadline, this::attempt, () -> giveUp(NotApplied.Reason.OVERLOADED));
+        permit.hold(deadline, this::attempt, () -> abort(NotApplied.Reason.OVERLOADED));
     }
 
     private void attempt() {
         Slot slot = gateway.table().slotOf(key);
         Optional<Configuration> configuration = gateway.table().configuration(slot);
         if (configuration.isEmpty()) {
-            giveUp(NotApplied.Reason.NO_CONFIGURATION);
+            abort(NotApplied.Reason.NO_CONFIGURATION);
         } else if (deadline.hasPassed()) {
-            giveUp(NotApplied.Reason.NO_QUORUM);
+            abort(NotApplied.Reason.NO_QUORUM);
         } else {
             current = new Round(slot, configuration.get());
             current.prepare();
@@ -141,7 +141,7 @@ final class ProposalRun {
 
     private void again() {
         if (deadline.hasPassed()) {
-            giveUp(NotApplied.Reason.NO_QUORUM);
+            abort(NotApplied.Reason.NO_QUORUM);
         } else {
             gateway.loop().schedule(backoff.next(deadline.remaining()), this::attempt);
         }
@@ -153,7 +153,7 @@ final class ProposalRun {
      * may no longer show that (protocol.md R12). Rounds with a large value take longer than members reserve for a turn,
      * so they back off exponentially.
      */
-    private void outbid(Configuration configuration, boolean isLarge) {
+    private void preempted(Configuration configuration, boolean isLarge) {
         Runnable next = isLarge ? this::later : this::soon;
         if (!(operation instanceof Write write) || !write.isSent()) {
             next.run();
@@ -180,7 +180,7 @@ final class ProposalRun {
         if (gateway.members().space().isBeingFreed() && deadline.share(3).compareTo(SPACE_PAUSE) > 0) {
             gateway.loop().schedule(SPACE_PAUSE, this::attempt);
         } else {
-            giveUp(NotApplied.Reason.STORAGE_FULL);
+            abort(NotApplied.Reason.STORAGE_FULL);
         }
     }
 
@@ -192,7 +192,7 @@ final class ProposalRun {
         gateway.loop().schedule(backoff.brief(deadline.remaining()), this::attempt);
     }
 
-    private void giveUp(NotApplied.Reason reason) {
+    private void abort(NotApplied.Reason reason) {
         end(operation.isSent() ? new Ending.Uncertain() : new Ending.NothingDone(reason));
     }
 
@@ -227,7 +227,7 @@ final class ProposalRun {
             this.whereabouts = new ConfigurationPoller(gateway, where, this::moved);
             this.prepare = new Fanout(members,
                     (member, ended) -> gateway.members().ask(member, request, deadline.call(), ended),
-                    this::promiseEnded, whereabouts::look);
+                    this::promiseEnded, whereabouts::check);
             this.watch = gateway.rounds().begin(Phase.PREPARE);
         }
 
@@ -242,7 +242,7 @@ final class ProposalRun {
 
         private void promiseEnded(Member member, CallResult result) {
             watch.replied(member, result);
-            follow(result instanceof CallResult.Answered(var response, _)
+            follow(result instanceof CallResult.Responded(var response, _)
                     ? decide(() -> proposal.onPrepareResponse(member, response, gateway.trustedTime()))
                     : unanswered(member, result));
             waitIfRefused(result);
@@ -310,7 +310,7 @@ final class ProposalRun {
         private void acceptEnded(Member member, CallResult result) {
             if (current == this) {
                 watch.replied(member, result);
-                follow(result instanceof CallResult.Answered(var response, _)
+                follow(result instanceof CallResult.Responded(var response, _)
                         ? proposal.onAcceptResponse(member, response)
                         : unanswered(member, result));
                 waitIfRefused(result);
@@ -321,10 +321,10 @@ final class ProposalRun {
             switch (step) {
                 case Step.Wait() -> {}
                 case Step.Accept(var record) -> accept(record);
-                case Step.FindReceipt(var op) ->
-                    receipts().find(op, reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
-                case Step.WriteReceipt(var applied) ->
-                    receipts().write(applied, reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
+                case Step.FindIdempotencyRecord(var op) ->
+                    idempotencyRecords().find(op, reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
+                case Step.WriteIdempotencyRecord(var applied) ->
+                    idempotencyRecords().write(applied, reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
                 case Step.CheckGuard(var guard) -> check(guard);
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);
@@ -335,7 +335,7 @@ final class ProposalRun {
                 case Step.Preempted(var by) -> {
                     end(RoundEnd.FAILED);
                     gateway.clock().observe(by.hlc());
-                    outbid(configuration, isLarge);
+                    preempted(configuration, isLarge);
                 }
                 case Step.NoQuorum() -> {
                     end(RoundEnd.FAILED);
@@ -374,11 +374,11 @@ final class ProposalRun {
         }
 
         private void check(CommitGuard guard) {
-            receipts().read(guard.key(), reply -> {
-                if (reply instanceof IdempotencyRecords.Answer.Known(var held)) {
+            idempotencyRecords().read(guard.key(), reply -> {
+                if (reply instanceof IdempotencyRecords.Resolution.Known(var held)) {
                     if (!guard.expected().equals(held.body())) {
                         end(RoundEnd.FAILED);
-                        giveUp(NotApplied.Reason.UPLOAD_CLOSED);
+                        abort(NotApplied.Reason.UPLOAD_CLOSED);
                         return;
                     }
                     ((Write) operation).guardHeld(ballot);
@@ -388,26 +388,26 @@ final class ProposalRun {
         }
 
         /** Ends the first phase, and returns the access to other registers. */
-        private IdempotencyRecords receipts() {
+        private IdempotencyRecords idempotencyRecords() {
             stopWaiting();
             return new IdempotencyRecords(gateway, key, deadline);
         }
 
         /** Continues at the same ballot once the other register is read or written, and aborts if that failed. */
-        private void proceed(IdempotencyRecords.Answer reply,
+        private void proceed(IdempotencyRecords.Resolution reply,
                 BiFunction<ReplicaValue, KnownIdempotencyRecords, KnownIdempotencyRecords> update) {
             switch (reply) {
-                case IdempotencyRecords.Answer.Known(var held) when !deadline.hasPassed() -> {
+                case IdempotencyRecords.Resolution.Known(var held) when !deadline.hasPassed() -> {
                     learn(known -> update.apply(held, known));
                     follow(decide(() -> proposal.proceed(gateway.trustedTime())));
                 }
-                case IdempotencyRecords.Answer.Known _ -> {
+                case IdempotencyRecords.Resolution.Known _ -> {
                     end(RoundEnd.FAILED);
-                    giveUp(NotApplied.Reason.NO_QUORUM);
+                    abort(NotApplied.Reason.NO_QUORUM);
                 }
-                case IdempotencyRecords.Answer.Missing(var reason) -> {
+                case IdempotencyRecords.Resolution.Missing(var reason) -> {
                     end(RoundEnd.FAILED);
-                    giveUp(reason);
+                    abort(reason);
                 }
             }
         }

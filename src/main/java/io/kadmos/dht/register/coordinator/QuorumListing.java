@@ -104,11 +104,11 @@ final class QuorumListing {
     private KeyPage union() {
         TreeSet<Key> keys = new TreeSet<>(Key.BY_ID);
         listed.forEach(rows -> rows.rows().stream().map(RowDigest::key).forEach(keys::add));
-        Set<Key> damaged = listed.stream().flatMap(rows -> rows.rows().stream()).filter(RowDigest::isDamaged)
+        Set<Key> corrupt = listed.stream().flatMap(rows -> rows.rows().stream()).filter(RowDigest::isCorrupt)
                 .map(RowDigest::key).collect(Collectors.toSet());
         Optional<Key> bound = listed.stream().filter(Rows::more)
                 .map(rows -> rows.rows().getLast().key()).min(Key.BY_ID);
-        return bound.map(last -> KeyPage.of(keys.headSet(last, true), damaged, true))
-                .orElseGet(() -> KeyPage.of(keys, damaged, false));
+        return bound.map(last -> KeyPage.of(keys.headSet(last, true), corrupt, true))
+                .orElseGet(() -> KeyPage.of(keys, corrupt, false));
     }
 }

@@ -41,11 +41,11 @@ final class RangeResponses {
 
     private final SlotTable table;
     private final KeyRange range;
-    private final boolean tellsGone;
+    private final boolean reportsGone;
     /** By node, latest response first. */
-    private final Map<Id, Deque<Answer>> replies = new LinkedHashMap<>();
+    private final Map<Id, Deque<ReplicaPage>> replies = new LinkedHashMap<>();
 
-    private record Answer(Map<Slot, Integer> epochs, Map<Key, KeyEntry> rows, @Nullable Bytes until) {
+    private record ReplicaPage(Map<Slot, Integer> epochs, Map<Key, KeyEntry> rows, @Nullable Bytes until) {
 
         private boolean speaksFor(Slot slot, int epoch) {
             Integer served = epochs.get(slot);
@@ -85,12 +85,12 @@ final class RangeResponses {
     }
 
     /**
-     * @param tellsGone whether deleted and expired keys are candidates too
+     * @param reportsGone whether deleted and expired keys are candidates too
      */
-    RangeResponses(SlotTable table, KeyRange range, boolean tellsGone) {
+    RangeResponses(SlotTable table, KeyRange range, boolean reportsGone) {
         this.table = table;
         this.range = range;
-        this.tellsGone = tellsGone;
+        this.reportsGone = reportsGone;
     }
 
     /** Adds a response. Returns whether the node knows a later epoch of some slot than this node does. */
@@ -99,8 +99,8 @@ final class RangeResponses {
         Map<Slot, Integer> epochs = reported == null ? asked.epochs() : Roster.epochs(reported);
         Map<Key, KeyEntry> rows = LinkedHashMap.newLinkedHashMap(listed.rows().size());
         listed.rows().forEach(row -> rows.put(row.key(), row));
-        Deque<Answer> ofNode = replies.computeIfAbsent(asked.member().node(), _ -> new ArrayDeque<>());
-        ofNode.addFirst(new Answer(epochs, rows, listed.until()));
+        Deque<ReplicaPage> ofNode = replies.computeIfAbsent(asked.member().node(), _ -> new ArrayDeque<>());
+        ofNode.addFirst(new ReplicaPage(epochs, rows, listed.until()));
         if (ofNode.size() > KEPT_OF_A_NODE) {
             ofNode.removeLast();
         }
@@ -122,7 +122,7 @@ final class RangeResponses {
 
     /** Whether a member's responses cover all of its slots, as they do when no slot is moving. */
     private boolean isDone(Duty duty) {
-        Deque<Answer> ofNode = replies.get(duty.member().node());
+        Deque<ReplicaPage> ofNode = replies.get(duty.member().node());
         return ofNode != null && ofNode.getFirst().epochs().equals(duty.epochs());
     }
 
@@ -132,8 +132,8 @@ final class RangeResponses {
                 .isPresent();
     }
 
-    private @Nullable Answer reply(Member member, Slot slot, int epoch) {
-        for (Answer reply : replies.getOrDefault(member.node(), new ArrayDeque<>())) {
+    private @Nullable ReplicaPage reply(Member member, Slot slot, int epoch) {
+        for (ReplicaPage reply : replies.getOrDefault(member.node(), new ArrayDeque<>())) {
             if (reply.speaksFor(slot, epoch)) {
                 return reply;
             }
@@ -155,7 +155,7 @@ final class RangeResponses {
                 continue; // already evaluated, or in a folder that is already listed
             }
             Candidate candidate = judge(key);
-            boolean isNothing = !tellsGone && candidate.verdict() instanceof Verdict.Nothing;
+            boolean isNothing = !reportsGone && candidate.verdict() instanceof Verdict.Nothing;
             if (!isNothing && found.size() == most) {
                 return new Merged(found, next);
             }
@@ -184,10 +184,10 @@ final class RangeResponses {
     private Map<Member, Optional<Summary>> reported(Key key, Slot slot, Configuration configuration) {
         Map<Member, Optional<Summary>> reported = new LinkedHashMap<>();
         for (Member member : configuration.members()) {
-            Answer reply = reply(member, slot, configuration.epoch());
+            ReplicaPage reply = reply(member, slot, configuration.epoch());
             KeyEntry row = reply == null ? null : reply.rows().get(key);
-            boolean isTold = row == null ? !tellsGone : row.summary() != null; // an older row is left out, too
-            if (reply != null && isTold) {
+            boolean isReported = row == null ? !reportsGone : row.summary() != null; // an older row is left out, too
+            if (reply != null && isReported) {
                 reported.put(member, Optional.ofNullable(row).map(KeyEntry::summary));
             }
         }

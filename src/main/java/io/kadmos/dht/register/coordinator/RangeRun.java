@@ -17,7 +17,7 @@ import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Folder;
 import io.kadmos.dht.register.RangePage.Found;
-import io.kadmos.dht.register.coordinator.KeysToRead.Answer;
+import io.kadmos.dht.register.coordinator.KeysToRead.Resolution;
 import io.kadmos.dht.register.coordinator.RangeResponses.Candidate;
 import io.kadmos.dht.register.coordinator.RangeResponses.Merged;
 
@@ -64,19 +64,19 @@ final class RangeRun {
         }, () -> end(survey.obstacle())));
     }
 
-    private void take(Merged merged, Map<Key, Answer> reads) {
+    private void take(Merged merged, Map<Key, Resolution> reads) {
         Bytes next = left.first().from();
         for (Candidate candidate : merged.candidates()) {
             Bytes behind = KeyRange.behind(candidate.key());
             if (KeyRange.compare(behind, next) <= 0) {
                 continue; // in a folder that is already listed
             }
-            if (reads.get(candidate.key()) instanceof Answer.Unknown(var reason)) {
+            if (reads.get(candidate.key()) instanceof Resolution.Unknown(var reason)) {
                 left = left.from(next);
                 end(reason);
                 return;
             }
-            Optional<Found> found = reads.get(candidate.key()) instanceof Answer.Known(var value)
+            Optional<Found> found = reads.get(candidate.key()) instanceof Resolution.Known(var value)
                     ? value
                     : candidate.found();
             next = found.map(value -> addToPage(value, candidate)).orElse(behind);
@@ -133,6 +133,6 @@ final class RangeRun {
         String last = KeyRange.lastBefore(left.first().from());
         return asked.after(last).equals(left)
                 ? Optional.of(last)
-                : Optional.of(entries).filter(told -> !told.isEmpty()).map(told -> told.getLast().name());
+                : Optional.of(entries).filter(reported -> !reported.isEmpty()).map(reported -> reported.getLast().name());
     }
 }

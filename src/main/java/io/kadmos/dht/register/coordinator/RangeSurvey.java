@@ -28,7 +28,7 @@ final class RangeSurvey {
     private static final int DEVIATIONS = 4;
     /** Each lookup sends several requests to other nodes. */
     private static final int LOOKED_FOR_AT_ONCE = 16;
-    private static final int PATIENCE_DIVISOR = 4;
+    private static final int TIMEOUT_DIVISOR = 4;
 
     private final RangeContext context;
     private final GatewayContext gateway;
@@ -112,7 +112,7 @@ final class RangeSurvey {
             open = members.size();
             awaited = (int) members.stream().filter(gateway.members()::isTrusted).count();
             waitLimit = gateway.loop().schedule(gateway.members().hedgeDelay(members, deadline), () -> {
-                waitLimit = gateway.loop().schedule(deadline.share(PATIENCE_DIVISOR),
+                waitLimit = gateway.loop().schedule(deadline.share(TIMEOUT_DIVISOR),
                         () -> end(replies.missing()));
                 endIfHeard();
             });
@@ -124,9 +124,9 @@ final class RangeSurvey {
             if (isOver) {
                 return;
             }
-            if (result instanceof CallResult.Answered(KeysListed listed, _) && replies.take(duty, listed)) {
+            if (result instanceof CallResult.Responded(KeysListed listed, _) && replies.take(duty, listed)) {
                 context.comparison().accept(duty.member());
-            } else if (result instanceof CallResult.Answered(NotActive _, _)) {
+            } else if (result instanceof CallResult.Responded(NotActive _, _)) {
                 obstacle = Reason.NO_INDEX;
             }
             open--;

@@ -43,7 +43,7 @@ final class ReadRun {
     private final Backoff backoff;
     private final Permit permit;
     private final boolean wantsBody;
-    private int looks = 1;
+    private int checks = 1;
     private @Nullable EarlyBody early;
     /** Only one round requests the body before a quorum agrees, so later rounds do not wait for a large body. */
     private boolean hasAskedEarly;
@@ -155,7 +155,7 @@ final class ReadRun {
 
         private void overdue() {
             makeWay.run();
-            whereabouts.look();
+            whereabouts.check();
         }
 
         private void ask(Member member, Consumer<CallResult> ended) {
@@ -178,7 +178,7 @@ final class ReadRun {
 
         private void ended(Member member, CallResult result) {
             watch.replied(member, result);
-            Step step = result instanceof CallResult.Answered(var response, _)
+            Step step = result instanceof CallResult.Responded(var response, _)
                     ? read.responded(member, response)
                     : read.failed(member);
             if (!(step instanceof Step.Wait)) {
@@ -224,8 +224,8 @@ final class ReadRun {
                     ReadRun.this.start();
                 }
                 case Step.Disagreement() -> {
-                    if (read.hasQuorum() && looks < MAX_LOOKS && read.sawCurrentEpoch()) {
-                        looks++;
+                    if (read.hasQuorum() && checks < MAX_LOOKS && read.sawCurrentEpoch()) {
+                        checks++;
                         gateway.loop().schedule(backoff.brief(deadline.remaining()), ReadRun.this::start);
                     } else if (read.hasQuorum()) {
                         finish(new Ending.NeedsIdentityRound());
@@ -269,7 +269,7 @@ final class ReadRun {
         }
 
         private void take(CallResult result, ReplicaValue agreed, List<Member> others) {
-            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _)
+            if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)
                     && body != null && header != null && header.equals(agreed.header())) {
                 finish(new Ending.Agreed(new ReplicaValue(header, body)));
             } else if (hasAskedEarly) {

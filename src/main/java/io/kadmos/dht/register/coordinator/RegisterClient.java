@@ -217,8 +217,8 @@ public final class RegisterClient {
      * Discards the corrupt rows of a key. The key then has the newest record that a member can still read, or no value
      * (protocol.md R18). Every member must respond, except those whose disks were force-removed.
      */
-    public void giveUpDamage(Key key, Predicate<Member> isGivenUp, Call call, Consumer<ReadOutcome> done) {
-        keep(gateway, key, new DiscardCorruptRows(isGivenUp), Deadline.of(call, gateway.loop()), done);
+    public void discardCorruptCopies(Key key, Predicate<Member> isForceRemoved, Call call, Consumer<ReadOutcome> done) {
+        keep(gateway, key, new DiscardCorruptRows(isForceRemoved), Deadline.of(call, gateway.loop()), done);
     }
 
     /** Lists the keys of a slot from a quorum, after a key or from the start (protocol.md R17). */
@@ -232,7 +232,7 @@ public final class RegisterClient {
     }
 
     private void readThrough(GatewayContext through, Key key, Deadline deadline, Consumer<ReadOutcome> done) {
-        Consumer<ReadRun.Ending> follow = ending -> {
+        Consumer<ReadRun.Ending> watch = ending -> {
             switch (ending) {
                 case ReadRun.Ending.Agreed(var held) -> done.accept(held.read());
                 case ReadRun.Ending.Failed(var reason) -> done.accept(new NotApplied(reason));
@@ -243,7 +243,7 @@ public final class RegisterClient {
         Permit turn = new Permit(asking);
         Consumer<ReadRun.Ending> end = ending -> {
             turn.release();
-            place.end(follow, ending);
+            place.end(watch, ending);
         };
         Runnable start = () -> new ReadRun(through, key, deadline, turn::release, end).start();
         Runnable refuse = () -> end.accept(new ReadRun.Ending.Failed(Reason.OVERLOADED));
@@ -296,7 +296,7 @@ public final class RegisterClient {
     }
 
     private Optional<Version> version(CallResult result) {
-        return result instanceof CallResult.Answered(Response.Current(var header, _), _)
+        return result instanceof CallResult.Responded(Response.Current(var header, _), _)
                 ? new ReplicaValue(header, null).version(gateway.trustedTime())
                 : Optional.empty();
     }
@@ -316,11 +316,11 @@ public final class RegisterClient {
         }
         Duration share = deadline.share(2);
         gateway.members().ask(members.next(), query, deadline.call(share), result -> {
-            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _)) {
+            if (result instanceof CallResult.Responded(Response.Current(var header, var body), _)) {
                 ReplicaValue held = new ReplicaValue(header, body);
                 boolean gone = held.isExpiredAt(gateway.trustedTime());
                 done.accept(gone ? ReplicaValue.NOTHING.read() : held.read());
-            } else if (result instanceof CallResult.Answered(Response.WrongEpoch(var newer), _)
+            } else if (result instanceof CallResult.Responded(Response.WrongEpoch(var newer), _)
                     && newer.isAfter(query.where().epoch())) {
                 gateway.table().learn(query.where().slot(), newer);
                 askOneByOne(query.key(), deadline, done);

@@ -81,7 +81,7 @@ final class RoundLog implements RoundTrace {
 
     private static String word(CallResult result) {
         return switch (result) {
-            case CallResult.Answered(var response, _) -> word(response);
+            case CallResult.Responded(var response, _) -> word(response);
             case CallResult.TimedOut() -> "timed-out";
             case CallResult.Refused _ -> "unreachable";
         };
@@ -99,14 +99,14 @@ final class RoundLog implements RoundTrace {
             case Response.Preempted _ -> "outbid";
             case Response.WrongEpoch _ -> "wrong-epoch";
             case Response.NotActive() -> "not-active";
-            case Response.Damaged() -> "damaged";
+            case Response.Corrupt() -> "damaged";
             case Response.Busy() -> "busy";
             default -> "unsupported"; // all other responses belong to other requests
         };
     }
 
     private static Optional<Version> version(CallResult result) {
-        return result instanceof CallResult.Answered(var response, _) ? version(response) : Optional.empty();
+        return result instanceof CallResult.Responded(var response, _) ? version(response) : Optional.empty();
     }
 
     private static Optional<Version> version(Response response) {

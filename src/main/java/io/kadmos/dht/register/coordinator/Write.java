@@ -52,7 +52,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private final Mutation mutation;
     private Version version;
     private final long expiresAtMillis;
-    private KnownIdempotencyRecords receipts = KnownIdempotencyRecords.NONE;
+    private KnownIdempotencyRecords idempotencyRecords = KnownIdempotencyRecords.NONE;
     private @Nullable Sent sent;
     private OutcomeUnknown.Cause uncertainty = OutcomeUnknown.Cause.TIMEOUT;
     private @Nullable CommitGuard guard;
@@ -148,7 +148,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
 
     /** Records what a round has learned about an idempotency record. */
     void learn(UnaryOperator<KnownIdempotencyRecords> what) {
-        receipts = what.apply(receipts);
+        idempotencyRecords = what.apply(idempotencyRecords);
     }
 
     /** Learns that a quorum has accepted this record at one ballot of its epoch. */
@@ -214,13 +214,13 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
             markSent(ballot, history.countBefore(own.get()));
             return keep(current, promises, ballot, new Result.Done(applied(own.get(), current)));
         }
-        AppliedOp found = receipts.found();
+        AppliedOp found = idempotencyRecords.found();
         if (found != null) {
-            return new Decision.Answer(new Result.Done(new Applied(found.version(), found.created(), null,
+            return new Decision.Resolution(new Result.Done(new Applied(found.version(), found.created(), null,
                     OptionalLong.empty(), null)));
         }
-        if (mutation.op().isKeyed() && isForgetful(history, now) && !receipts.isSoughtIn(ballot)) {
-            return new Decision.FindReceipt(mutation.op());
+        if (mutation.op().isKeyed() && isForgetful(history, now) && !idempotencyRecords.isSoughtIn(ballot)) {
+            return new Decision.FindIdempotencyRecord(mutation.op());
         }
         if (isUntraceable(history)) {
             uncertainty = Integer.compareUnsigned(history.createdEpoch(), Objects.requireNonNull(sent).epoch) > 0
@@ -236,7 +236,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
             return new Decision.Full();
         }
         AppliedOp leaving = history.leaving();
-        if (leaving != null && needsReceipt(leaving, now)) {
+        if (leaving != null && needsIdempotencyRecord(leaving, now)) {
             return secure(leaving, current, promises, ballot);
         }
         if (guard != null && !isSameRound(guardedAt, ballot)) {
@@ -288,12 +288,12 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     /** Whether the history has dropped a write that may still be retried (protocol.md R19). */
     private static boolean isForgetful(WriteHistory history, TrustedTime now) {
         AppliedOp oldest = history.leaving();
-        return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isYoung(oldest, now);
+        return oldest != null && history.forgotten() > 0 && IdempotencyRecords.isRecent(oldest, now);
     }
 
-    private boolean needsReceipt(AppliedOp leaving, TrustedTime now) {
-        return leaving.op().isKeyed() && !leaving.op().equals(receipts.written())
-                && IdempotencyRecords.isYoung(leaving, now);
+    private boolean needsIdempotencyRecord(AppliedOp leaving, TrustedTime now) {
+        return leaving.op().isKeyed() && !leaving.op().equals(idempotencyRecords.written())
+                && IdempotencyRecords.isRecent(leaving, now);
     }
 
     /**
@@ -301,8 +301,8 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
      * one; otherwise a client could receive success for a write that was never applied.
      */
     private Decision secure(AppliedOp leaving, ReplicaValue current, Promises promises, Ballot ballot) {
-        return promises.areChosen(ballot.epoch()) || leaving.op().equals(receipts.chosen())
-                ? new Decision.WriteReceipt(leaving)
+        return promises.areChosen(ballot.epoch()) || leaving.op().equals(idempotencyRecords.chosen())
+                ? new Decision.WriteIdempotencyRecord(leaving)
                 : keep(current, promises, ballot, new Result.Chosen(leaving.op()));
     }
 
@@ -341,7 +341,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private Decision refuse(Promises promises, Ballot ballot, TrustedTime now, Result refusal) {
         ReplicaValue newest = promises.newest(ballot.epoch());
         return promises.areChosen(ballot.epoch()) && !needsAccept(newest, now) && canEndEarly.getAsBoolean()
-                ? new Decision.Answer(refusal)
+                ? new Decision.Resolution(refusal)
                 : keep(newest.at(now, ballot), promises, ballot, refusal);
     }
 
@@ -361,7 +361,7 @@ sealed class Write implements Operation permits IdempotencyRecordWrite {
     private Decision keep(ReplicaValue current, Promises promises, Ballot ballot, Result result) {
         return isSent() || !promises.areAllAbsent(ballot.epoch())
                 ? Decision.reaccept(current, ballot, result)
-                : new Decision.Answer(result);
+                : new Decision.Resolution(result);
     }
 
     /** The effect of a write that is in the record's history. */

@@ -94,7 +94,7 @@ public final class ActiveDownloads {
         Set<Key> used = new HashSet<>();
         Parallel.forEach(livePeers(), Request.MAX_BATCH,
                 (peer, done) -> gateway.members().ask(peer, request, CALL, result -> {
-                    used.addAll(result instanceof CallResult.Answered(Response.Downloading(var records), _)
+                    used.addAll(result instanceof CallResult.Responded(Response.Downloading(var records), _)
                             ? records
                             : request.records());
                     done.run();

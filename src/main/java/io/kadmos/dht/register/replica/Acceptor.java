@@ -31,10 +31,10 @@ final class Acceptor {
 
     /** Phase 1: whether to promise a ballot. A corrupt row promises nothing, since its accepted record is unknown. */
     static Verdict prepare(Row row, Ballot ballot) {
-        if (row.isDamaged()) {
-            return new Verdict.Refuse(new Response.Damaged());
+        if (row.isCorrupt()) {
+            return new Verdict.Refuse(new Response.Corrupt());
         }
-        return takes(row, ballot) ? new Verdict.Grant() : outbid(row, ballot);
+        return takes(row, ballot) ? new Verdict.Grant() : preempted(row, ballot);
     }
 
     /**
@@ -44,17 +44,17 @@ final class Acceptor {
      */
     static Verdict accept(Row row, StoredRecord record) {
         Ballot ballot = record.accepted();
-        if (!row.isDamaged() && row.record().filter(held -> held.accepted().equals(ballot)).isPresent()) {
+        if (!row.isCorrupt() && row.record().filter(held -> held.accepted().equals(ballot)).isPresent()) {
             return new Verdict.Repeat();
         }
-        return takes(row, ballot) ? new Verdict.Grant() : outbid(row, ballot);
+        return takes(row, ballot) ? new Verdict.Grant() : preempted(row, ballot);
     }
 
     private static boolean takes(Row row, Ballot ballot) {
         return !ballot.isBelow(row.promised(ballot.epoch()));
     }
 
-    private static Verdict outbid(Row row, Ballot ballot) {
+    private static Verdict preempted(Row row, Ballot ballot) {
         return new Verdict.Refuse(new Response.Preempted(row.promised(ballot.epoch())));
     }
 }

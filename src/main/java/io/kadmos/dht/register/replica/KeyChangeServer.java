@@ -24,7 +24,7 @@ import io.kadmos.dht.slot.OpenSlots;
 import io.kadmos.dht.slot.SlotTable;
 import io.kadmos.dht.storage.ClosedTimestamps;
 import io.kadmos.dht.storage.KeyChangeLog;
-import io.kadmos.dht.storage.KeyChangeLog.Told;
+import io.kadmos.dht.storage.KeyChangeLog.Page;
 
 /**
  * Reports to gateways the records that this node accepts, in all slots that it serves (protocol.md R22). Gateways use
@@ -65,10 +65,10 @@ public final class KeyChangeServer {
 
     /** Registers the handler. */
     public void register(HandlerRegistry server) {
-        server.on(WatchKeys.class, this::follow);
+        server.on(WatchKeys.class, this::watch);
     }
 
-    private void follow(WatchKeys request, Contact caller, Consumer<Response> reply) {
+    private void watch(WatchKeys request, Contact caller, Consumer<Response> reply) {
         if (!log.isOpen()) {
             log.open(clock, random, this::changed);
             loop.schedule(FORGOTTEN_AFTER, this::forgetGateways);
@@ -100,19 +100,19 @@ public final class KeyChangeServer {
     /** A gateway and its pending request, if any. */
     private final class Gateway {
 
-        private KeyPrefixes followed = KeyPrefixes.NONE;
+        private KeyPrefixes watched = KeyPrefixes.NONE;
         private Duration askedAt = Duration.ZERO;
         private Duration statedAt = Duration.ZERO;
-        private Optional<Question> open = Optional.empty();
+        private Optional<PendingPoll> open = Optional.empty();
 
         private void ask(WatchKeys request, Consumer<Response> reply) {
-            open.ifPresent(Question::reply);
-            boolean isNew = !followed.equals(request.followed()) || request.behind().log() != log.end().log();
-            followed = request.followed();
+            open.ifPresent(PendingPoll::reply);
+            boolean isNew = !watched.equals(request.watched()) || request.behind().log() != log.end().log();
+            watched = request.watched();
             askedAt = loop.uptime();
-            Question query = new Question(this, request, reply);
+            PendingPoll query = new PendingPoll(this, request, reply);
             open = Optional.of(query);
-            boolean isBehind = log.behind(request.behind(), followed).filter(told -> told.rows().isEmpty()).isEmpty();
+            boolean isBehind = log.behind(request.behind(), watched).filter(reported -> reported.rows().isEmpty()).isEmpty();
             if (isNew) {
                 query.reply();
             } else {
@@ -121,13 +121,13 @@ public final class KeyChangeServer {
         }
 
         private void changed(Key key) {
-            open.filter(query -> !query.isGathering && followed.cover(key))
+            open.filter(query -> !query.isGathering && watched.cover(key))
                     .ifPresent(query -> query.replyAfter(GATHERING));
         }
     }
 
     /** A pending request. */
-    private final class Question {
+    private final class PendingPoll {
 
         private final Gateway gateway;
         private final WatchKeys request;
@@ -135,7 +135,7 @@ public final class KeyChangeServer {
         private Timer timer = () -> {};
         private boolean isGathering;
 
-        private Question(Gateway gateway, WatchKeys request, Consumer<Response> reply) {
+        private PendingPoll(Gateway gateway, WatchKeys request, Consumer<Response> reply) {
             this.gateway = gateway;
             this.request = request;
             this.reply = reply;
@@ -150,34 +150,34 @@ public final class KeyChangeServer {
         private void reply() {
             timer.cancel();
             gateway.open = Optional.empty();
-            Optional<Told> told = log.behind(request.behind(), request.followed());
-            boolean isAll = told.map(Told::isAll).orElse(true);
-            boolean isStatement = told.isEmpty()
+            Optional<Page> reported = log.behind(request.behind(), request.watched());
+            boolean isAll = reported.map(Page::isAll).orElse(true);
+            boolean isStatement = reported.isEmpty()
                     || (isAll && loop.uptime().minus(gateway.statedAt).compareTo(STATEMENT) >= 0);
-            Told rows = told.orElseGet(() -> new Told(List.of(), log.end(), true));
+            Page rows = reported.orElseGet(() -> new Page(List.of(), log.end(), true));
             if (!isStatement) {
                 List<SlotEpoch> served = areAccepted(rows) ? null : table.open().epochs();
                 reply.accept(new Response.KeysChanged(new KeyChanges(rows.upTo(), true, 0, served, rows.rows())));
                 return;
             }
             gateway.statedAt = loop.uptime();
-            state(rows, told.isPresent());
+            state(rows, reported.isPresent());
         }
 
         /** Whether each row belongs to a slot that this replica serves, and did not arrive by state transfer. */
-        private boolean areAccepted(Told told) {
-            return told.rows().stream().allMatch(row -> row.summary() != null && table.refusal(
+        private boolean areAccepted(Page reported) {
+            return reported.rows().stream().allMatch(row -> row.summary() != null && table.refusal(
                     new SlotEpoch(table.slotOf(row.key()), row.summary().header().accepted().epoch())).isEmpty());
         }
 
         /** Issues a closed timestamp. From then on, the replicas accept nothing much older (protocol.md R22). */
-        private void state(Told told, boolean continues) {
+        private void state(Page reported, boolean continues) {
             clock.tick(loop.wallTime());
             long until = log.complete();
             OpenSlots served = table.open();
-            boolean isBelieved = served.digest() == request.believed() && areAccepted(told);
+            boolean isExpected = served.digest() == request.expectedDigest() && areAccepted(reported);
             closedTimestamps.keep(until, () -> reply.accept(new Response.KeysChanged(
-                    new KeyChanges(told.upTo(), continues, until, isBelieved ? null : served.epochs(), told.rows()))));
+                    new KeyChanges(reported.upTo(), continues, until, isExpected ? null : served.epochs(), reported.rows()))));
         }
     }
 }

@@ -81,11 +81,11 @@ public final class RangeServer {
 
     private Response reply(ListKeys request, OpenSlots servedBefore, KeyListing listing) {
         OpenSlots served = table.stillOpen(servedBefore);
-        boolean isBelieved = served.digest() == request.believed();
+        boolean isExpected = served.digest() == request.expectedDigest();
         List<KeyEntry> rows = request.since() == 0 || closedTimestamps.isBrokenAt(request.since())
                 ? listing.rows()
                 : listing.rows().stream().filter(row -> isSince(request.since(), row)).toList();
-        return new KeysListed(isBelieved ? null : served.epochs(), rows, listing.until());
+        return new KeysListed(isExpected ? null : served.epochs(), rows, listing.until());
     }
 
     private static boolean isSince(long reading, KeyEntry row) {

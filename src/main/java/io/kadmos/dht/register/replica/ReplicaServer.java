@@ -74,8 +74,8 @@ public final class ReplicaServer {
 
     void query(Query query, Consumer<Response> reply) {
         withRow(query, reply, row -> {
-            if (row.isDamaged()) {
-                reply.accept(new Response.Damaged());
+            if (row.isCorrupt()) {
+                reply.accept(new Response.Corrupt());
                 return;
             }
             StoredRecord record = row.record().orElse(null);
@@ -87,15 +87,15 @@ public final class ReplicaServer {
     private void verify(VerifyRow verify, Consumer<Response> reply) {
         boolean wasCached = rows.isCached(verify.key());
         withRow(verify, reply, row -> {
-            if (wasCached && !row.isDamaged() && row.record().filter(own -> !rows.hasSpaceFor(row, own)).isPresent()) {
+            if (wasCached && !row.isCorrupt() && row.record().filter(own -> !rows.hasSpaceFor(row, own)).isPresent()) {
                 reply.accept(new Response.Busy());
                 return;
             }
             if (wasCached) {
                 rows.rewriteSeparateValue(row);
             }
-            Response response = row.isDamaged()
-                    ? new Response.Damaged()
+            Response response = row.isCorrupt()
+                    ? new Response.Corrupt()
                     : new Response.Current(header(row.record().orElse(null)), null);
             row.whenDurable(() -> reply.accept(response));
         });
@@ -105,7 +105,7 @@ public final class ReplicaServer {
         ceiling.cover(prepare.ballot().hlc(), () -> withRow(prepare, reply, row -> {
             switch (Acceptor.prepare(row, prepare.ballot())) {
                 case Verdict.Refuse(var refusal) -> {
-                    if (row.isDamaged()) {
+                    if (row.isCorrupt()) {
                         // The round may count the row as lost (protocol.md R18), so no earlier round may succeed here
                         // after it.
                         row.promiseAtLeast(prepare.ballot());

@@ -64,7 +64,7 @@ public final class ExpirySweeper {
     /** Starts sweeping, until the loop stops. */
     public void start() {
         sweptAt = loop.uptime();
-        loop.schedule(LOOK, this::look);
+        loop.schedule(LOOK, this::check);
     }
 
     /** Whether values expire faster than they are swept. */
@@ -77,7 +77,7 @@ public final class ExpirySweeper {
         return isFailing;
     }
 
-    private void look() {
+    private void check() {
         Duration now = loop.uptime();
         boolean isEager = rows.changes().isOpen() && stuck < CONCURRENCY;
         if (!isSweeping && (isEager || now.minus(sweptAt).compareTo(interval) >= 0)) {
@@ -86,7 +86,7 @@ public final class ExpirySweeper {
             hasFailedInSweep = false;
             registers.gateway().trustedTime().instant().ifPresent(time -> sweep(null, time));
         }
-        loop.schedule(LOOK, this::look);
+        loop.schedule(LOOK, this::check);
     }
 
     private void sweep(@Nullable Expiry after, Instant until) {
@@ -95,7 +95,7 @@ public final class ExpirySweeper {
             List<Expiry> reachable = page.stream().filter(this::hasQuorum).toList();
             stuck += page.size() - reachable.size();
             List<Expiry> due = reachable.stream().filter(each -> isDue(each, until)).toList();
-            Parallel.forEach(due, CONCURRENCY, this::bury, () -> {
+            Parallel.forEach(due, CONCURRENCY, this::writeTombstone, () -> {
                 if (page.size() == PAGE) {
                     loop.execute(() -> sweep(page.getLast(), until));
                 } else {
@@ -106,7 +106,7 @@ public final class ExpirySweeper {
         });
     }
 
-    private void bury(Expiry expiry, Runnable ended) {
+    private void writeTombstone(Expiry expiry, Runnable ended) {
         rows.expiries().confirm(expiry, isConfirmed -> {
             if (isConfirmed && members(expiry).contains(self)) {
                 registers.repair(expiry.key(), CALL, outcome -> {

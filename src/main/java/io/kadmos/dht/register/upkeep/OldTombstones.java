@@ -97,7 +97,7 @@ final class OldTombstones {
 
     private void forget(SlotEpoch where, Key key) {
         rows.load(where.slot(), key, row -> {
-            boolean isStill = !row.isDamaged()
+            boolean isStill = !row.isCorrupt()
                     && row.record().filter(record -> isForgettable(where, record.header())).isPresent();
             if (isStill) {
                 rows.erase(row);

@@ -40,7 +40,7 @@ import io.kadmos.dht.runtime.EventLoop;
 public final class Repair {
 
     /** Digests per request, so that the request stays small. */
-    private static final int DIGESTS_PER_QUESTION = 512;
+    private static final int DIGESTS_PER_REQUEST = 512;
     /** Each pull holds at most one value in memory. */
     private static final int CONCURRENT_PULLS = 4;
 
@@ -128,7 +128,7 @@ public final class Repair {
             beingCompared.remove(member);
             return;
         }
-        List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_QUESTION, shared.size()));
+        List<SlotEpoch> now = shared.subList(0, Math.min(DIGESTS_PER_REQUEST, shared.size()));
         whichDiffer(member, now, differing -> whichDiffer(member, differing,
                 still -> Parallel.forEach(still, CONCURRENT_PULLS, (where, done) -> pull(member, where, done),
                         () -> compare(member, shared.subList(now.size(), shared.size())))));
@@ -143,7 +143,7 @@ public final class Repair {
         List<SlotDigest> digests = among.stream()
                 .map(where -> new SlotDigest(where, replica.rows().digest(where.slot()))).toList();
         members.ask(member, new CompareSlots(digests), SlotPull.CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.DifferingSlots(var slots), _)) {
+            if (result instanceof CallResult.Responded(Response.DifferingSlots(var slots), _)) {
                 found.accept(among.stream().filter(where -> slots.contains(where.slot())).toList());
             } else {
                 beingCompared.remove(member);

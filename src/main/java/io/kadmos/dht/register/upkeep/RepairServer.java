@@ -68,10 +68,10 @@ public final class RepairServer {
     }
 
     static Rows rows(Listing listing) {
-        Stream<RowDigest> sound = listing.items().stream()
+        Stream<RowDigest> intact = listing.items().stream()
                 .map(item -> new RowDigest(item.key(), item.header().accepted()));
-        Stream<RowDigest> damaged = listing.damaged().stream().map(RowDigest::damaged);
-        List<RowDigest> rows = Stream.concat(sound, damaged)
+        Stream<RowDigest> corrupt = listing.corrupt().stream().map(RowDigest::corrupt);
+        List<RowDigest> rows = Stream.concat(intact, corrupt)
                 .sorted(Comparator.comparing(RowDigest::key, Key.BY_ID)).toList();
         return new Rows(rows, listing.more() && !rows.isEmpty());
     }

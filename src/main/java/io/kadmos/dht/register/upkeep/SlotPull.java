@@ -69,7 +69,7 @@ final class SlotPull {
 
     private void pullBehind(@Nullable Key after) {
         members.ask(source, new ListRows(where, after), CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.Rows theirs, _)) {
+            if (result instanceof CallResult.Responded(Response.Rows theirs, _)) {
                 Key next = theirs.more() && !theirs.rows().isEmpty() ? theirs.rows().getLast().key() : null;
                 tombstones.forgetLike(where, after, theirs);
                 pullDiffering(after, theirs.rows(), next);
@@ -100,17 +100,17 @@ final class SlotPull {
     }
 
     private void pull(RowDigest theirs, Runnable proceed) {
-        if (theirs.isDamaged()) {
+        if (theirs.isCorrupt()) {
             proceed.run();
             return;
         }
         replica.rows().loadHeader(where.slot(), theirs.key(), row -> {
-            Ballot ours = row.isDamaged() ? null : row.record().map(StoredRecord::accepted).orElse(null);
-            if (isYoung(theirs.accepted()) || (!row.isDamaged() && isUpToDate(ours, theirs.accepted()))) {
+            Ballot ours = row.isCorrupt() ? null : row.record().map(StoredRecord::accepted).orElse(null);
+            if (isRecent(theirs.accepted()) || (!row.isCorrupt() && isUpToDate(ours, theirs.accepted()))) {
                 proceed.run();
-            } else if (theirs.accepted().epoch() == where.epoch() && !row.isDamaged()) {
+            } else if (theirs.accepted().epoch() == where.epoch() && !row.isCorrupt()) {
                 take(theirs.key(), proceed);
-            } else if (ours == null && !row.isDamaged()) {
+            } else if (ours == null && !row.isCorrupt()) {
                 unlessDeleted(theirs.key(), () -> identityRound(theirs.key(), row.promised(where.epoch()), proceed),
                         proceed);
             } else {
@@ -134,7 +134,7 @@ final class SlotPull {
      * Whether the timestamp of a ballot is close to the current time, in either direction. A ballot from a clock that
      * ran far ahead does not count as recent, or it would be skipped until that time arrives.
      */
-    private boolean isYoung(Ballot accepted) {
+    private boolean isRecent(Ballot accepted) {
         Duration age = Duration.between(HybridClock.time(accepted.hlc()), loop.wallTime());
         return age.abs().compareTo(YOUTH) < 0;
     }
@@ -146,7 +146,7 @@ final class SlotPull {
      */
     private void unlessDeleted(Key key, Runnable round, Runnable proceed) {
         members.ask(source, new Query(where, key, Bodies.IF_SMALL), CALL, result -> {
-            boolean isValue = result instanceof CallResult.Answered(Response.Current(var header, _), _)
+            boolean isValue = result instanceof CallResult.Responded(Response.Current(var header, _), _)
                     && header != null && !header.tombstone();
             if (isValue) {
                 missing.check(where, key, needsRound -> (needsRound ? round : proceed).run());
@@ -160,7 +160,7 @@ final class SlotPull {
     private void take(Key key, Runnable proceed) {
         Bodies bodies = replica.rows().hasSpaceForAnyRecord() ? Bodies.ALWAYS : Bodies.IF_SMALL;
         members.ask(source, new Query(where, key, bodies), CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.Current(var header, var body), _) && header != null
+            if (result instanceof CallResult.Responded(Response.Current(var header, var body), _) && header != null
                     && header.accepted().epoch() == where.epoch() && (body != null || header.tombstone())) {
                 accept(key, new ReplicaValue(header, body).record(header.accepted()), proceed);
             } else {
@@ -175,7 +175,7 @@ final class SlotPull {
      */
     private void accept(Key key, StoredRecord record, Runnable proceed) {
         members.ask(replica.self(), new Accept(where, key, record), CALL, result -> {
-            if (result instanceof CallResult.Answered(Response.Preempted(var promised), _)) {
+            if (result instanceof CallResult.Responded(Response.Preempted(var promised), _)) {
                 identityRound(key, promised, proceed);
             } else {
                 proceed.run();

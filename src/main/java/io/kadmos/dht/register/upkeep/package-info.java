@@ -1,6 +1,6 @@
 /**
  * Background maintenance of a replica's rows (protocol.md R15, R16, G1 to G6): {@code Repair} for anti-entropy,
- * {@code DamageRepair} for corrupt rows, {@code ExpirySweeper} for expired values and {@code TombstoneCollection}.
+ * {@code CorruptionRepair} for corrupt rows, {@code ExpirySweeper} for expired values and {@code TombstoneCollection}.
  * Event loop only.
  */
 @NullMarked

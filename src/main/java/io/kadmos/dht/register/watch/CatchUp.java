@@ -39,7 +39,7 @@ final class CatchUp {
         void pageBegins();
 
         /** Delivers the current state of a key. */
-        void tell(KeyChange change);
+        void report(KeyChange change);
 
         /** All changes have been delivered, or the listener has left. */
         void ended();
@@ -64,7 +64,7 @@ final class CatchUp {
         }
         listener.pageBegins();
         ranges.changes(range, since, CALL, reply -> reply.ifPresentOrElse(page -> {
-            page.changes().forEach(listener::tell);
+            page.changes().forEach(listener::report);
             left.remove();
             KeyRange rest = page.left();
             if (rest != null) {

@@ -117,7 +117,7 @@ final class CatchUps {
         catchingUp.pageBegins();
         registers.read(key, CALL, outcome -> {
             if (outcome instanceof Read(var value)) {
-                catchingUp.tell(KeyChange.of(key, value.map(held -> Found.of(key, held)).orElse(null),
+                catchingUp.report(KeyChange.of(key, value.map(held -> Found.of(key, held)).orElse(null),
                         false));
                 catchingUp.ended();
             } else {
@@ -165,7 +165,7 @@ final class CatchUps {
         }
 
         @Override
-        public void tell(KeyChange change) {
+        public void report(KeyChange change) {
             subscription.deliverEarlier(change);
         }
 
@@ -192,7 +192,7 @@ final class CatchUps {
     }
 
     /** Reports the state of all keys in some ranges that changed since an HLC timestamp, then signals completion. */
-    void catchUpAll(Collection<KeyRange> wanted, long since, Consumer<KeyChange> told, Runnable done) {
+    void catchUpAll(Collection<KeyRange> wanted, long since, Consumer<KeyChange> reported, Runnable done) {
         isCatchingUpAll = true;
         start(wanted, since, new CatchUp.Listener() {
             @Override
@@ -211,9 +211,9 @@ final class CatchUps {
             }
 
             @Override
-            public void tell(KeyChange change) {
+            public void report(KeyChange change) {
                 if (!overtaken.contains(change.key())) {
-                    told.accept(change);
+                    reported.accept(change);
                 }
             }
 

@@ -78,7 +78,7 @@ final class Feed {
     }
 
     /** The timestamp up to which the node has reported all changes since {@code since}; 0 if some may be missing. */
-    long told(long since) {
+    long reported(long since) {
         return from <= since ? until : 0;
     }
 

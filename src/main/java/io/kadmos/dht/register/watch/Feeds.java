@@ -37,33 +37,33 @@ final class Feeds {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final GatewayContext gateway;
-    private final BiConsumer<Id, KeyChanges> told;
+    private final BiConsumer<Id, KeyChanges> reported;
     private final BooleanSupplier isBusy;
     private final Map<Id, Feed> feeds = new LinkedHashMap<>();
-    private KeyPrefixes followed = KeyPrefixes.NONE;
+    private KeyPrefixes watched = KeyPrefixes.NONE;
     /** The version of the watched key set, incremented whenever the set grows. */
     private int interest;
     private boolean isOpen;
 
     /**
-     * @param told receives the changes that a node reports
+     * @param reported receives the changes that a node reports
      * @param isBusy whether the backlog is so large that polling should pause
      */
-    Feeds(GatewayContext gateway, BiConsumer<Id, KeyChanges> told, BooleanSupplier isBusy) {
+    Feeds(GatewayContext gateway, BiConsumer<Id, KeyChanges> reported, BooleanSupplier isBusy) {
         this.gateway = gateway;
-        this.told = told;
+        this.reported = reported;
         this.isBusy = isBusy;
     }
 
     /** What the nodes are asked for. */
-    KeyPrefixes followed() {
-        return followed;
+    KeyPrefixes watched() {
+        return watched;
     }
 
     /** Asks for changes of these keys from now on. */
-    void follow(KeyPrefixes keys) {
-        boolean isMore = !keys.prefixes().stream().allMatch(followed::cover);
-        followed = keys;
+    void watch(KeyPrefixes keys) {
+        boolean isMore = !keys.prefixes().stream().allMatch(watched::cover);
+        watched = keys;
         isOpen = true;
         if (isMore) {
             interest++;
@@ -87,7 +87,7 @@ final class Feeds {
     void close() {
         isOpen = false;
         feeds.clear();
-        followed = KeyPrefixes.NONE;
+        watched = KeyPrefixes.NONE;
     }
 
     private void ask(Id node, Feed feed) {
@@ -98,14 +98,14 @@ final class Feeds {
         }
         int request = feed.ask();
         int asking = interest;
-        gateway.members().ask(duty.member(), new WatchKeys(feed.heard(), followed, duty.digest()), CALL, result -> {
+        gateway.members().ask(duty.member(), new WatchKeys(feed.heard(), watched, duty.digest()), CALL, result -> {
             if (feeds.get(node) != feed) {
                 return;
             }
-            boolean identifiesItself = result instanceof CallResult.Answered(KeysChanged _, _);
-            if (result instanceof CallResult.Answered(KeysChanged(var changes), _)) {
+            boolean identifiesItself = result instanceof CallResult.Responded(KeysChanged _, _);
+            if (result instanceof CallResult.Responded(KeysChanged(var changes), _)) {
                 feed.take(changes, duty, asking);
-                told.accept(node, changes);
+                reported.accept(node, changes);
             }
             if (isOpen && feed.isLast(request)) {
                 if (identifiesItself && !isBusy.getAsBoolean()) {
@@ -149,9 +149,9 @@ final class Feeds {
         List<Configuration> slots = gateway.table().configurations();
         return IntStream.range(0, slots.size()).mapToLong(slot -> {
             Configuration configuration = slots.get(slot);
-            long[] told = configuration.members().stream().mapToLong(member -> speaker(member, new Slot(slot),
-                    configuration).map(feed -> feed.told(reading)).orElse(0L)).sorted().toArray();
-            return told[told.length - configuration.quorum()];
+            long[] reported = configuration.members().stream().mapToLong(member -> speaker(member, new Slot(slot),
+                    configuration).map(feed -> feed.reported(reading)).orElse(0L)).sorted().toArray();
+            return reported[reported.length - configuration.quorum()];
         }).min().orElse(0);
     }
 

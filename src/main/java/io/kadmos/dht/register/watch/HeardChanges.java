@@ -35,12 +35,12 @@ import io.kadmos.dht.slot.SlotTable;
 final class HeardChanges {
 
     /** A quorum should agree within this time after the last report about a key. */
-    private static final Duration PATIENCE = Duration.ofMillis(250);
+    private static final Duration MAX_WAIT = Duration.ofMillis(250);
     /**
      * A concurrent round would preempt the write of a large value and transfer it again, so the write gets its full
      * time.
      */
-    private static final Duration PATIENCE_WITH_LARGE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_WITH_LARGE = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final int ROUNDS_AT_ONCE = 32;
     private static final Call CALL = Call.within(Duration.ofSeconds(5));
@@ -71,7 +71,7 @@ final class HeardChanges {
 
         private boolean isOverdue(Duration now) {
             boolean isSmall = said.values().stream().allMatch(each -> Bodies.IF_SMALL.carries(each.summary.bytes()));
-            return !isInRound && now.minus(newsAt).compareTo(isSmall ? PATIENCE : PATIENCE_WITH_LARGE) > 0;
+            return !isInRound && now.minus(newsAt).compareTo(isSmall ? MAX_WAIT : TIMEOUT_WITH_LARGE) > 0;
         }
     }
 
@@ -118,7 +118,7 @@ final class HeardChanges {
     }
 
     /** Changes were missed, so earlier reports may be outdated and no longer count towards a quorum. */
-    void doubt() {
+    void markUncertain() {
         open.values().forEach(each -> each.said.replaceAll((_, said) -> new Said(said.summary(), false)));
     }
 

@@ -37,7 +37,7 @@ public final class Subscribers {
     /** After a longer gap, the change logs of nodes may lack rows that they received by state transfer. */
     private static final Duration LONGEST_BREAK = Duration.ofSeconds(10);
     /** How long a gateway waits for nodes that can still report all changes. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Another gateway's clock may be ahead of this one until the two exchange a message. */
     private static final Duration MOST_AHEAD = Duration.ofMinutes(1);
     /** Matches any timestamp. */
@@ -52,11 +52,11 @@ public final class Subscribers {
     private final CatchUps catchUps;
     private final Position position = new Position();
     /** The timestamp up to which the nodes have reported all changes. Some of them may still be undecided. */
-    private long told;
+    private long reported;
     /** The uptime at which that was known, because HLC timestamps may not advance for a long time. */
-    private Duration toldAt = Duration.ZERO;
+    private Duration reportedAt = Duration.ZERO;
     private boolean isTicking;
-    private boolean isFollowing;
+    private boolean isWatching;
     private Duration busyAt = Duration.ZERO;
     private int left;
 
@@ -74,7 +74,7 @@ public final class Subscribers {
     }
 
     /** Delivers the watched changes to a subscriber until it unsubscribes. */
-    public void follow(Subscription subscription) {
+    public void watch(Subscription subscription) {
         if (all.count() >= MOST) {
             subscription.end(End.TOO_MANY);
             return;
@@ -88,8 +88,8 @@ public final class Subscribers {
         starting.add(subscription);
         subscription.onLeaving(() -> leave(subscription));
         List<Bytes> wanted = Subscriptions.prefixes(subscription.keys());
-        if (!isTicking || !wanted.stream().allMatch(feeds.followed()::cover)) {
-            feeds.follow(all.prefixes());
+        if (!isTicking || !wanted.stream().allMatch(feeds.watched()::cover)) {
+            feeds.watch(all.prefixes());
         }
         if (!isTicking) {
             isTicking = true;
@@ -130,16 +130,16 @@ public final class Subscribers {
             feeds.close();
             heard.clear();
             isTicking = false;
-            isFollowing = false;
+            isWatching = false;
             return;
         }
         if (left > all.count() && all.count() > 0) {
             left = 0;
-            feeds.follow(all.prefixes());
+            feeds.watch(all.prefixes());
         }
         feeds.refresh();
         goLive();
-        if (isFollowing && !catchUps.isCatchingUpAll()) {
+        if (isWatching && !catchUps.isCatchingUpAll()) {
             advance();
         }
         gateway.loop().schedule(TICK, this::tick);
@@ -160,24 +160,24 @@ public final class Subscribers {
 
     /** The first subscriber receives no earlier changes. */
     private boolean isBegun() {
-        if (!isFollowing) {
+        if (!isWatching) {
             long begin = feeds.reportedSince(EVER);
             if (begin > 0) {
                 feeds.completion().accept(begin);
-                told = begin;
-                toldAt = gateway.loop().uptime();
+                reported = begin;
+                reportedAt = gateway.loop().uptime();
                 position.rise(begin); // regardless of undecided changes: the first subscriber is live from here on
-                isFollowing = true;
+                isWatching = true;
             }
         }
-        return isFollowing;
+        return isWatching;
     }
 
     private void advance() {
-        long reached = feeds.reportedSince(told);
-        boolean isLongBreak = reached - told > HybridClock.span(LONGEST_BREAK);
-        boolean isOverdue = gateway.loop().uptime().minus(toldAt).compareTo(PATIENCE) > 0;
-        if (reached > told && !isLongBreak) {
+        long reached = feeds.reportedSince(reported);
+        boolean isLongBreak = reached - reported > HybridClock.span(LONGEST_BREAK);
+        boolean isOverdue = gateway.loop().uptime().minus(reportedAt).compareTo(TIMEOUT) > 0;
+        if (reached > reported && !isLongBreak) {
             reach(reached);
         } else if ((isLongBreak || isOverdue) && feeds.isComplete()) {
             catchUpAll();
@@ -185,9 +185,9 @@ public final class Subscribers {
     }
 
     private void reach(long reading) {
-        told = Math.max(told, reading);
-        toldAt = gateway.loop().uptime();
-        position.rise(heard.oldest(told));
+        reported = Math.max(reported, reading);
+        reportedAt = gateway.loop().uptime();
+        position.rise(heard.oldest(reported));
     }
 
     /**
@@ -196,19 +196,19 @@ public final class Subscribers {
      * its own.
      */
     private void catchUpAll() {
-        if (isForgotten(told)) {
+        if (isForgotten(reported)) {
             all.all().forEach(each -> each.end(End.TOO_OLD));
-            isFollowing = false;
+            isWatching = false;
             return;
         }
         LongConsumer completion = feeds.completion();
         long now = feeds.reportedSince(EVER);
         if (now > 0) {
-            List<KeyRange> ranges = feeds.followed().prefixes().stream()
+            List<KeyRange> ranges = feeds.watched().prefixes().stream()
                     .map(prefix -> new KeyRange(prefix, prefix, Bytes.EMPTY, 0)).toList();
-            heard.doubt();
+            heard.markUncertain();
             Set<Subscription> present = Set.copyOf(all.all());
-            catchUps.catchUpAll(ranges, told, change -> tell(change, present::contains), () -> {
+            catchUps.catchUpAll(ranges, reported, change -> report(change, present::contains), () -> {
                 completion.accept(now);
                 reach(now);
             });
@@ -222,12 +222,12 @@ public final class Subscribers {
 
     private void chosen(Key key, Summary summary) {
         catchUps.overtake(key);
-        tell(KeyChange.of(key, summary.hasValue() ? Found.of(key, summary) : null,
+        report(KeyChange.of(key, summary.hasValue() ? Found.of(key, summary) : null,
                 summary.header().version().isOfExpiry()), _ -> true);
     }
 
-    private void tell(KeyChange change, Predicate<Subscription> isConcerned) {
-        all.of(change.key()).stream().filter(isConcerned).filter(subscription -> !subscription.tell(change))
+    private void report(KeyChange change, Predicate<Subscription> isConcerned) {
+        all.of(change.key()).stream().filter(isConcerned).filter(subscription -> !subscription.report(change))
                 .forEach(catchUps::add);
     }
 }

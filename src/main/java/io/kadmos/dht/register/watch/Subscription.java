@@ -20,7 +20,7 @@ public final class Subscription implements WatchHandle {
 
     private final WatchedKeys keys;
     private volatile long since;
-    private final Subscriber follower;
+    private final Subscriber subscriber;
     private final EventLoop loop;
     /** The common position of all subscribers that have caught up; null until this one has. */
     private volatile @Nullable Position common;
@@ -33,10 +33,10 @@ public final class Subscription implements WatchHandle {
     private final Set<Key> overtaken = new HashSet<>(0);
 
     /** A subscription to the changes of some keys since a position, or from now on. */
-    public Subscription(WatchedKeys keys, long since, Subscriber follower, EventLoop loop) {
+    public Subscription(WatchedKeys keys, long since, Subscriber subscriber, EventLoop loop) {
         this.keys = keys;
         this.since = since;
-        this.follower = follower;
+        this.subscriber = subscriber;
         this.loop = loop;
     }
 
@@ -55,7 +55,7 @@ public final class Subscription implements WatchHandle {
     public void end(End why) {
         if (!isOver) {
             leave();
-            follower.ended(why);
+            subscriber.ended(why);
         }
     }
 
@@ -87,7 +87,7 @@ public final class Subscription implements WatchHandle {
     void live() {
         if (!isOver) {
             isLive = true;
-            follower.live();
+            subscriber.live();
         }
     }
 
@@ -101,11 +101,11 @@ public final class Subscription implements WatchHandle {
      * Delivers a live change. Returns false if the subscriber was at the common position and falls behind with this
      * change.
      */
-    boolean tell(KeyChange change) {
+    boolean report(KeyChange change) {
         if (!isLive || isOver || isBehind) {
             return true;
         }
-        if (!follower.isReady()) {
+        if (!subscriber.isReady()) {
             boolean wasAhead = common != null;
             since = position();
             common = null;
@@ -115,13 +115,13 @@ public final class Subscription implements WatchHandle {
         if (common == null) {
             overtaken.add(change.key());
         }
-        follower.changed(change.at(position()));
+        subscriber.changed(change.at(position()));
         return true;
     }
 
     /** Whether the subscriber can take a page of earlier changes. */
     boolean isReady() {
-        return follower.isReady();
+        return subscriber.isReady();
     }
 
     /** Resumes live delivery, if the subscriber is ready. */
@@ -145,7 +145,7 @@ public final class Subscription implements WatchHandle {
     /** Delivers a change from a page, unless a later change of the same key was delivered since the page began. */
     void deliverEarlier(KeyChange change) {
         if (!isOver && !overtaken.contains(change.key())) {
-            follower.changed(change.at(position()));
+            subscriber.changed(change.at(position()));
         }
     }
 }

@@ -30,9 +30,9 @@ final class Subscriptions {
 
     void remove(Subscription subscription) {
         switch (subscription.keys()) {
-            case WatchedKeys.One(var key) -> ofOneKey.computeIfPresent(key, (_, followers) -> {
-                followers.remove(subscription);
-                return followers.isEmpty() ? null : followers;
+            case WatchedKeys.One(var key) -> ofOneKey.computeIfPresent(key, (_, subscribers) -> {
+                subscribers.remove(subscription);
+                return subscribers.isEmpty() ? null : subscribers;
             });
             case WatchedKeys.Many _ -> ofRanges.remove(subscription);
         }

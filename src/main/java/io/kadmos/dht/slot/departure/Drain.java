@@ -32,9 +32,9 @@ public final class Drain {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
     /** How many times per tick the progress is checked. */
-    private static final int LOOKS = 5;
+    private static final int CHECKS = 5;
     /** A drain reports failure after this many checks without progress, which is 12 ticks. */
-    private static final int PATIENCE = 12 * LOOKS;
+    private static final int MAX_CHECKS = 12 * CHECKS;
     /** The drain ends after this many checks without a slot. By then the other nodes know that it is draining. */
     private static final int EMPTY = 3;
     /** The maximum number of slots that the status lists. */
@@ -42,7 +42,7 @@ public final class Drain {
 
     private final SlotContext context;
     private final Membership membership;
-    private final PreCopies warmUps;
+    private final PreCopies preCopies;
     private final Retirement retirement;
     private final Releases releases;
     private final Runnable begun;
@@ -61,18 +61,18 @@ public final class Drain {
         this.begun = begun;
         this.context = context;
         this.membership = membership;
-        this.warmUps = steps.warmUps();
+        this.preCopies = steps.preCopies();
         this.retirement = steps.retirement();
         this.releases = steps.releases();
     }
 
     /** What a drain waits for: its pre-copies expire, its rows are read back, and the other members release it. */
-    public record Steps(PreCopies warmUps, Retirement retirement, Releases releases) {}
+    public record Steps(PreCopies preCopies, Retirement retirement, Releases releases) {}
 
     /** Starts the drain. Further calls have no effect. */
     public void begin() {
         if (state == State.IDLE) {
-            warmUps.drain();
+            preCopies.drain();
             total = held();
             enter(State.DRAINING);
             membership.enter(NodeState.DRAINING);
@@ -96,7 +96,7 @@ public final class Drain {
         int held = held();
         moved = Math.max(0, total - held);
         idleLooks = moved > before ? 0 : idleLooks + 1;
-        emptyLooks = held == 0 && membership.formation().isPresent() ? emptyLooks + 1 : 0;
+        emptyLooks = held == 0 && membership.bootstrapRecord().isPresent() ? emptyLooks + 1 : 0;
         if (emptyLooks > 0) {
             releases.ask();
         }
@@ -106,8 +106,8 @@ public final class Drain {
             return;
         }
         boolean isWaiting = held > 0 || !unreleasedBy().isEmpty();
-        enter(isWaiting && idleLooks > PATIENCE ? State.FAILED : State.DRAINING);
-        context.loop().schedule(context.settings().tick().dividedBy(LOOKS), this::watch);
+        enter(isWaiting && idleLooks > MAX_CHECKS ? State.FAILED : State.DRAINING);
+        context.loop().schedule(context.settings().tick().dividedBy(CHECKS), this::watch);
     }
 
     private void enter(State next) {
@@ -121,7 +121,7 @@ public final class Drain {
      * The number of slots that list this node or may soon do so, or whose new members may still need this node's rows.
      */
     private int held() {
-        return warmUps.expected() + context.table().which(known -> known.current().contains(context.self())
+        return preCopies.expected() + context.table().which(known -> known.current().contains(context.self())
                 || known.replica() != ReplicaState.INACTIVE).size();
     }
 

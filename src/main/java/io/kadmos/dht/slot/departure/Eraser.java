@@ -46,7 +46,7 @@ final class Eraser {
     private void eraseAfter(Slot slot, @Nullable Key after) {
         context.rows().list(slot, after, Response.Rows.MAX_ROWS, found -> {
             Listing page = found.orElse(Listing.NOTHING);
-            List<Key> keys = new ArrayList<>(page.damaged());
+            List<Key> keys = new ArrayList<>(page.corrupt());
             page.items().forEach(item -> keys.add(item.key()));
             unread = keys.size();
             if (keys.isEmpty()) {

@@ -110,7 +110,7 @@ final class ReadBack {
         }
 
         private void responded(Member member, CallResult result, Consumer<Boolean> listed) {
-            if (!(result instanceof CallResult.Answered(Response.Rows(var rows, var more), _))) {
+            if (!(result instanceof CallResult.Responded(Response.Rows(var rows, var more), _))) {
                 listed.accept(false);
                 return;
             }

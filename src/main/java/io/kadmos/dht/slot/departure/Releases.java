@@ -77,7 +77,7 @@ public final class Releases {
     private void responded(Member member, CallResult result) {
         beingAsked.remove(member);
         // A member that does not support the request would otherwise block the drain until it is upgraded.
-        if (result instanceof CallResult.Answered(Response.Released(), _) || result.equals(CallResult.UNSUPPORTED)) {
+        if (result instanceof CallResult.Responded(Response.Released(), _) || result.equals(CallResult.UNSUPPORTED)) {
             releasedBy.add(member);
         }
     }
@@ -88,9 +88,9 @@ public final class Releases {
                 : new Response.Released());
     }
 
-    private boolean needs(Member leaver) {
+    private boolean needs(Member departing) {
         return Stream.concat(proposed.get(), context.table().states().stream().flatMap(this::decided))
-                .anyMatch(members -> Configuration.needsAll(members) && members.contains(leaver));
+                .anyMatch(members -> Configuration.needsAll(members) && members.contains(departing));
     }
 
     /** The members of a slot in which this node is involved, and the next members that it has accepted. */

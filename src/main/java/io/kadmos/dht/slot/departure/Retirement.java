@@ -43,7 +43,7 @@ public final class Retirement {
     private static final int TICKS = 5;
 
     private final SlotContext context;
-    private final PreCopies warmUps;
+    private final PreCopies preCopies;
     private final IntConsumer retired;
     private final Map<Slot, Duration> since = new HashMap<>();
     private final Eraser eraser;
@@ -58,13 +58,13 @@ public final class Retirement {
      * Retirement on this node.
      *
      * @param metadata records which slots' rows must be kept
-     * @param warmUps this node's pre-copies, whose rows are kept
+     * @param preCopies this node's pre-copies, whose rows are kept
      * @param retired called for each retired slot, with the number of slots that remain
      */
-    public Retirement(SlotContext context, NodeMetadata metadata, PreCopies warmUps, IntConsumer retired) {
+    public Retirement(SlotContext context, NodeMetadata metadata, PreCopies preCopies, IntConsumer retired) {
         this.context = context;
         this.metadata = metadata;
-        this.warmUps = warmUps;
+        this.preCopies = preCopies;
         this.retired = retired;
         this.eraser = new Eraser(context, this::isKept);
     }
@@ -112,26 +112,26 @@ public final class Retirement {
     }
 
     private boolean isKept(Slot slot) {
-        return warmUps.isWarmingUp(slot) || metadata.kept().contains(slot);
+        return preCopies.isPreCopying(slot) || metadata.kept().contains(slot);
     }
 
     private void ask(List<Member> members, List<Slot> slots) {
-        List<SlotTransition> told = slots.stream().flatMap(slot -> context.table().state(slot).stream()
+        List<SlotTransition> reported = slots.stream().flatMap(slot -> context.table().state(slot).stream()
                 .map(state -> new SlotTransition(slot, state.transition()))).toList();
-        Successors.ask(context, members, told,
-                asked -> told.forEach(each -> retire(each, asked.active(each.slot()))));
+        Successors.ask(context, members, reported,
+                asked -> reported.forEach(each -> retire(each, asked.active(each.slot()))));
     }
 
-    private void retire(SlotTransition told, Votes active) {
-        Slot slot = told.slot();
+    private void retire(SlotTransition reported, Votes active) {
+        Slot slot = reported.slot();
         SlotState state = context.table().state(slot).orElseThrow();
         Duration waited = context.loop().uptime().minus(since.getOrDefault(slot, context.loop().uptime()));
         boolean isEnough = active.isUnanimous()
                 || (active.isWon() && waited.compareTo(context.settings().retireAfter()) >= 0);
-        if (!isEnough || !isRetiring(state) || !state.transition().equals(told.transition())) {
+        if (!isEnough || !isRetiring(state) || !state.transition().equals(reported.transition())) {
             return;
         }
-        if (warmUps.isDraining()) {
+        if (preCopies.isDraining()) {
             readBack(slot, state);
         } else {
             release(slot, state);

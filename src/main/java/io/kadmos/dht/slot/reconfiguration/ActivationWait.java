@@ -15,7 +15,7 @@ import io.kadmos.dht.slot.Successors;
  */
 final class ActivationWait {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final SlotContext context;
@@ -28,7 +28,7 @@ final class ActivationWait {
         this.context = context;
         this.moving = decided;
         this.done = done;
-        this.end = context.loop().uptime().plus(PATIENCE);
+        this.end = context.loop().uptime().plus(MAX_WAIT);
     }
 
     void start() {

@@ -87,7 +87,7 @@ final class NextMembers {
     Optional<List<Member>> optional(Configuration current, TargetMoves moves) {
         return moves.target().stream().filter(node -> condition(node) == Condition.READY && mayJoin(node, current))
                 .findFirst().filter(_ -> again(current).isPresent())
-                .flatMap(joining -> moves.leaverFor(joining, current.members()).flatMap(
+                .flatMap(joining -> moves.departingFor(joining, current.members()).flatMap(
                         leaving -> safeStep(current, List.of(joining), List.of(leaving), moves.nearestFirst())));
     }
 

@@ -27,12 +27,12 @@ final class NextSteps {
     private final NextMembers rule;
     private final Map<Slot, Configuration> satisfied = new HashMap<>();
 
-    NextSteps(OwnView own, ClusterView view, Set<Member> full, BootstrapRecord formation) {
+    NextSteps(OwnView own, ClusterView view, Set<Member> full, BootstrapRecord bootstrapRecord) {
         this.own = own;
         this.view = view;
         this.full = full;
-        this.space = formation.slots();
-        this.rule = new NextMembers(formation.replicationFactor(), view.conditions(), full);
+        this.space = bootstrapRecord.slots();
+        this.rule = new NextMembers(bootstrapRecord.replicationFactor(), view.conditions(), full);
     }
 
     boolean isFor(ClusterView otherView, Set<Member> otherFull) {

@@ -23,12 +23,12 @@ final class NodeConditions {
 
     private final SlotContext context;
     private final Membership membership;
-    private final Predicate<Member> isGivenUp;
+    private final Predicate<Member> isForceRemoved;
     private final Outages outages;
 
-    /** {@code isGivenUp} reports whether an operator has force-removed a member's disk. */
-    NodeConditions(SlotContext context, Membership membership, Predicate<Member> isGivenUp) {
-        this.isGivenUp = isGivenUp;
+    /** {@code isForceRemoved} reports whether an operator has force-removed a member's disk. */
+    NodeConditions(SlotContext context, Membership membership, Predicate<Member> isForceRemoved) {
+        this.isForceRemoved = isForceRemoved;
         this.context = context;
         this.membership = membership;
         this.outages = new Outages(context.settings().replaceAfter(), context.settings().tick(),
@@ -36,12 +36,12 @@ final class NodeConditions {
     }
 
     /** Checks all nodes. Must be called at least once per tick, because downtime is accumulated between calls. */
-    Map<Member, Condition> look() {
+    Map<Member, Condition> check() {
         Set<Member> members = new LinkedHashSet<>();
         membership.peers().forEach(peer -> members.add(peer.asMember()));
         context.table().roster().duties().forEach(duty -> members.add(duty.member()));
         members.remove(context.self());
-        outages.look(members, context.loop().uptime());
+        outages.check(members, context.loop().uptime());
         Map<Member, Condition> conditions = new HashMap<>();
         members.forEach(member -> conditions.put(member, condition(member)));
         NodeState own = membership.introduction().state();
@@ -54,7 +54,7 @@ final class NodeConditions {
     }
 
     private Condition condition(Member member) {
-        if (isGivenUp.test(member)) {
+        if (isForceRemoved.test(member)) {
             return Condition.LOST;
         }
         Optional<Peer> known = membership.peer(member.node());

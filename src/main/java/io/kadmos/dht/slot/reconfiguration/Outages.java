@@ -50,7 +50,7 @@ final class Outages {
      * Starts a new sample of these members and forgets all others. Time during which this node itself was paused does
      * not count as downtime.
      */
-    void look(Collection<Member> members, Duration now) {
+    void check(Collection<Member> members, Duration now) {
         records.keySet().retainAll(members);
         Duration longest = tick.multipliedBy(2);
         Duration since = now.minus(lastLook);

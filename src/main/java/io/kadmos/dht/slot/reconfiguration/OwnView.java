@@ -49,18 +49,18 @@ public final class OwnView {
     private @Nullable Targets targets;
     private @Nullable NextSteps steps;
 
-    /** {@code isGivenUp} reports whether an operator has force-removed a member's disk. */
-    public OwnView(SlotContext context, Membership membership, Features features, Predicate<Member> isGivenUp) {
+    /** {@code isForceRemoved} reports whether an operator has force-removed a member's disk. */
+    public OwnView(SlotContext context, Membership membership, Features features, Predicate<Member> isForceRemoved) {
         this.features = features;
         this.context = context;
         this.membership = membership;
-        this.conditions = new NodeConditions(context, membership, isGivenUp);
+        this.conditions = new NodeConditions(context, membership, isForceRemoved);
     }
 
     /** Checks all nodes. Empty until this node has the bootstrap record. */
     Optional<ClusterView> refresh() {
         refreshed = context.loop().uptime();
-        view = membership.formation().map(this::look).orElse(null);
+        view = membership.bootstrapRecord().map(this::check).orElse(null);
         return Optional.ofNullable(view);
     }
 
@@ -117,13 +117,13 @@ public final class OwnView {
 
     NextSteps steps(ClusterView of, Set<Member> full) {
         if (steps == null || !steps.isFor(of, full)) {
-            steps = new NextSteps(this, of, full, membership.formation().orElseThrow());
+            steps = new NextSteps(this, of, full, membership.bootstrapRecord().orElseThrow());
         }
         return steps;
     }
 
-    private ClusterView look(BootstrapRecord formation) {
-        Map<Member, Condition> nodes = conditions.look();
+    private ClusterView check(BootstrapRecord bootstrapRecord) {
+        Map<Member, Condition> nodes = conditions.check();
         Set<Member> suspects = suspectHolders(nodes);
         Map<Member, String> zones = new HashMap<>();
         nodes.keySet().forEach(member -> introduction(member).ifPresent(introduction -> zones.put(member,
@@ -131,10 +131,10 @@ public final class OwnView {
         Map<Member, String> input = new HashMap<>(zones);
         input.keySet().removeIf(member -> nodes.get(member) != Condition.READY && !suspects.contains(member));
         boolean isBalanced = isBalanced() && input.size() < MAX_NODES;
-        if (isBalanced && isSpreadOverZones(input, formation.replicationFactor())) {
+        if (isBalanced && isSpreadOverZones(input, bootstrapRecord.replicationFactor())) {
             input.values().removeIf(String::isEmpty);
         }
-        return new ClusterView(nodes, new Shares(input, formation.replicationFactor(), formation.slots()), zones,
+        return new ClusterView(nodes, new Shares(input, bootstrapRecord.replicationFactor(), bootstrapRecord.slots()), zones,
                 isBalanced, suspects.isEmpty());
     }
 

@@ -103,7 +103,7 @@ public final class PeerViews {
 
     /** The joining replica always counts. The members that stay count unless the change is a drain or a growth. */
     private Stream<Member> voters(SlotReconfiguration change, ClusterView view) {
-        boolean isDisputable = change.leavers().stream().map(view::condition)
+        boolean isDisputable = change.departingMembers().stream().map(view::condition)
                 .anyMatch(condition -> condition != Condition.LEAVING && condition != Condition.GONE);
         return change.next().stream().filter(member -> !member.equals(context.self()))
                 .filter(member -> !change.present().contains(member)
@@ -111,7 +111,7 @@ public final class PeerViews {
     }
 
     private boolean accepts(Member voter, PeerReport report, SlotReconfiguration change, ClusterView view) {
-        boolean isOptional = change.leavers().stream().anyMatch(member -> view.condition(member) == Condition.READY);
+        boolean isOptional = change.departingMembers().stream().anyMatch(member -> view.condition(member) == Condition.READY);
         if (isOptional && report.placement() != view.placement()) {
             return false;
         }
@@ -119,7 +119,7 @@ public final class PeerViews {
             return !report.isFull();
         }
         return isOptional
-                ? report.serving().containsAll(change.newcomers())
+                ? report.serving().containsAll(change.joiners())
                 : report.hasLostAll(
                         change.present().stream().filter(each -> !change.staying().contains(each)).toList());
     }
@@ -162,7 +162,7 @@ public final class PeerViews {
     private void ask(Member member, ClusterView view, Runnable responded) {
         List<Member> serving = view.serving(context.self().node());
         context.calls().ask(member, new AskView(digest(serving)), CALL_TIMEOUT, result -> {
-            if (result instanceof CallResult.Answered(Response.View theirs, _)) {
+            if (result instanceof CallResult.Responded(Response.View theirs, _)) {
                 reports.remove(member);
                 reports.put(member, new PeerReport(theirs.placement(), theirs.isFull(),
                         Set.copyOf(Objects.requireNonNullElse(theirs.serving(), serving)), theirs.unreachable(),

@@ -64,11 +64,11 @@ final class ReadableSlots {
         context.calls().list(member, new ListRows(where, after), TIMEOUT, result -> {
             open--;
             switch (result) {
-                case CallResult.Answered(Response.Rows(var rows, var more), _) -> {
+                case CallResult.Responded(Response.Rows(var rows, var more), _) -> {
                     Key last = more && !rows.isEmpty() ? rows.getLast().key() : null;
                     load(member, where, loadsRows ? rows.iterator() : Collections.emptyIterator(), last);
                 }
-                case CallResult.Answered(Response.WrongEpoch(var newer), _) -> {
+                case CallResult.Responded(Response.WrongEpoch(var newer), _) -> {
                     context.table().learn(where.slot(), newer);
                     readable.remove(where.slot());
                 }
@@ -86,8 +86,8 @@ final class ReadableSlots {
                 open--;
                 if (result.equals(CallResult.UNSUPPORTED)) { // an older version, which has no separate values
                     load(member, where, Collections.emptyIterator(), last);
-                } else if (result instanceof CallResult.Answered(var response, _)
-                        && (response instanceof Response.Current || response instanceof Response.Damaged)) {
+                } else if (result instanceof CallResult.Responded(var response, _)
+                        && (response instanceof Response.Current || response instanceof Response.Corrupt)) {
                     load(member, where, rows, last);
                 } else {
                     readable.remove(where.slot());

@@ -71,11 +71,11 @@ public final class ReconfigurationAcceptor {
 
     private void learn(AnnounceTransitions request, Consumer<Response> reply) {
         table.learn(request.transitions(), () -> reply.accept(new Response.SlotStatuses(
-                request.transitions().stream().map(SlotTransition::slot).distinct().map(this::standing)
+                request.transitions().stream().map(SlotTransition::slot).distinct().map(this::status)
                         .flatMap(Optional::stream).toList())));
     }
 
-    private Optional<SlotStatus> standing(Slot slot) {
+    private Optional<SlotStatus> status(Slot slot) {
         return table.state(slot).map(state -> new SlotStatus(new SlotEpoch(slot, state.current().epoch()),
                 state.isActive() && table.trust().covers(state.current())));
     }
@@ -90,7 +90,7 @@ public final class ReconfigurationAcceptor {
         for (SlotEpoch where : slots) {
             Slot slot = where.slot();
             SlotState state = changed.getOrDefault(slot, table.state(slot).orElse(null));
-            if (state == null || !hasSay(state, where.epoch(), ballot)) {
+            if (state == null || !hasVote(state, where.epoch(), ballot)) {
                 verdicts.add(refusal(state, where));
                 continue;
             }
@@ -108,7 +108,7 @@ public final class ReconfigurationAcceptor {
      * epoch and its disk must be trusted (protocol.md C7). In a recovery, every remaining node may vote
      * (protocol.md V1).
      */
-    private boolean hasSay(SlotState state, int epoch, Ballot ballot) {
+    private boolean hasVote(SlotState state, int epoch, Ballot ballot) {
         if (state.current().epoch() != epoch) {
             return false;
         }
@@ -120,7 +120,7 @@ public final class ReconfigurationAcceptor {
     private static ReconfigurationVerdict refusal(@Nullable SlotState state, SlotEpoch where) {
         return state != null && Integer.compareUnsigned(state.current().epoch(), where.epoch()) > 0
                 ? new ReconfigurationVerdict.Moved(where.slot(), state.transition())
-                : new ReconfigurationVerdict.NoSay(where.slot());
+                : new ReconfigurationVerdict.NoVote(where.slot());
     }
 
     private static boolean isBelow(Ballot ballot, @Nullable Ballot promised) {

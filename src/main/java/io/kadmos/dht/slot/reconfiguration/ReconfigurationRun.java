@@ -45,20 +45,20 @@ final class ReconfigurationRun {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
     /** The time in which a joining replica must durably record the current members. A slower disk counts as stalled. */
     private static final Duration INTRODUCTION = Duration.ofSeconds(5);
-    private static final int TELLING_ATTEMPTS = 5;
+    private static final int ANNOUNCE_ATTEMPTS = 5;
     /** The pause before the joining replica is polled again. It doubles each time, up to the maximum. */
-    private static final Duration WARM_UP_PAUSE = Duration.ofMillis(10);
+    private static final Duration PRE_COPY_PAUSE = Duration.ofMillis(10);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
     /** After this long without progress, the pre-copied slots proceed alone. {@link Rebalancing} retries the rest. */
-    private static final Duration WARM_UP_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PRE_COPY_TIMEOUT = Duration.ofSeconds(30);
 
     private final SlotContext context;
     private final SlotReconfiguration change;
     private final Consumer<List<SlotTransition>> done;
     private final Map<Slot, ReconfigurationProposal> proposals = new LinkedHashMap<>();
     private final long proposer;
-    private int warmSlots;
-    private Duration pause = WARM_UP_PAUSE;
+    private int copiedSlots;
+    private Duration pause = PRE_COPY_PAUSE;
     private Duration lastProgress = Duration.ZERO;
     private @Nullable Timer deadline;
     private boolean ended;
@@ -82,14 +82,14 @@ final class ReconfigurationRun {
      */
     void start() {
         lastProgress = context.loop().uptime();
-        if (change.newcomers().isEmpty()) {
-            new ReadableSlots(context, !change.leavers().isEmpty(), this::decide).find(places(),
+        if (change.joiners().isEmpty()) {
+            new ReadableSlots(context, !change.departingMembers().isEmpty(), this::decide).find(places(),
                     change.present().stream().filter(change.staying()::contains).toList());
         } else if (Configuration.needsAll(change.next())
                 && places().stream().anyMatch(where -> where.epoch() != BootstrapRecord.EPOCH)) {
             introduce();
         } else {
-            warmUp();
+            preCopy();
         }
     }
 
@@ -100,9 +100,9 @@ final class ReconfigurationRun {
     private void introduce() {
         List<SlotTransition> present = change.slots().stream().flatMap(slot -> context.table().state(slot).stream()
                 .map(state -> new SlotTransition(slot, state.transition()))).toList();
-        context.calls().ask(change.newcomers().getFirst(), new AnnounceTransitions(present), INTRODUCTION, result -> {
-            if (result instanceof CallResult.Answered(Response.SlotStatuses _, _)) {
-                warmUp();
+        context.calls().ask(change.joiners().getFirst(), new AnnounceTransitions(present), INTRODUCTION, result -> {
+            if (result instanceof CallResult.Responded(Response.SlotStatuses _, _)) {
+                preCopy();
             } else {
                 end();
             }
@@ -131,24 +131,24 @@ final class ReconfigurationRun {
                 .map(present -> new SlotEpoch(slot, present.epoch()))).toList();
     }
 
-    private void warmUp() {
-        Member newcomer = change.newcomers().getFirst();
-        context.calls().ask(newcomer, new PreCopy(places(), change.present()), CALL_TIMEOUT, this::warmedUp);
+    private void preCopy() {
+        Member joiner = change.joiners().getFirst();
+        context.calls().ask(joiner, new PreCopy(places(), change.present()), CALL_TIMEOUT, this::preCopied);
     }
 
-    private void warmedUp(CallResult result) {
+    private void preCopied(CallResult result) {
         Duration now = context.loop().uptime();
-        List<Slot> warm = result instanceof CallResult.Answered(Response.PreCopied(var slots), _) ? slots : List.of();
-        if (warm.size() > warmSlots) {
-            warmSlots = warm.size();
+        List<Slot> copied = result instanceof CallResult.Responded(Response.PreCopied(var slots), _) ? slots : List.of();
+        if (copied.size() > copiedSlots) {
+            copiedSlots = copied.size();
             lastProgress = now;
         }
-        if (warmSlots == change.slots().size()) {
+        if (copiedSlots == change.slots().size()) {
             decide();
-        } else if (now.minus(lastProgress).compareTo(WARM_UP_PATIENCE) > 0) {
-            decide(change.slots().stream().filter(warm::contains).toList());
+        } else if (now.minus(lastProgress).compareTo(PRE_COPY_TIMEOUT) > 0) {
+            decide(change.slots().stream().filter(copied::contains).toList());
         } else {
-            context.loop().schedule(pause, this::warmUp);
+            context.loop().schedule(pause, this::preCopy);
             pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
         }
     }
@@ -188,24 +188,24 @@ final class ReconfigurationRun {
 
     /** Passes one member's verdicts to the proposals. A missing verdict counts as a rejection. */
     private void take(CallResult result, List<ReconfigurationProposal> asked,
-            BiConsumer<ReconfigurationProposal, ReconfigurationVerdict> told) {
+            BiConsumer<ReconfigurationProposal, ReconfigurationVerdict> reported) {
         Map<Slot, ReconfigurationVerdict> verdicts = new HashMap<>();
-        if (result instanceof CallResult.Answered(Response.ReconfigurationVerdicts(var all), _)) {
+        if (result instanceof CallResult.Responded(Response.ReconfigurationVerdicts(var all), _)) {
             all.forEach(verdict -> verdicts.put(verdict.slot(), verdict));
         }
         for (ReconfigurationProposal proposal : asked) {
             Slot slot = proposal.where().slot();
-            ReconfigurationVerdict verdict = verdicts.getOrDefault(slot, new ReconfigurationVerdict.NoSay(slot));
-            follow(verdict);
-            told.accept(proposal, verdict);
+            ReconfigurationVerdict verdict = verdicts.getOrDefault(slot, new ReconfigurationVerdict.NoVote(slot));
+            watch(verdict);
+            reported.accept(proposal, verdict);
         }
     }
 
-    private void follow(ReconfigurationVerdict verdict) {
+    private void watch(ReconfigurationVerdict verdict) {
         switch (verdict) {
             case ReconfigurationVerdict.Preempted(var _, var promised) -> context.clock().observe(promised.hlc());
             case ReconfigurationVerdict.Moved(var slot, var newer) -> context.table().learn(slot, newer);
-            case ReconfigurationVerdict.Granted _, ReconfigurationVerdict.NoSay _ -> {
+            case ReconfigurationVerdict.Granted _, ReconfigurationVerdict.NoVote _ -> {
                 // Only the proposal needs this verdict.
             }
         }
@@ -234,7 +234,7 @@ final class ReconfigurationRun {
         List<Member> concerned = Stream.concat(change.concerned().stream(),
                 decided.stream().flatMap(each -> each.transition().current().members().stream())).distinct().toList();
         if (!decided.isEmpty()) {
-            concerned.forEach(member -> announce(member, decided, TELLING_ATTEMPTS));
+            concerned.forEach(member -> announce(member, decided, ANNOUNCE_ATTEMPTS));
         }
         done.accept(decided);
     }
@@ -245,7 +245,7 @@ final class ReconfigurationRun {
      */
     private void announce(Member member, List<SlotTransition> decided, int attemptsLeft) {
         context.calls().ask(member, new AnnounceTransitions(decided), CALL_TIMEOUT, result -> {
-            if (!(result instanceof CallResult.Answered) && attemptsLeft > 1) {
+            if (!(result instanceof CallResult.Responded) && attemptsLeft > 1) {
                 announce(member, decided, attemptsLeft - 1);
             }
         });

@@ -31,17 +31,17 @@ record SlotReconfiguration(List<Slot> slots, List<Member> present, List<Member> 
     }
 
     /** The members that only the next epoch has. */
-    List<Member> newcomers() {
+    List<Member> joiners() {
         return next.stream().filter(member -> !present.contains(member)).toList();
     }
 
     /** The members that only the current epoch has. */
-    List<Member> leavers() {
+    List<Member> departingMembers() {
         return present.stream().filter(member -> !next.contains(member)).toList();
     }
 
     /** The members of both epochs. */
     List<Member> concerned() {
-        return Stream.concat(present.stream(), newcomers().stream()).toList();
+        return Stream.concat(present.stream(), joiners().stream()).toList();
     }
 }

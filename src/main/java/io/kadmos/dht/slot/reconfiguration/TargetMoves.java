@@ -38,7 +38,7 @@ record TargetMoves(Shares shares, Map<Member, String> zones, List<Member> target
      * The member that makes way for a node of the target. It must be from that node's zone if possible, or the next
      * epoch would have an extra copy there. Otherwise it is the farthest one in the most used zone.
      */
-    Optional<Member> leaverFor(Member joining, List<Member> current) {
+    Optional<Member> departingFor(Member joining, List<Member> current) {
         return current.stream().filter(member -> !target.contains(member)).max(Comparator
                 .<Member, Boolean>comparing(member -> shares.zone(member).equals(shares.zone(joining)))
                 .thenComparingLong(member -> inZoneOf(member, current)).thenComparing(nearestFirst));

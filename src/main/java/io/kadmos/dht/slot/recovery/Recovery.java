@@ -75,14 +75,14 @@ public final class Recovery {
 
     /** Determines what is lost, and recovers it unless the request is a preview. Calls {@code done} once. */
     public void run(RecoveryOrder order, Consumer<RecoveryOutcome> done) {
-        if (membership.formation().isEmpty() || running) {
+        if (membership.bootstrapRecord().isEmpty() || running) {
             done.accept(new Refused(running
                     ? "another recovery is in progress on this node"
                     : "this node does not belong to a cluster yet"));
             return;
         }
         running = true;
-        new Run(order, membership.formation().get(), outcome -> {
+        new Run(order, membership.bootstrapRecord().get(), outcome -> {
             running = false;
             done.accept(outcome);
         }).start();
@@ -92,7 +92,7 @@ public final class Recovery {
     private final class Run {
 
         private final RecoveryOrder order;
-        private final BootstrapRecord formation;
+        private final BootstrapRecord bootstrapRecord;
         private final Consumer<RecoveryOutcome> done;
         private final List<Member> living = new ArrayList<>();
         /** A confirmed request must name these nodes, even if they are members of no slot. */
@@ -105,9 +105,9 @@ public final class Recovery {
          */
         private int outdated;
 
-        private Run(RecoveryOrder order, BootstrapRecord formation, Consumer<RecoveryOutcome> done) {
+        private Run(RecoveryOrder order, BootstrapRecord bootstrapRecord, Consumer<RecoveryOutcome> done) {
             this.order = order;
-            this.formation = formation;
+            this.bootstrapRecord = bootstrapRecord;
             this.done = done;
             lost.addAll(order.lost());
         }
@@ -115,7 +115,7 @@ public final class Recovery {
         private void start() {
             living.add(context.self());
             for (Peer peer : membership.peers()) {
-                boolean isOurs = formation.clusterId().equals(peer.introduction().clusterId());
+                boolean isOurs = bootstrapRecord.clusterId().equals(peer.introduction().clusterId());
                 boolean isNamed = lost.contains(peer.asMember());
                 if (!isOurs || peer.state() == NodeState.GONE || (isNamed && mayBeLost(peer))) {
                     continue;
@@ -134,7 +134,7 @@ public final class Recovery {
                     silent.add(peer.asMember());
                 }
             }
-            survey(0, this::tryTakeovers);
+            survey(0, this::tryStateTransfers);
         }
 
         /** Whether a node that was named as lost is unresponsive, or joining like a node whose disk is untrusted. */
@@ -160,7 +160,7 @@ public final class Recovery {
             });
         }
 
-        private void tryTakeovers() {
+        private void tryStateTransfers() {
             List<StateTransferTrial> trials = plan.trials();
             if (trials.isEmpty() || isAboutGivingUp()) {
                 surveyed();
@@ -170,7 +170,7 @@ public final class Recovery {
         }
 
         private boolean isAboutGivingUp() {
-            return order.intent() == Intent.GIVE_UP || order.intent() == Intent.PREVIEW_GIVE_UP;
+            return order.intent() == Intent.FORCE_REMOVE || order.intent() == Intent.PREVIEW_FORCE_REMOVE;
         }
 
         private void findBlocked(List<StateTransferTrial> trials) {
@@ -192,7 +192,7 @@ public final class Recovery {
                 lost.addAll(missing);
             }
             List<Loss> losses = isAboutGivingUp() ? plan.needing(lost) : plan.losses(lost);
-            if (order.intent() == Intent.PREVIEW || order.intent() == Intent.PREVIEW_GIVE_UP) {
+            if (order.intent() == Intent.PREVIEW || order.intent() == Intent.PREVIEW_FORCE_REMOVE) {
                 report(missing, losses);
                 return;
             }
@@ -201,22 +201,22 @@ public final class Recovery {
                 refuse("also missing, but not listed as lost: " + unnamed.stream().map(this::name).toList());
                 return;
             }
-            if (order.intent() == Intent.GIVE_UP && !losses.isEmpty()) {
+            if (order.intent() == Intent.FORCE_REMOVE && !losses.isEmpty()) {
                 refuse(losses.size() + " slots have no majority without this node: restore as many as you can of "
                         + missing.stream().map(this::name).toList() + ", or see POST /cluster/recover");
                 return;
             }
             LOG.warn("an operator started a recovery: slots={} lost={} nodes={}", losses.size(),
                     lost.stream().map(this::name).sorted().toList(), living.size());
-            giveUp(List.copyOf(lost), () -> recover(losses, () -> report(missing, losses)));
+            forceRemove(List.copyOf(lost), () -> recover(losses, () -> report(missing, losses)));
         }
 
-        private void giveUp(List<Member> disks, Runnable then) {
+        private void forceRemove(List<Member> disks, Runnable then) {
             List<Member> batch = disks.subList(0, Math.min(disks.size(), Request.MAX_BATCH));
             if (batch.isEmpty()) {
                 then.run();
             } else {
-                ask(living, new ForceRemoveDisks(batch), _ -> giveUp(disks.subList(batch.size(), disks.size()), then));
+                ask(living, new ForceRemoveDisks(batch), _ -> forceRemove(disks.subList(batch.size(), disks.size()), then));
             }
         }
 
@@ -259,7 +259,7 @@ public final class Recovery {
                         + recovered
                         + " slots are recovered: try again");
             } else {
-                done.accept(new Report(formation.clusterId(), missing, losses, recovered));
+                done.accept(new Report(bootstrapRecord.clusterId(), missing, losses, recovered));
             }
         }
 

@@ -125,7 +125,7 @@ final class RecoveryDecision {
                     context.table().learn(slot, newer);
                     return Optional.of("slot " + slot.index() + " has advanced to epoch " + newer.epoch());
                 }
-                case ReconfigurationVerdict.NoSay(var slot) -> {
+                case ReconfigurationVerdict.NoVote(var slot) -> {
                     return Optional.of("node " + member.node() + " cannot vote on slot " + slot.index());
                 }
             }

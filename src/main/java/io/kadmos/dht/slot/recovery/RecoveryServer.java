@@ -40,7 +40,7 @@ public final class RecoveryServer {
             List<Member> others = request.lost().stream().filter(member -> !member.equals(table.self())).toList();
             others.forEach(member -> LOG.warn("an operator force-removed a disk: node={} disk={}",
                     member.node().shortHex(), member.disk().hex()));
-            watermarks.giveUp(others, () -> reply.accept(new Response.DisksForceRemoved()));
+            watermarks.forceRemove(others, () -> reply.accept(new Response.DisksForceRemoved()));
         });
     }
 

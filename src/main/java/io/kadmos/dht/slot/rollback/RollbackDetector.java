@@ -44,7 +44,7 @@ public final class RollbackDetector {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ASK_INTERVAL = Duration.ofMillis(500);
-    private static final Duration TELL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
     private final SlotContext context;
     private final OwnDisk own;
@@ -96,7 +96,7 @@ public final class RollbackDetector {
     public void start() {
         isStarted = true;
         context.loop().schedule(ASK_INTERVAL, this::askAgain);
-        context.loop().schedule(TELL_INTERVAL, this::reportAgain);
+        context.loop().schedule(REPORT_INTERVAL, this::reportAgain);
     }
 
     /**
@@ -106,7 +106,7 @@ public final class RollbackDetector {
     public void changed(Slot slot) {
         isOutdated = true;
         if (isConfirmed || isTrustedAsSoleReplica()) {
-            context.table().state(slot).ifPresent(this::excuseNewcomers);
+            context.table().state(slot).ifPresent(this::excuseJoiners);
         }
         boolean isNew = context.table().state(slot).filter(state -> addSharers(verifiers, state)).isPresent();
         if (isNew && !isAskDue) {
@@ -119,7 +119,7 @@ public final class RollbackDetector {
      * A member counts as newly joined only if it joins a configuration that trusts this disk. Any other unknown member
      * may be one that a rolled-back disk has forgotten (protocol.md B1).
      */
-    private void excuseNewcomers(SlotState state) {
+    private void excuseJoiners(SlotState state) {
         Configuration previous = state.transition().previous();
         if (previous != null && !state.isActive() && previous.contains(context.self()) && trust().covers(previous)) {
             state.current().members().stream()
@@ -140,7 +140,7 @@ public final class RollbackDetector {
             reply.accept(new Response.Busy());
             return;
         }
-        if (!request.witness().equals(context.self().disk())) {
+        if (!request.verifier().equals(context.self().disk())) {
             reply.accept(new Response.Disagrees("the node has a different disk now"));
             return;
         }
@@ -176,7 +176,7 @@ public final class RollbackDetector {
     }
 
     private void responded(Member verifier, CallResult result) {
-        if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)) {
+        if (!trust().isContradicted() && result instanceof CallResult.Responded(Response.DiskSeen(var edits), _)) {
             seen(verifier, edits);
         }
     }
@@ -218,13 +218,13 @@ public final class RollbackDetector {
                     .filter(verifier -> trust().isConfirmedBy(verifier) && !isSilent.test(verifier.node()))
                     .forEach(this::report);
         }
-        context.loop().schedule(TELL_INTERVAL, this::reportAgain);
+        context.loop().schedule(REPORT_INTERVAL, this::reportAgain);
     }
 
     /** An unchanged count is sent too: an idle node whose memory was restored has nothing new to report. */
     private void report(Member verifier) {
         context.calls().ask(verifier, request(verifier, reportedEdits), CALL_TIMEOUT, result -> {
-            if (!trust().isContradicted() && result instanceof CallResult.Answered(Response.DiskSeen(var edits), _)
+            if (!trust().isContradicted() && result instanceof CallResult.Responded(Response.DiskSeen(var edits), _)
                     && edits > own.disk.durableEdits()) {
                 seen(verifier, edits);
             }

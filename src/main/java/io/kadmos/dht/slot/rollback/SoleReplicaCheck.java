@@ -18,7 +18,7 @@ import io.kadmos.dht.storage.NodeMetadata;
 public final class SoleReplicaCheck {
 
     /** Longer than it takes to meet a live node, and shorter than a client's timeout. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     /** One response is enough. The other requests make up for lost ones. */
     private static final int MAX_ASKED = 3;
 
@@ -38,7 +38,7 @@ public final class SoleReplicaCheck {
         if (metadata.peers().isEmpty()) {
             trust().trustAsSoleReplica();
         } else {
-            context.loop().schedule(PATIENCE, trust()::trustAsSoleReplica);
+            context.loop().schedule(TIMEOUT, trust()::trustAsSoleReplica);
         }
     }
 

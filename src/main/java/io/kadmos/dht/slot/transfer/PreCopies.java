@@ -53,7 +53,7 @@ public final class PreCopies {
     /** The concurrency limit while slot sizes are unknown. It doubles with each completed slot. */
     private int tried = 1;
     /** The estimated size of a response with records. It rises at once and falls slowly. */
-    private long answerBytes = 1;
+    private long responseBytes = 1;
     /** Whether the latest response with records had large ones. */
     private boolean hasLargeRecords;
     private boolean isDraining;
@@ -82,7 +82,7 @@ public final class PreCopies {
 
     /** Registers the handler for proposers' requests. */
     public void register(HandlerRegistry server) {
-        server.on(PreCopy.class, (request, caller, reply) -> reply.accept(warmUp(request)));
+        server.on(PreCopy.class, (request, caller, reply) -> reply.accept(preCopy(request)));
     }
 
     /** Starts dropping slots that no proposer asks about any more, until the loop ends. */
@@ -90,12 +90,12 @@ public final class PreCopies {
         context.loop().schedule(FORGET_AFTER, this::tidy);
     }
 
-    private Response warmUp(PreCopy request) {
+    private Response preCopy(PreCopy request) {
         // If this node is already a member, the proposer still knows its earlier disk and considers it lost.
         if (isDraining || context.rows().isFull() || request.members().contains(context.self())) {
             return new Response.PreCopied(List.of());
         }
-        List<Slot> warm = new ArrayList<>();
+        List<Slot> copied = new ArrayList<>();
         for (SlotEpoch where : request.slots()) {
             Entry entry = entries.get(where.slot());
             if (entry == null || !entry.where.equals(where)) {
@@ -104,14 +104,14 @@ public final class PreCopies {
             }
             entry.asked = context.loop().uptime();
             if (entry.complete || holdsRows(where.slot())) {
-                warm.add(where.slot());
+                copied.add(where.slot());
             } else if (!entry.queued) {
                 entry.queued = true;
                 waiting.add(entry);
             }
         }
         next();
-        return new Response.PreCopied(warm);
+        return new Response.PreCopied(copied);
     }
 
     /** Whether the replica is active or sealed, in which case a pre-copy must not overwrite its rows. */
@@ -120,7 +120,7 @@ public final class PreCopies {
     }
 
     /** Whether a slot's rows are on this node because of a pre-copy. */
-    public boolean isWarmingUp(Slot slot) {
+    public boolean isPreCopying(Slot slot) {
         return entries.containsKey(slot);
     }
 
@@ -155,8 +155,8 @@ public final class PreCopies {
     }
 
     private int limit() {
-        long ofLarge = hasLargeRecords ? Math.min(LARGE_RESPONSE_BYTES / answerBytes, MAX_RUNNING_LARGE) : 0;
-        return Math.clamp(Math.max(TransferServer.FULL_BYTES / answerBytes, ofLarge), 1, tried);
+        long ofLarge = hasLargeRecords ? Math.min(LARGE_RESPONSE_BYTES / responseBytes, MAX_RUNNING_LARGE) : 0;
+        return Math.clamp(Math.max(TransferServer.FULL_BYTES / responseBytes, ofLarge), 1, tried);
     }
 
     private void next() {
@@ -175,7 +175,7 @@ public final class PreCopies {
         running--;
         entry.queued = false;
         tried = Math.min(2 * tried, MAX_RUNNING);
-        answerBytes -= answerBytes / FADING;
+        responseBytes -= responseBytes / FADING;
         next();
     }
 
@@ -200,7 +200,7 @@ public final class PreCopies {
         TransferPlan plan = new TransferPlan(List.of(source), present, present.quorum(),
                 after -> new ListRows(entry.where, after), () -> isWanted(entry) && !context.rows().isFull());
         new SlotTransfer(context, entry.where.slot(), plan, Pace.BELOW_CLIENTS, (rows, bytes) -> {
-            answerBytes = Math.max(answerBytes, bytes);
+            responseBytes = Math.max(responseBytes, bytes);
             hasLargeRecords = bytes >= (long) rows * LARGE_RECORD_BYTES;
             progress.moved(rows, bytes);
         }, complete -> {

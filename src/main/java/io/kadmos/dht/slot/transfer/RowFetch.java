@@ -95,7 +95,7 @@ final class RowFetch {
         List<Key> keys = wanted.keySet().stream().limit(Response.Rows.MAX_ROWS).toList();
         Duration began = context.loop().uptime();
         context.calls().ask(holder, new FetchRecords(where, keys), TIMEOUT, result -> {
-            List<KeyedRecord> records = result instanceof CallResult.Answered(Response.Records(var found), _)
+            List<KeyedRecord> records = result instanceof CallResult.Responded(Response.Records(var found), _)
                     ? found.stream().filter(keyed -> isWanted(keyed, wanted)).toList()
                     : List.of();
             if (records.isEmpty()) {

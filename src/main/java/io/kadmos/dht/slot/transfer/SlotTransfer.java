@@ -58,7 +58,7 @@ final class SlotTransfer {
     private final Set<Key> obsolete = new LinkedHashSet<>();
     private @Nullable Gather<CallResult> listing;
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
-    private ClosedTimestamp cutoff = ClosedTimestamp.NONE;
+    private ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
     private boolean over;
     /** The transfer then fails, but only at its end, because the tombstones that it stores free space. */
     private boolean lacksSpace;
@@ -107,20 +107,20 @@ final class SlotTransfer {
         listing = new Gather<>(plan.sources(),
                 (member, ended) -> context.calls().list(member, plan.request().apply(after), LIST_TIMEOUT, ended),
                 (member, result) -> listed(member, result, merge, after),
-                () -> merge.keepingDamage(plan.sources()).ifPresentOrElse(merged -> take(merged, after), this::fail));
+                () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> take(merged, after), this::fail));
         listing.start();
     }
 
     private void listed(Member member, CallResult result, StateTransferMerge merge, @Nullable Key after) {
         page(result).ifPresent(page -> {
-            cutoff = cutoff.and(page.cutoff());
+            closedTimestamp = closedTimestamp.and(page.closedTimestamp());
             merge.add(member, page).ifPresent(merged -> take(merged, after));
         });
     }
 
     private void take(Merged merged, @Nullable Key after) {
         stopListing();
-        context.closedTimestamps().takeOver(cutoff, () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
+        context.closedTimestamps().takeOver(closedTimestamp, () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
     private void stopListing() {
@@ -130,14 +130,14 @@ final class SlotTransfer {
     }
 
     private Optional<StateTransferPage> page(CallResult result) {
-        if (!(result instanceof CallResult.Answered(Response response, _))) {
+        if (!(result instanceof CallResult.Responded(Response response, _))) {
             return Optional.empty();
         }
         return switch (response) {
             case StateTransferPage page -> Optional.of(page);
             case Response.Rows(var rows, var more) when !more || !rows.isEmpty() ->
-                Optional.of(new StateTransferPage(true, rows.stream().filter(row -> !row.isDamaged()).toList(),
-                        rows.stream().filter(RowDigest::isDamaged).map(RowDigest::key).toList(), more, ClosedTimestamp.NONE));
+                Optional.of(new StateTransferPage(true, rows.stream().filter(row -> !row.isCorrupt()).toList(),
+                        rows.stream().filter(RowDigest::isCorrupt).map(RowDigest::key).toList(), more, ClosedTimestamp.NONE));
             case Response.WrongEpoch(var newer) -> {
                 context.table().learn(slot, newer);
                 yield Optional.empty();
@@ -165,7 +165,7 @@ final class SlotTransfer {
             Listing own = found.get();
             own.items().stream().filter(item -> merged.decides(item.key()))
                     .forEach(item -> compare(item, unseen.remove(item.key()), stale));
-            own.damaged().stream().filter(key -> merged.decides(key) && !unseen.containsKey(key))
+            own.corrupt().stream().filter(key -> merged.decides(key) && !unseen.containsKey(key))
                     .forEach(obsolete::add);
             if (own.more() && merged.covers(own.last())) {
                 compare(merged, own.last(), stale, unseen);
@@ -206,7 +206,7 @@ final class SlotTransfer {
 
     private void store(Key key, StoredRecord record, Runnable stored) {
         context.rows().cover(record, () -> context.rows().load(slot, key, row -> {
-            boolean isBehind = row.isDamaged()
+            boolean isBehind = row.isCorrupt()
                     || row.record().filter(held -> !held.accepted().isBelow(record.accepted())).isEmpty();
             if (mayChangeRows() && (isBehind || !isSource())) {
                 if (context.rows().hasSpaceFor(row, record)) {

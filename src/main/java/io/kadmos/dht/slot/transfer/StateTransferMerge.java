@@ -80,13 +80,13 @@ final class StateTransferMerge {
      * All rows of a range that survive.
      *
      * @param upTo the last key of the range; null if it reaches the end of the slot
-     * @param damaged the keys whose corrupt rows stay unchanged
+     * @param corrupt the keys whose corrupt rows stay unchanged
      */
-    record Merged(List<Winner> winners, @Nullable Key upTo, Set<Key> damaged) {
+    record Merged(List<Winner> winners, @Nullable Key upTo, Set<Key> corrupt) {
 
         Merged {
             winners = List.copyOf(winners);
-            damaged = Set.copyOf(damaged);
+            corrupt = Set.copyOf(corrupt);
         }
 
         Merged(List<Winner> winners, @Nullable Key upTo) {
@@ -95,7 +95,7 @@ final class StateTransferMerge {
 
         /** Whether a key's row must be erased unless it is among the winners. */
         boolean decides(Key key) {
-            return covers(key) && !damaged.contains(key);
+            return covers(key) && !corrupt.contains(key);
         }
 
         boolean covers(Key key) {
@@ -123,15 +123,15 @@ final class StateTransferMerge {
      * its corrupt row, so such a key stays blocked while the others are served. This is impossible with a joining
      * replica, which has no such row and would treat the key as absent.
      */
-    Optional<Merged> keepingDamage(List<Member> next) {
+    Optional<Merged> keepingCorruption(List<Member> next) {
         Map<Member, StateTransferPage> all = new HashMap<>(sealed);
         all.putAll(active);
         StateTransferPage own = sealed.get(self);
         if (own == null || !previous.members().containsAll(next) || !all.keySet().containsAll(previous.members())) {
             return Optional.empty();
         }
-        Set<Key> everywhere = own.damaged().stream()
-                .filter(key -> all.values().stream().allMatch(page -> page.damaged().contains(key)))
+        Set<Key> everywhere = own.corrupt().stream()
+                .filter(key -> all.values().stream().allMatch(page -> page.corrupt().contains(key)))
                 .collect(Collectors.toSet());
         Merged range = new Merged(List.of(), end(all), everywhere);
         Optional<Merged> ofActive = active.isEmpty() ? Optional.empty() : within(range, active, 1, 0);
@@ -155,7 +155,7 @@ final class StateTransferMerge {
         pages.forEach((member, page) -> {
             page.rows().stream().filter(row -> range.covers(row.key())).forEach(row -> candidates
                     .computeIfAbsent(row.key(), _ -> new ArrayList<>()).add(new Winner(row, member)));
-            page.damaged().stream().filter(range::decides)
+            page.corrupt().stream().filter(range::decides)
                     .forEach(key -> readers.computeIfAbsent(key, _ -> Votes.of(members, needed)).deny(member));
         });
         if (readers.values().stream().anyMatch(Votes::isLost)) {
@@ -170,7 +170,7 @@ final class StateTransferMerge {
                 winners.add(best);
             }
         });
-        return Optional.of(new Merged(winners, range.upTo(), range.damaged()));
+        return Optional.of(new Merged(winners, range.upTo(), range.corrupt()));
     }
 
     private Winner best(List<Winner> held) {
@@ -184,7 +184,7 @@ final class StateTransferMerge {
     }
 
     private static Key last(StateTransferPage page) {
-        return Stream.concat(page.rows().stream().map(RowDigest::key), page.damaged().stream()).max(Key.BY_ID)
+        return Stream.concat(page.rows().stream().map(RowDigest::key), page.corrupt().stream()).max(Key.BY_ID)
                 .orElseThrow();
     }
 }

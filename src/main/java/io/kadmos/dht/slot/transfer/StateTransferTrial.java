@@ -64,6 +64,6 @@ public record StateTransferTrial(SlotTransition taking, Member taker, List<Membe
                 return merged;
             }
         }
-        return merge.keepingDamage(transition.current().members());
+        return merge.keepingCorruption(transition.current().members());
     }
 }

@@ -105,9 +105,9 @@ public final class StateTransfers {
         }
         List<Member> members = Stream.concat(previous.members().stream(), taking.current().members().stream())
                 .distinct().toList();
-        SlotTransition told = new SlotTransition(slot, taking);
+        SlotTransition reported = new SlotTransition(slot, taking);
         int needed = StateTransferMerge.sourcesOf(taking);
-        TransferPlan plan = new TransferPlan(members, previous, needed, after -> new ListStateTransfer(told, after),
+        TransferPlan plan = new TransferPlan(members, previous, needed, after -> new ListStateTransfer(reported, after),
                 () -> isNeeded(slot) && isStill(slot, taking));
         new SlotTransfer(context, slot, plan, Pace.AT_ONCE, progress::moved, complete -> {
             complete.ifPresent(

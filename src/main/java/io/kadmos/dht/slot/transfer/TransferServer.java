@@ -92,7 +92,7 @@ public final class TransferServer {
 
     private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> reply) {
         rows.list(slot, after, Response.Rows.MAX_ROWS, found -> reply.accept(found
-                .<Response>map(listing -> new Response.StateTransferPage(active, digests(listing), listing.damaged(),
+                .<Response>map(listing -> new Response.StateTransferPage(active, digests(listing), listing.corrupt(),
                         listing.more(), closedTimestamps.handOver()))
                 .orElseGet(Response.Busy::new)));
     }
@@ -119,7 +119,7 @@ public final class TransferServer {
             return;
         }
         rows.load(slot, key, row -> {
-            StoredRecord record = row.isDamaged() ? null : row.record().orElse(null);
+            StoredRecord record = row.isCorrupt() ? null : row.record().orElse(null);
             if (record == null) {
                 load(slot, keys, found, bytes, reply);
                 return;

@@ -15,21 +15,21 @@ import io.kadmos.dht.record.SlotSpace;
 final class BootstrapPlanTest {
 
     private static final String CLUSTER = "c";
-    private static final BootstrapRecord FORMED = new BootstrapRecord(Stream.of("alice", "bob", "carol")
+    private static final BootstrapRecord BOOTSTRAPPED = new BootstrapRecord(Stream.of("alice", "bob", "carol")
             .map(name -> new Member(Id.ofNode(CLUSTER, name), new DiskId(1, 2))).toList(), 3, SlotSpace.DEFAULT);
 
     @Test
     void saysNothingOfThePlanThatTheClusterWasFormedWithAndOfANewcomer() {
-        assertThat(plan(3, "carol", "alice", "bob").differences(FORMED, CLUSTER)).isEmpty();
-        assertThat(plan(3).differences(FORMED, CLUSTER)).isEmpty();
+        assertThat(plan(3, "carol", "alice", "bob").differences(BOOTSTRAPPED, CLUSTER)).isEmpty();
+        assertThat(plan(3).differences(BOOTSTRAPPED, CLUSTER)).isEmpty();
     }
 
     @Test
     void saysWhichSettingDoesNothing() {
-        assertThat(plan(5, "alice", "bob", "dave").differences(FORMED, CLUSTER)).containsExactly(
+        assertThat(plan(5, "alice", "bob", "dave").differences(BOOTSTRAPPED, CLUSTER)).containsExactly(
                 "replication.factor=5 is ignored: this cluster was formed with 3",
                 "cluster.initial-members=alice,bob,dave is ignored: this cluster was formed by 3 nodes, not by dave");
-        assertThat(plan(3, "alice").differences(FORMED, CLUSTER)).containsExactly(
+        assertThat(plan(3, "alice").differences(BOOTSTRAPPED, CLUSTER)).containsExactly(
                 "cluster.initial-members=alice is ignored: this cluster was formed by 3 nodes, more than these");
     }
 

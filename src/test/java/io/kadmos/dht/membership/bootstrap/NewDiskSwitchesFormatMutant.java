@@ -9,7 +9,7 @@ final class NewDiskSwitchesFormatMutant {
 
     private NewDiskSwitchesFormatMutant() {}
 
-    static void learn(Bootstrap forming, Id from, BootstrapRecord theirs) {
-        forming.learn(from, theirs.with(FeatureSet.ALL));
+    static void learn(Bootstrap bootstrap, Id from, BootstrapRecord theirs) {
+        bootstrap.learn(from, theirs.with(FeatureSet.ALL));
     }
 }

@@ -22,35 +22,35 @@ class AgreedTimeTest {
 
     @Test
     void aNodeThatJustStartedWaitsForAnotherOne() {
-        look(false);
+        check(false);
         assertThat(time.isConfirmed()).isFalse();
-        tell(1, Duration.ZERO, 2);
+        report(1, Duration.ZERO, 2);
         assertThat(time.isConfirmed()).isTrue();
     }
 
     @Test
     void aLoneNodeCountsOnItsUptimeForAnHourAfterAStep() {
-        look(true);
+        check(true);
         ahead = HOURS;
-        assertThat(time.look(now(), true)).isTrue();
+        assertThat(time.check(now(), true)).isTrue();
         assertThat(time.isConfirmed()).isTrue();
         assertThat(time.at(now())).isEqualTo(START.plus(uptime));
         uptime = uptime.plus(AgreedTime.EVEN).minus(MINUTE);
-        look(true);
+        check(true);
         assertThat(time.at(now())).isEqualTo(START.plus(uptime));
         uptime = uptime.plus(MINUTE);
-        look(true);
+        check(true);
         assertThat(time.at(now())).isEqualTo(START.plus(HOURS).plus(uptime));
     }
 
     @Test
     void aStepWaitsForAnotherNodeWhichConfirmsTheTimeBefore() {
-        look(false);
-        tell(1, Duration.ZERO, 2);
+        check(false);
+        report(1, Duration.ZERO, 2);
         ahead = HOURS;
-        look(false);
+        check(false);
         assertThat(time.isConfirmed()).isFalse();
-        tell(1, Duration.ZERO, 2);
+        report(1, Duration.ZERO, 2);
         assertThat(time.isConfirmed()).isTrue();
         assertThat(time.at(now())).isEqualTo(START.plus(uptime));
     }
@@ -58,28 +58,28 @@ class AgreedTimeTest {
     /** The uptime does not advance while a machine is suspended. */
     @Test
     void aMachineThatSleptTakesTheTimeOfTheOthers() {
-        look(false);
-        tell(1, Duration.ZERO, 2);
+        check(false);
+        report(1, Duration.ZERO, 2);
         ahead = HOURS;
-        look(false);
-        tell(1, HOURS, 2);
+        check(false);
+        report(1, HOURS, 2);
         assertThat(time.isConfirmed()).isFalse();
-        tell(2, HOURS, 2);
+        report(2, HOURS, 2);
         assertThat(time.isConfirmed()).isTrue();
         assertThat(time.at(now())).isEqualTo(START.plus(HOURS).plus(uptime));
     }
 
     @Test
     void tellsForHowLongItHasCountedOnOneTime() {
-        look(false);
-        tell(1, Duration.ZERO, 2);
+        check(false);
+        report(1, Duration.ZERO, 2);
         uptime = uptime.plus(HOURS);
-        tell(1, Duration.ofSeconds(1), 2);
+        report(1, Duration.ofSeconds(1), 2);
         assertThat(time.counted(now())).isEqualTo(uptime);
         ahead = HOURS;
-        look(false);
-        tell(1, HOURS, 2);
-        tell(2, HOURS, 2);
+        check(false);
+        report(1, HOURS, 2);
+        report(2, HOURS, 2);
         Duration since = uptime;
         uptime = uptime.plus(MINUTE);
         assertThat(time.counted(now())).isEqualTo(uptime.minus(since));
@@ -87,53 +87,53 @@ class AgreedTimeTest {
 
     @Test
     void aMachineThatSleptBelievesTheOnlyOtherOneIfItsOwnClockDoes() {
-        look(false);
-        tell(1, Duration.ZERO, 1);
+        check(false);
+        report(1, Duration.ZERO, 1);
         ahead = HOURS;
-        look(false);
-        tell(1, HOURS, 1);
+        check(false);
+        report(1, HOURS, 1);
         assertThat(time.isConfirmed()).isTrue();
         assertThat(time.at(now())).isEqualTo(START.plus(HOURS).plus(uptime));
     }
 
     @Test
     void threeClocksThatAllDifferTellNoTime() {
-        look(false);
-        tell(1, HOURS, 2);
-        tell(2, HOURS.negated(), 2);
+        check(false);
+        report(1, HOURS, 2);
+        report(2, HOURS.negated(), 2);
         assertThat(time.isConfirmed()).isFalse();
-        tell(3, Duration.ZERO, 2);
+        report(3, Duration.ZERO, 2);
         assertThat(time.isConfirmed()).isFalse();
-        tell(4, Duration.ZERO, 2);
+        report(4, Duration.ZERO, 2);
         assertThat(time.isConfirmed()).isTrue();
     }
 
     @Test
     void twoOfFiveClocksAgreeOnNothingWhateverTheOthersSay() {
-        look(false);
-        tell(1, Duration.ZERO, 4);
+        check(false);
+        report(1, Duration.ZERO, 4);
         assertThat(time.isConfirmed()).isFalse();
-        tell(2, Duration.ZERO, 4);
+        report(2, Duration.ZERO, 4);
         assertThat(time.isConfirmed()).isTrue();
     }
 
     @Test
     void inALargeClusterSomeClocksAreEnough() {
-        look(false);
+        check(false);
         for (int node = 1; node < 8; node++) {
-            tell(node, Duration.ZERO, 1_000);
+            report(node, Duration.ZERO, 1_000);
         }
         assertThat(time.isConfirmed()).isFalse();
-        tell(8, Duration.ZERO, 1_000);
+        report(8, Duration.ZERO, 1_000);
         assertThat(time.isConfirmed()).isTrue();
     }
 
     /** Both nodes had the correct time; then one restarts with a different clock. */
     @Test
     void whatWasAgreedOnStaysWhenAnotherNodeComesWithAnotherTime() {
-        look(false);
-        tell(1, Duration.ZERO, 1);
-        tell(1, HOURS, 1);
+        check(false);
+        report(1, Duration.ZERO, 1);
+        report(1, HOURS, 1);
         assertThat(time.isConfirmed()).isTrue();
         assertThat(time.at(now())).isEqualTo(START.plus(uptime));
     }
@@ -142,8 +142,8 @@ class AgreedTimeTest {
     void aNodeWithAWrongClockCountsOnTheTimeOfTheOthersAndTellsIt() {
         ahead = HOURS;
         AgreedTime started = new AgreedTime(now());
-        started.told(new Id(1, 0, 0), START.toEpochMilli(), Duration.ZERO, now());
-        started.told(new Id(2, 0, 0), START.toEpochMilli(), Duration.ZERO, now());
+        started.reported(new Id(1, 0, 0), START.toEpochMilli(), Duration.ZERO, now());
+        started.reported(new Id(2, 0, 0), START.toEpochMilli(), Duration.ZERO, now());
         started.decide(now(), 2);
         assertThat(started.at(now())).isEqualTo(START);
         assertThat(started.own(now()).wall()).isEqualTo(START);
@@ -155,18 +155,18 @@ class AgreedTimeTest {
      */
     @Test
     void aStepOfMostClocksCountsAfterAnHour() {
-        look(false);
-        tell(1, Duration.ZERO, 2);
-        tell(2, Duration.ZERO, 2);
+        check(false);
+        report(1, Duration.ZERO, 2);
+        report(2, Duration.ZERO, 2);
         ahead = HOURS;
-        look(false);
-        tell(1, Duration.ZERO, 2);
-        tell(2, Duration.ZERO, 2);
+        check(false);
+        report(1, Duration.ZERO, 2);
+        report(2, Duration.ZERO, 2);
         uptime = uptime.plus(AgreedTime.EVEN);
-        tell(1, Duration.ZERO, 2);
+        report(1, Duration.ZERO, 2);
         assertThat(time.own(now())).isEqualTo(now());
         assertThat(time.at(now())).isEqualTo(START.plus(uptime));
-        tell(1, HOURS, 2);
+        report(1, HOURS, 2);
         assertThat(time.at(now())).isEqualTo(START.plus(HOURS).plus(uptime));
     }
 
@@ -174,15 +174,15 @@ class AgreedTimeTest {
         return new Moment(uptime, START.plus(ahead).plus(uptime));
     }
 
-    private void look(boolean isAlone) {
-        var _ = time.look(now(), isAlone);
+    private void check(boolean isAlone) {
+        var _ = time.check(now(), isAlone);
     }
 
     /** Another node reports a time that is the given duration ahead of the start time plus the uptime. */
-    private void tell(int node, Duration itsAhead, int otherNodes) {
+    private void report(int node, Duration itsAhead, int otherNodes) {
         uptime = uptime.plusSeconds(1);
-        look(false);
-        time.told(new Id(node, 0, 0), START.plus(itsAhead).plus(uptime).toEpochMilli(), Duration.ZERO, now());
+        check(false);
+        time.reported(new Id(node, 0, 0), START.plus(itsAhead).plus(uptime).toEpochMilli(), Duration.ZERO, now());
         time.decide(now(), otherNodes);
     }
 }

@@ -50,11 +50,11 @@ class ClusterTimeTest {
     void aNodeKeepsAskingWhileItCountsOnAnotherTimeThanItsOwn() {
         time.among(() -> OptionalInt.of(2));
         Instant far = NOW.plus(Duration.ofDays(200));
-        bothOthersTell(far);
+        bothOthersReport(far);
         assertThat(time.time()).contains(far);
         assertThat(time.isInDoubt()).isTrue();
 
-        bothOthersTell(NOW);
+        bothOthersReport(NOW);
         assertThat(time.time()).contains(NOW);
         assertThat(time.isInDoubt()).isFalse();
     }
@@ -62,7 +62,7 @@ class ClusterTimeTest {
     @ParameterizedTest
     @CsvSource({"2, true", "4, true", "5, false"})
     void aNewcomerTakesNoNodesForMostBeforeItKnowsHowManyThereAre(int others, boolean areMost) {
-        bothOthersTell(NOW);
+        bothOthersReport(NOW);
         assertThat(time.time()).isEmpty();
 
         time.among(() -> OptionalInt.of(others));
@@ -73,22 +73,22 @@ class ClusterTimeTest {
     @Test
     void anAnswerToAQuestionOfBeforeAStepConfirmsNothing() {
         time.among(() -> OptionalInt.of(1));
-        tell("other", NOW, Duration.ZERO);
+        report("other", NOW, Duration.ZERO);
 
         now = new Moment(Duration.ofSeconds(1), NOW.plus(Duration.ofHours(1)));
-        tell("other", NOW, Duration.ofMillis(5));
+        report("other", NOW, Duration.ofMillis(5));
         assertThat(time.trusted()).isEqualTo(TrustedTime.UNKNOWN);
 
-        tell("other", now.wall(), Duration.ZERO);
+        report("other", now.wall(), Duration.ZERO);
         assertThat(time.trusted().instant()).contains(now.wall());
     }
 
-    private void bothOthersTell(Instant theirs) {
-        List.of("one", "other").forEach(name -> tell(name, theirs, Duration.ZERO));
+    private void bothOthersReport(Instant theirs) {
+        List.of("one", "other").forEach(name -> report(name, theirs, Duration.ZERO));
     }
 
-    private void tell(String name, Instant theirs, Duration roundTrip) {
+    private void report(String name, Instant theirs, Duration roundTrip) {
         Response.Pong pong = new Response.Pong(theirs.toEpochMilli(), theirs.toEpochMilli());
-        time.told(Key.of(name).id(), pong, roundTrip);
+        time.reported(Key.of(name).id(), pong, roundTrip);
     }
 }

@@ -71,7 +71,7 @@ class AddressBookTest {
     void doesNotCompareTheIncarnationsOfTwoDisks() {
         responded(HOME, introduction(DISK, 9, HOME), 0);
         assertThat(responded(ELSEWHERE, introduction(OTHER_DISK, 1, ELSEWHERE), 1))
-                .isInstanceOf(AddressUpdate.Rival.class);
+                .isInstanceOf(AddressUpdate.Competitor.class);
         assertThat(book.peer(ADA)).map(Peer::disk).contains(DISK);
     }
 
@@ -100,7 +100,7 @@ class AddressBookTest {
             book.responded(new Contact(new Id(i, 0, 0), HOME), introduction(DISK, 1, HOME), at(i));
         }
         Contact third = new Contact(new Id(3, 0, 0), HOME);
-        assertThat(book.responded(third, introduction(DISK, 1, HOME), at(3))).isEqualTo(new AddressUpdate.NoRoom());
+        assertThat(book.responded(third, introduction(DISK, 1, HOME), at(3))).isEqualTo(new AddressUpdate.NoCapacity());
 
         book.suspect(new Id(2, 0, 0));
         book.suspect(new Id(1, 0, 0));

@@ -36,7 +36,7 @@ class EarlyRefusalTest {
     void aConditionThatFailsAgainstAChosenRecordNeedsNeitherAnAcceptNorTheBody() {
         ReplicaValue chosen = headerOnly(record(3, "there"));
         assertThat(endingEarly(put("new", CREATE_ONLY)).decide(promises(chosen, chosen), BALLOT, TIME))
-                .isEqualTo(new Decision.Answer(new Result.Failed(Optional.of(version(3)))));
+                .isEqualTo(new Decision.Resolution(new Result.Failed(Optional.of(version(3)))));
     }
 
     @Test

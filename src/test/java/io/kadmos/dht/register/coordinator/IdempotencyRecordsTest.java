@@ -43,18 +43,18 @@ class IdempotencyRecordsTest {
 
     @Test
     void aRecordForgetsAKeyedWriteOnlyWhenThereIsAReceipt() {
-        StoredRecord full = ReceiptCases.rememberedLast(KEYED);
+        StoredRecord full = IdempotencyRecordCases.rememberedLast(KEYED);
         AppliedOp leaving = full.header().history().newest().getLast();
         Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises(held(full), held(full)), BALLOT, TIME))
-                .isEqualTo(new Decision.WriteReceipt(leaving));
+                .isEqualTo(new Decision.WriteIdempotencyRecord(leaving));
         next.learn(known -> known.withWritten(KEYED));
         assertThat(propose(next, held(full)).record().header().history().find(KEYED)).isEmpty();
     }
 
     @Test
     void aRecordForgetsAnOldWriteAtOnceUnlessTheTimeIsUnknown() {
-        Promises full = promises(held(ReceiptCases.rememberedLast(KEYED)));
+        Promises full = promises(held(IdempotencyRecordCases.rememberedLast(KEYED)));
         Duration span = Duration.ofMinutes(15);
         TrustedTime later = TrustedTime.of(NOW.plus(span), span);
         assertThat(write(put("new", Conditions.NONE)).decide(full, BALLOT, later)).isInstanceOf(Propose.class);
@@ -62,7 +62,7 @@ class IdempotencyRecordsTest {
         TrustedTime clocksWereSet = TrustedTime.of(NOW.plus(Duration.ofDays(1)), span.minusMillis(1));
         for (TrustedTime now : List.of(before, clocksWereSet, TrustedTime.UNKNOWN)) {
             assertThat(write(put("new", Conditions.NONE)).decide(full, BALLOT, now))
-                    .isInstanceOf(Decision.WriteReceipt.class);
+                    .isInstanceOf(Decision.WriteIdempotencyRecord.class);
         }
     }
 
@@ -71,22 +71,22 @@ class IdempotencyRecordsTest {
     void aWriteOfUnknownAgeStaysYoung() {
         long longAgo = HybridClock.at(NOW.minus(Duration.ofDays(1)));
         Version undated = Version.undated(longAgo, -1);
-        assertThat(IdempotencyRecords.isYoung(new AppliedOp(OP, undated, true), TIME)).isTrue();
-        assertThat(IdempotencyRecords.isYoung(new AppliedOp(OP, new Version(longAgo, -1), true), TIME)).isFalse();
+        assertThat(IdempotencyRecords.isRecent(new AppliedOp(OP, undated, true), TIME)).isTrue();
+        assertThat(IdempotencyRecords.isRecent(new AppliedOp(OP, new Version(longAgo, -1), true), TIME)).isFalse();
     }
 
     @Test
     void aReceiptTellsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
-        StoredRecord receipt = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING)
+        StoredRecord idempotencyRecord = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING)
                 .record();
-        assertThat(receipt.header().tombstone()).isTrue();
+        assertThat(idempotencyRecord.header().tombstone()).isTrue();
         Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));
         Promises later = promises(held(record(20, "later")));
-        assertThat(retry.decide(later, BALLOT, TIME)).isEqualTo(new Decision.FindReceipt(first.op()));
-        retry.learn(known -> known.read(first.op(), held(receipt), BALLOT));
+        assertThat(retry.decide(later, BALLOT, TIME)).isEqualTo(new Decision.FindIdempotencyRecord(first.op()));
+        retry.learn(known -> known.read(first.op(), held(idempotencyRecord), BALLOT));
         assertThat(retry.decide(later, BALLOT, TIME))
-                .isEqualTo(new Decision.Answer(new Result.Done(
+                .isEqualTo(new Decision.Resolution(new Result.Done(
                         new Applied(version(1), false, null, OptionalLong.empty(), null))));
     }
 
@@ -104,13 +104,13 @@ class IdempotencyRecordsTest {
 
     @Test
     void onlyAWriteThatIsChosenHasAReceipt() {
-        ReplicaValue straggler = held(ReceiptCases.rememberedLast(KEYED));
+        ReplicaValue straggler = held(IdempotencyRecordCases.rememberedLast(KEYED));
         Promises promises = promises(straggler, held(record(1, "old")));
         Write next = write(put("new", Conditions.NONE));
         assertThat(next.decide(promises, BALLOT, TIME)).isInstanceOfSatisfying(Propose.class,
                 propose -> assertThat(propose.result()).isEqualTo(new Result.Chosen(KEYED)));
         next.learn(known -> known.withChosen(KEYED));
-        assertThat(next.decide(promises, BALLOT, TIME)).isInstanceOf(Decision.WriteReceipt.class);
+        assertThat(next.decide(promises, BALLOT, TIME)).isInstanceOf(Decision.WriteIdempotencyRecord.class);
     }
 
     @Test
@@ -120,7 +120,7 @@ class IdempotencyRecordsTest {
         assertThat(write.decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);
         Promises forgetful = promises(held(record(WriteHistory.REMEMBERED + 1, "one forgotten")));
         for (Ballot round : List.of(ballot(200), ballot(300))) {
-            assertThat(write.decide(forgetful, round, TIME)).isEqualTo(new Decision.FindReceipt(KEYED));
+            assertThat(write.decide(forgetful, round, TIME)).isEqualTo(new Decision.FindIdempotencyRecord(KEYED));
             write.learn(known -> known.read(KEYED, ReplicaValue.NOTHING, round));
             assertThat(write.decide(forgetful, round, TIME)).isInstanceOf(Propose.class);
         }

@@ -36,7 +36,7 @@ class JointUpdateTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-    private final List<WriteOutcome> told = new ArrayList<>();
+    private final List<WriteOutcome> reported = new ArrayList<>();
     private final JointUpdate change = new JointUpdate(part(1, "a"), DEADLINE);
     private final Write operation = new Write(change.mutation(), version(50), Optional.empty());
 
@@ -49,7 +49,7 @@ class JointUpdateTest {
         assertThat(round.record().header().history().chainCount()).isEqualTo(7);
         end(round);
         long last = round.record().header().history().fence(7);
-        assertThat(told).containsExactly(written(version(1), true, last - 2, "a"),
+        assertThat(reported).containsExactly(written(version(1), true, last - 2, "a"),
                 written(version(2), false, last - 1, "ab"), written(version(100), false, last, "abc"));
     }
 
@@ -60,7 +60,7 @@ class JointUpdateTest {
         Propose round = round(100, held(record(4, "")));
         end(round);
         long last = round.record().header().history().fence(6);
-        assertThat(told).containsExactly(written(version(1), false, last - 1, "a"), new Refused(Cause.TABOO),
+        assertThat(reported).containsExactly(written(version(1), false, last - 1, "a"), new Refused(Cause.TABOO),
                 written(version(100), false, last, "ac"));
     }
 
@@ -70,7 +70,7 @@ class JointUpdateTest {
         Propose round = round(100, held(record(4, "x")));
         assertThat(round.record().body()).isEqualTo(body("x"));
         change.end(new Refused(((Result.Refused) round.result()).reason()), operation);
-        assertThat(told).containsExactly(new Refused(Cause.TABOO), new Refused(Cause.TABOO));
+        assertThat(reported).containsExactly(new Refused(Cause.TABOO), new Refused(Cause.TABOO));
     }
 
     @Test
@@ -81,7 +81,7 @@ class JointUpdateTest {
         Propose found = round(300, held(chosen.record()));
         end(found);
         long last = chosen.record().header().history().fence(6);
-        assertThat(told).containsExactly(written(version(1), false, last - 1, "a"),
+        assertThat(reported).containsExactly(written(version(1), false, last - 1, "a"),
                 written(version(100), false, last, "ab"));
     }
 
@@ -108,7 +108,7 @@ class JointUpdateTest {
         round(200, held(record(5, "other")));
         end(round(300, held(chosen.record())));
         long fence = chosen.record().header().history().fence(5);
-        assertThat(told).containsExactly(written(version(100), false, fence, "a"));
+        assertThat(reported).containsExactly(written(version(100), false, fence, "a"));
     }
 
     private enum Cause implements Refused.Reason {
@@ -128,7 +128,7 @@ class JointUpdateTest {
     private JointUpdate.Part part(int number, String letter) {
         return new JointUpdate.Part(
                 new Mutation(OpId.once(number), Conditions.NONE, new Effect.Update(new Letter(letter), null)),
-                version(number), told::add);
+                version(number), reported::add);
     }
 
     private Propose round(int counter, ReplicaValue newest) {

@@ -25,8 +25,8 @@ class ListRunTest {
 
     private static final Slot SLOT = new Slot(1);
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<ListOutcome> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<ListOutcome> reported = new ArrayList<>();
 
     @Test
     void aListingGoesOnInTheEpochThatAMemberTells() {
@@ -42,12 +42,12 @@ class ListRunTest {
         assertThat(gateway.sought).containsExactly(SLOT);
         gateway.pass(PAUSE);
         gateway.reply(new Response.Rows(List.of(), false), A, B);
-        assertThat(told).singleElement().isInstanceOf(KeyPage.class);
+        assertThat(reported).singleElement().isInstanceOf(KeyPage.class);
     }
 
     @Test
     void aListingAsksAgainAMemberThatRefusedWhileAnotherIsSilent() {
-        gateway.registers.list(new Slot(0), null, CALL, told::add);
+        gateway.registers.list(new Slot(0), null, CALL, reported::add);
         gateway.reply(new Response.Rows(List.of(), false), A);
         gateway.reply(new NotActive(), B);
         gateway.pass(CALL.timeout());
@@ -72,11 +72,11 @@ class ListRunTest {
         gateway.reply(new NotActive(), B);
         gateway.reply(new Response.Rows(List.of(), false), A, C);
         gateway.pass(CALL.timeout());
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
         assertThat(gateway.sought).isEmpty();
     }
 
     private void list() {
-        new ListRun(gateway.context, SLOT, null, gateway.deadline(), told::add).start();
+        new ListRun(gateway.context, SLOT, null, gateway.deadline(), reported::add).start();
     }
 }

@@ -13,8 +13,8 @@ final class ListedByOneMutant {
 
     private ListedByOneMutant() {}
 
-    static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> told) {
-        return told.values().stream().limit(1).flatMap(Optional::stream).filter(Summary::hasValue).findFirst()
+    static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> reported) {
+        return reported.values().stream().limit(1).flatMap(Optional::stream).filter(Summary::hasValue).findFirst()
                 .<Verdict>map(Verdict.Value::new).orElseGet(() -> new Verdict.Nothing(false));
     }
 }

@@ -65,11 +65,11 @@ class ListedKeyTest {
     }
 
     private Verdict judge(@Nullable Summary... rows) {
-        Map<Member, Optional<Summary>> told = new LinkedHashMap<>();
+        Map<Member, Optional<Summary>> reported = new LinkedHashMap<>();
         for (int i = 0; i < rows.length; i++) {
-            told.put(members.get(i), Optional.ofNullable(rows[i]));
+            reported.put(members.get(i), Optional.ofNullable(rows[i]));
         }
-        return ListedKey.judge(new Configuration(EPOCH, members), told);
+        return ListedKey.judge(new Configuration(EPOCH, members), reported);
     }
 
     private static Summary value(int epoch, int counter) {

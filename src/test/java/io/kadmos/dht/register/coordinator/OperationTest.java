@@ -92,7 +92,7 @@ class OperationTest {
         Conditions onlyReplace = new Conditions(new Tags.Any(), null);
         assertThat(write(put("new", onlyReplace)).decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), BALLOT,
                 TIME))
-                .isEqualTo(new Decision.Answer(new Result.Failed(Optional.empty())));
+                .isEqualTo(new Decision.Resolution(new Result.Failed(Optional.empty())));
     }
 
     /** A member that was not contacted may hold the earlier round's record, and the next writer would build on it. */

@@ -16,7 +16,7 @@ final class OwnAcceptOverlookedMutant {
         Decision decision = operation.decide(promises, ballot, now);
         boolean isNothing = promises.held().stream().allMatch(held -> held.header() == null);
         return isNothing && decision instanceof Decision.Propose(_, Result.Failed failed)
-                ? new Decision.Answer(failed)
+                ? new Decision.Resolution(failed)
                 : decision;
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PreferredMembersTest {
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
     private final PreferredMembers members = gateway.context.members();
 
     @Test

@@ -58,10 +58,10 @@ class ProposalRunTest {
     private static final ReplicaValue FORGETFUL = held(record(WriteHistory.REMEMBERED + 1, "busy"));
     private static final Mutation PUT = put("new", Conditions.NONE);
     private static final Mutation KEYED = new Mutation(new OpId(1, 1), Conditions.NONE, PUT.effect());
-    private static final Ballot RIVAL = ballot(1_000);
+    private static final Ballot COMPETITOR = ballot(1_000);
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Ending> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<Ending> reported = new ArrayList<>();
 
     @Test
     void theThirdMemberIsOnlyAskedToAccept() {
@@ -94,21 +94,21 @@ class ProposalRunTest {
         gateway.learn(NEWER);
         gateway.pass(CALL.timeout());
         assertThat(gateway.rounds()).containsExactly("PREPARE MOVED", "PREPARE FAILED");
-        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+        assertThat(reported).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
     }
 
     @Test
     void aWriteThatIsOutbidBeforeItIsSentGetsInLineAgainAtOnce() {
         write(PUT);
-        gateway.reply(new Preempted(RIVAL), A, B);
+        gateway.reply(new Preempted(COMPETITOR), A, B);
         gateway.pass(ofMillis(1));
-        assertThat(gateway.latest(A, Prepare.class).ballot()).isGreaterThan(RIVAL);
+        assertThat(gateway.latest(A, Prepare.class).ballot()).isGreaterThan(COMPETITOR);
     }
 
     @Test
     void aLargeValueThatIsOutbidLeavesTheRivalTime() {
         write(new Mutation(OP, Conditions.NONE, new Effect.Put(LARGE.body(), null)));
-        outbidTheAccept();
+        preemptTheAccept();
         gateway.reply(NOTHING, A, B);
         gateway.pass(ofMillis(1));
         assertThat(gateway.askedOf(A)).last().isInstanceOf(Query.class);
@@ -119,21 +119,21 @@ class ProposalRunTest {
     @Test
     void aWriteThatARivalHasLeftBehindIsKnownNotToBeApplied() {
         write(PUT);
-        outbidTheAccept();
-        gateway.reply(current(held(record(1, "rival").at(RIVAL))), A, B);
+        preemptTheAccept();
+        gateway.reply(current(held(record(1, "rival").at(COMPETITOR))), A, B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+        assertThat(reported).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
     }
 
     @Test
     void aLargeUpdateThatARivalHasTakenOverStillTellsItsValue() {
         write(update(_ -> new Next.Value(LARGE.body())));
-        StoredRecord taken = outbidTheAccept().at(RIVAL);
+        StoredRecord taken = preemptTheAccept().at(COMPETITOR);
         gateway.reply(current(headerOnly(taken)), A, B);
         gateway.pass(PAUSE);
         gateway.reply(promised(headerOnly(taken)), A, B);
         gateway.grant(promised(held(taken)));
-        assertThat(told).singleElement().isInstanceOfSatisfying(Ending.Succeeded.class,
+        assertThat(reported).singleElement().isInstanceOfSatisfying(Ending.Succeeded.class,
                 end -> assertThat(((Operation.Result.Done) end.result()).applied().value()).isEqualTo(LARGE.body()));
     }
 
@@ -142,7 +142,7 @@ class ProposalRunTest {
         write(PUT);
         gateway.reply(PROMISE, A, B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.Uncertain());
+        assertThat(reported).containsExactly(new Ending.Uncertain());
     }
 
     @Test
@@ -152,7 +152,7 @@ class ProposalRunTest {
         gateway.reply(new NotActive(), A, B);
         gateway.pass(PAUSE);
         gateway.reply(promised(FORGETFUL), A, B);
-        assertThat(told).containsExactly(new Ending.Uncertain());
+        assertThat(reported).containsExactly(new Ending.Uncertain());
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED", "ACCEPT FAILED", "PREPARE SUCCEEDED");
     }
 
@@ -162,7 +162,7 @@ class ProposalRunTest {
         write(update(_ -> new Next.Value(body("new"))));
         gateway.reply(promised(headerOnly(LARGE)), A, B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.NothingDone(Reason.OVERLOADED));
+        assertThat(reported).containsExactly(new Ending.NothingDone(Reason.OVERLOADED));
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
     }
 
@@ -170,7 +170,7 @@ class ProposalRunTest {
     void aFullDiskEndsTheRoundAndTheWrite() {
         write(PUT);
         gateway.reply(new Response.Promised(null, null, true), A, B);
-        assertThat(told).containsExactly(new Ending.NothingDone(Reason.STORAGE_FULL));
+        assertThat(reported).containsExactly(new Ending.NothingDone(Reason.STORAGE_FULL));
         assertThat(gateway.rounds()).containsExactly("PREPARE SUCCEEDED");
     }
 
@@ -180,7 +180,7 @@ class ProposalRunTest {
             throw new IllegalStateException("a bug");
         }));
         assertThatIllegalStateException().isThrownBy(() -> gateway.reply(PROMISE, A, B));
-        assertThat(told).containsExactly(new Ending.Uncertain());
+        assertThat(reported).containsExactly(new Ending.Uncertain());
         assertThat(gateway.rounds()).containsExactly("PREPARE FAILED");
     }
 
@@ -189,7 +189,7 @@ class ProposalRunTest {
         write(KEYED);
         gateway.reply(promised(FORGETFUL), A, B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+        assertThat(reported).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
         assertThat(gateway.rounds()).containsExactly("QUERY FAILED", "PREPARE FAILED");
         assertThat(gateway.askedOf(C)).hasOnlyElementsOfType(Query.class);
     }
@@ -200,7 +200,7 @@ class ProposalRunTest {
         write(KEYED);
         gateway.reply(promised(FORGETFUL), A, B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
+        assertThat(reported).containsExactly(new Ending.NothingDone(Reason.NO_QUORUM));
         assertThat(gateway.rounds()).containsExactly("QUERY SUCCEEDED", "PREPARE FAILED");
     }
 
@@ -220,14 +220,14 @@ class ProposalRunTest {
 
     private void write(Mutation mutation) {
         Write operation = new Write(mutation, version(50), Optional.empty());
-        new ProposalRun(gateway.context, KEY, operation, gateway.deadline(), told::add).start();
+        new ProposalRun(gateway.context, KEY, operation, gateway.deadline(), reported::add).start();
     }
 
     /** Returns the record that was sent. */
-    private StoredRecord outbidTheAccept() {
+    private StoredRecord preemptTheAccept() {
         gateway.reply(PROMISE, A, B);
         StoredRecord sent = gateway.latest(A, Accept.class).record();
-        gateway.reply(new Preempted(RIVAL), A, B);
+        gateway.reply(new Preempted(COMPETITOR), A, B);
         return sent;
     }
 

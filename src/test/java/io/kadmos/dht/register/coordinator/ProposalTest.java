@@ -6,7 +6,7 @@ import static io.kadmos.dht.register.coordinator.Samples.C;
 import static io.kadmos.dht.register.coordinator.Samples.CONFIGURATION;
 import static io.kadmos.dht.register.coordinator.Samples.EPOCH;
 import static io.kadmos.dht.register.coordinator.Samples.NEWER;
-import static io.kadmos.dht.register.coordinator.Samples.STRANGER;
+import static io.kadmos.dht.register.coordinator.Samples.OUTSIDER;
 import static io.kadmos.dht.register.coordinator.Samples.TIME;
 import static io.kadmos.dht.register.coordinator.Samples.ballot;
 import static io.kadmos.dht.register.coordinator.Samples.put;
@@ -60,12 +60,12 @@ class ProposalTest {
         proposal.onPrepareResponse(A, PROMISED, TIME);
         StoredRecord foreign = record(3, "foreign");
         Response promised = new Response.Promised(foreign.header(), foreign.body(), false);
-        assertThat(proposal.onPrepareResponse(STRANGER, promised, TIME)).isEqualTo(new Step.Wait());
-        assertThat(proposal.failed(STRANGER)).isEqualTo(new Step.Wait());
+        assertThat(proposal.onPrepareResponse(OUTSIDER, promised, TIME)).isEqualTo(new Step.Wait());
+        assertThat(proposal.failed(OUTSIDER)).isEqualTo(new Step.Wait());
         assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isInstanceOfSatisfying(Step.Accept.class,
                 accept -> assertThat(accept.record().header().history().chainCount()).isEqualTo(1));
         proposal.onAcceptResponse(A, new Response.Accepted());
-        assertThat(proposal.onAcceptResponse(STRANGER, new Response.Accepted())).isEqualTo(new Step.Wait());
+        assertThat(proposal.onAcceptResponse(OUTSIDER, new Response.Accepted())).isEqualTo(new Step.Wait());
     }
 
     @Test
@@ -90,7 +90,7 @@ class ProposalTest {
 
     @Test
     void refusalsOfTheFirstPhaseDoNotCountInTheSecond() {
-        proposal.onPrepareResponse(A, new Response.Damaged(), TIME);
+        proposal.onPrepareResponse(A, new Response.Corrupt(), TIME);
         assertThat(proposal.onPrepareResponse(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
         proposal.onPrepareResponse(C, PROMISED, TIME);
         assertThat(proposal.failed(C)).isEqualTo(new Step.Wait());
@@ -117,7 +117,7 @@ class ProposalTest {
         Proposal givingUp = new Proposal(new DiscardCorruptRows(_ -> false), CONFIGURATION, ballot(10));
         assertThat(givingUp.onPrepareResponse(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.onPrepareResponse(B, PROMISED, TIME)).isEqualTo(new Step.Wait());
-        assertThat(givingUp.onPrepareResponse(C, new Response.Damaged(), TIME)).isInstanceOfSatisfying(
+        assertThat(givingUp.onPrepareResponse(C, new Response.Corrupt(), TIME)).isInstanceOfSatisfying(
                 Step.Accept.class,
                 accept -> assertThat(accept.record().header().tombstone()).isTrue());
     }

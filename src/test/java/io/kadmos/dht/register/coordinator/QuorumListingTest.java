@@ -5,7 +5,7 @@ import static io.kadmos.dht.register.coordinator.Samples.B;
 import static io.kadmos.dht.register.coordinator.Samples.C;
 import static io.kadmos.dht.register.coordinator.Samples.CONFIGURATION;
 import static io.kadmos.dht.register.coordinator.Samples.NEWER;
-import static io.kadmos.dht.register.coordinator.Samples.STRANGER;
+import static io.kadmos.dht.register.coordinator.Samples.OUTSIDER;
 import static io.kadmos.dht.register.coordinator.Samples.ballot;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,9 +57,9 @@ class QuorumListingTest {
     @Test
     void aMemberOfAnotherConfigurationHasNoVoteAndNoKeys() {
         listing.responded(A, rows(false, 0));
-        assertThat(listing.responded(STRANGER, rows(false, 1))).isEqualTo(new Step.Wait());
+        assertThat(listing.responded(OUTSIDER, rows(false, 1))).isEqualTo(new Step.Wait());
         assertThat(listing.responded(A, rows(false, 2))).isEqualTo(new Step.Wait());
-        assertThat(listing.failed(STRANGER)).isEqualTo(new Step.Wait());
+        assertThat(listing.failed(OUTSIDER)).isEqualTo(new Step.Wait());
         assertThat(listing.responded(B, rows(false, 3))).isEqualTo(page(false, 0, 3));
     }
 
@@ -76,10 +76,10 @@ class QuorumListingTest {
         listing.responded(B, rows(false, 1));
         assertThat(listing.responded(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
 
-        QuorumListing damaged = new QuorumListing(CONFIGURATION);
-        damaged.responded(A, salvaged(0));
-        assertThat(damaged.responded(B, salvaged(0, 1))).isEqualTo(new Step.Wait());
-        assertThat(damaged.responded(C, rows(false, 2))).isEqualTo(new Step.Complete(
+        QuorumListing corrupt = new QuorumListing(CONFIGURATION);
+        corrupt.responded(A, salvaged(0));
+        assertThat(corrupt.responded(B, salvaged(0, 1))).isEqualTo(new Step.Wait());
+        assertThat(corrupt.responded(C, rows(false, 2))).isEqualTo(new Step.Complete(
                 KeyPage.of(IntStream.of(0, 1, 2).mapToObj(KEYS::get).toList(), Set.of(), false).withGaps()));
     }
 
@@ -99,9 +99,9 @@ class QuorumListingTest {
     @Test
     void aKeyIsDamagedIfOneMemberCannotReadIt() {
         listing.responded(A, rows(false, 0, 1));
-        Response damaged = new Response.Rows(
-                List.of(new RowDigest(KEYS.get(0), ballot(0)), RowDigest.damaged(KEYS.get(1))), false);
-        assertThat(listing.responded(B, damaged)).isEqualTo(new Step.Complete(
+        Response corrupt = new Response.Rows(
+                List.of(new RowDigest(KEYS.get(0), ballot(0)), RowDigest.corrupt(KEYS.get(1))), false);
+        assertThat(listing.responded(B, corrupt)).isEqualTo(new Step.Complete(
                 KeyPage.of(KEYS.subList(0, 2), Set.of(KEYS.get(1)), false)));
     }
 

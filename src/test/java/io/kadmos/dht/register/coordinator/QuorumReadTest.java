@@ -6,7 +6,7 @@ import static io.kadmos.dht.register.coordinator.Samples.C;
 import static io.kadmos.dht.register.coordinator.Samples.CONFIGURATION;
 import static io.kadmos.dht.register.coordinator.Samples.EPOCH;
 import static io.kadmos.dht.register.coordinator.Samples.NEWER;
-import static io.kadmos.dht.register.coordinator.Samples.STRANGER;
+import static io.kadmos.dht.register.coordinator.Samples.OUTSIDER;
 import static io.kadmos.dht.register.coordinator.Samples.ballot;
 import static io.kadmos.dht.register.coordinator.Samples.headerOnly;
 import static io.kadmos.dht.register.coordinator.Samples.held;
@@ -109,8 +109,8 @@ class QuorumReadTest {
     @Test
     void aMemberOfAnotherConfigurationHasNoVote() {
         read.responded(A, current(record(1, "one")));
-        assertThat(read.responded(STRANGER, current(record(1, "one")))).isEqualTo(new Step.Wait());
-        assertThat(read.responded(STRANGER, current(record(2, "two")))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(OUTSIDER, current(record(1, "one")))).isEqualTo(new Step.Wait());
+        assertThat(read.responded(OUTSIDER, current(record(2, "two")))).isEqualTo(new Step.Wait());
         assertThat(read.hasQuorum()).isFalse();
         assertThat(read.responded(B, current(record(1, "one"))))
                 .isEqualTo(new Step.Agreed(held(record(1, "one")), Set.of(A, B)));
@@ -119,7 +119,7 @@ class QuorumReadTest {
     @Test
     void withoutAQuorumThereIsNoAnswer() {
         read.failed(A);
-        read.responded(B, new Response.Damaged());
+        read.responded(B, new Response.Corrupt());
         assertThat(read.responded(C, current(record(1, "one")))).isEqualTo(new Step.Disagreement());
         assertThat(read.hasQuorum()).isFalse();
     }

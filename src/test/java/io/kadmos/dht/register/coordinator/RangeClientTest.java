@@ -41,15 +41,15 @@ class RangeClientTest {
     private static final Response GONE = current(held(tombstone(2)));
     private static final KeyRange ALL = KeyRange.of("", "");
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Object> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<Object> reported = new ArrayList<>();
 
     @Test
     void aPageThatIsNotFullAfterTwoSurveysIsToldAsItIs() {
         list();
         allListOnly(row("a", VALUE));
         allListOnly(row("b", VALUE));
-        assertThat(told).containsExactly(new RangePage(List.of(found("a"), found("b")), "b"));
+        assertThat(reported).containsExactly(new RangePage(List.of(found("a"), found("b")), "b"));
     }
 
     @Test
@@ -58,7 +58,7 @@ class RangeClientTest {
         gateway.reply(listed(row("a/1", EXPIRED), row("b", VALUE)), A, B, C);
         gateway.reply(GONE, A, B);
         gateway.reply(listed(row("a/2", VALUE), row("b", VALUE)), A, B, C);
-        assertThat(told).containsExactly(new RangePage(List.of(new RangePage.Folder("a/"), found("b")), null));
+        assertThat(reported).containsExactly(new RangePage(List.of(new RangePage.Folder("a/"), found("b")), null));
     }
 
     @Test
@@ -66,7 +66,7 @@ class RangeClientTest {
         list();
         gateway.reply(listed(row("a", VALUE), row("b", EXPIRED), row("c", VALUE)), A, B, C);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new RangePage(List.of(found("a")), "a"));
+        assertThat(reported).containsExactly(new RangePage(List.of(found("a")), "a"));
     }
 
     @Test
@@ -74,7 +74,7 @@ class RangeClientTest {
         list();
         allListOnly(row("a/", tombstone(2)));
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new NotApplied(Reason.NO_QUORUM));
+        assertThat(reported).containsExactly(new NotApplied(Reason.NO_QUORUM));
     }
 
     @Test
@@ -86,38 +86,38 @@ class RangeClientTest {
             gateway.reply(GONE, A, B);
             gateway.pass(Duration.ZERO);
         }
-        assertThat(told).containsExactly(new RangePage(List.of(), null));
+        assertThat(reported).containsExactly(new RangePage(List.of(), null));
     }
 
     @Test
     void listingsForWhichThereIsNoMemoryWaitUntilTheirDeadlines() {
         list();
         list();
-        gateway.ranges.list(new KeyRanges(List.of(ALL)), 1, Call.within(PAUSE), told::add);
-        gateway.ranges.changes(ALL, 1, Call.within(PAUSE), told::add);
+        gateway.ranges.list(new KeyRanges(List.of(ALL)), 1, Call.within(PAUSE), reported::add);
+        gateway.ranges.changes(ALL, 1, Call.within(PAUSE), reported::add);
         gateway.pass(PAUSE);
-        assertThat(told).containsExactly(new NotApplied(Reason.OVERLOADED), Optional.empty());
+        assertThat(reported).containsExactly(new NotApplied(Reason.OVERLOADED), Optional.empty());
     }
 
     @Test
     void changesTellAnExpiryFromADeletion() {
-        gateway.ranges.changes(ALL, 1, CALL, told::add);
+        gateway.ranges.changes(ALL, 1, CALL, reported::add);
         gateway.reply(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B, C);
         gateway.reply(GONE, A, B);
-        assertThat(told).containsExactly(Optional.of(new KeyChangesPage(
+        assertThat(reported).containsExactly(Optional.of(new KeyChangesPage(
                 List.of(KeyChange.of(Key.of("a"), null, true), KeyChange.of(Key.of("b"), null, false)), null)));
     }
 
     @Test
     void noChangesAreToldIfOneKeyCannotBeRead() {
-        gateway.ranges.changes(ALL, 1, CALL, told::add);
+        gateway.ranges.changes(ALL, 1, CALL, reported::add);
         gateway.reply(listed(row("a", VALUE), row("b", EXPIRED)), A, B, C);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(Optional.empty());
+        assertThat(reported).containsExactly(Optional.empty());
     }
 
     private void list() {
-        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, CALL, told::add);
+        gateway.ranges.list(new KeyRanges(List.of(KeyRange.of("", "/"))), 100, CALL, reported::add);
     }
 
     /** All members list one row, and report nothing about the rest of the range. */

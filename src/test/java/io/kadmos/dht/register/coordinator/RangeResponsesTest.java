@@ -32,15 +32,15 @@ class RangeResponsesTest {
 
     private static final StoredRecord VALUE = record(1, "v");
 
-    private final SlotTable table = ScriptedGateway.formed().context.table();
-    private final RangeResponses answers = new RangeResponses(table, KeyRange.of("", "/"), false);
+    private final SlotTable table = ScriptedGateway.bootstrapped().context.table();
+    private final RangeResponses responses = new RangeResponses(table, KeyRange.of("", "/"), false);
 
     @Test
     void anAnswerCountsOnlyForTheSlotsThatItsNodeServedInTheKnownEpoch() {
         List<SlotEpoch> served = List.of(new SlotEpoch(new Slot(0), EPOCH), new SlotEpoch(new Slot(1), EPOCH - 1));
         take(listed(), A);
         take(new KeysListed(served, List.of(), null), B);
-        assertThat(answers.missing()).containsExactly(new Slot(1));
+        assertThat(responses.missing()).containsExactly(new Slot(1));
     }
 
     @Test
@@ -48,39 +48,39 @@ class RangeResponsesTest {
         Bytes point = Bytes.wrap(Key.of("a0").utf8());
         take(new KeysListed(null, List.of(row("a/1", VALUE)), point), A, B);
         take(listed(row("a/1", VALUE), row("a0", VALUE)), C);
-        assertThat(answers.merge(10).candidates()).map(Candidate::key).containsExactly(Key.of("a/1"));
-        assertThat(answers.merge(10).until()).isEqualTo(point);
+        assertThat(responses.merge(10).candidates()).map(Candidate::key).containsExactly(Key.of("a/1"));
+        assertThat(responses.merge(10).until()).isEqualTo(point);
     }
 
     @Test
     void aFolderCountsAsOneWhicheverOfItsKeysTheNodesTell() {
         take(listed(row("a/1", VALUE), row("b", VALUE)), A, B);
         take(listed(row("a/2", VALUE), row("b", VALUE)), C);
-        assertThat(answers.merge(2).candidates()).map(Candidate::key).containsExactly(Key.of("a/1"), Key.of("b"));
+        assertThat(responses.merge(2).candidates()).map(Candidate::key).containsExactly(Key.of("a/1"), Key.of("b"));
     }
 
     @Test
     void theAnswersEndBehindADeletedKeyForWhichANodeLeftOutTheRestOfItsFolder() {
         take(listed(row("a/1", tombstone(2)), row("b", VALUE)), A, B);
         take(listed(row("a/1", VALUE), row("b", VALUE)), C);
-        assertThat(answers.merge(10)).isEqualTo(new Merged(List.of(), KeyRange.behind(Key.of("a/1"))));
+        assertThat(responses.merge(10)).isEqualTo(new Merged(List.of(), KeyRange.behind(Key.of("a/1"))));
     }
 
     @Test
     void damagedRowsProveNoAbsence() {
         take(listed(new KeyEntry(KEY, null)), A, B);
-        assertThat(answers.merge(10).toRead(TIME)).containsExactly(KEY);
+        assertThat(responses.merge(10).toRead(TIME)).containsExactly(KEY);
     }
 
     @Test
     void aMemberWithoutARowCountsAsHoldingNothing() {
         take(listed(), A, B);
         take(listed(new KeyEntry(KEY, null)), C);
-        assertThat(answers.merge(10).candidates()).isEmpty();
+        assertThat(responses.merge(10).candidates()).isEmpty();
     }
 
     private void take(KeysListed reply, Member... members) {
         table.roster().duties().stream().filter(duty -> List.of(members).contains(duty.member()))
-                .forEach(duty -> answers.take(duty, reply));
+                .forEach(duty -> responses.take(duty, reply));
     }
 }

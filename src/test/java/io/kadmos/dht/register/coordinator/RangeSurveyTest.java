@@ -4,7 +4,7 @@ import static io.kadmos.dht.register.coordinator.Samples.A;
 import static io.kadmos.dht.register.coordinator.Samples.B;
 import static io.kadmos.dht.register.coordinator.Samples.C;
 import static io.kadmos.dht.register.coordinator.Samples.EPOCH;
-import static io.kadmos.dht.register.coordinator.Samples.STRANGER;
+import static io.kadmos.dht.register.coordinator.Samples.OUTSIDER;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.CALL;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.OVERDUE;
 import static io.kadmos.dht.register.coordinator.ScriptedGateway.PAUSE;
@@ -29,16 +29,16 @@ class RangeSurveyTest {
 
     private static final Slot SLOT = new Slot(1);
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Optional<RangeResponses>> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<Optional<RangeResponses>> reported = new ArrayList<>();
 
     @Test
     void aTrustedNodeIsAwaitedUntilItsAnswerIsOverdue() {
         survey("");
         gateway.reply(listed(), A, B);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         gateway.pass(OVERDUE);
-        assertThat(told.getFirst()).isPresent();
+        assertThat(reported.getFirst()).isPresent();
     }
 
     @Test
@@ -46,7 +46,7 @@ class RangeSurveyTest {
         gateway.suspect(C);
         survey("");
         gateway.reply(listed(), A, B);
-        assertThat(told.getFirst()).isPresent();
+        assertThat(reported.getFirst()).isPresent();
     }
 
     @Test
@@ -60,13 +60,13 @@ class RangeSurveyTest {
 
     @Test
     void onlyTheSlotsThatAreMissingAreLookedForAndAskedAboutAgain() {
-        giveASlotToTheStranger();
+        giveASlotToTheOutsider();
         survey("");
         gateway.reply(listed(), A, B, C);
-        gateway.reply(new NotActive(), STRANGER);
+        gateway.reply(new NotActive(), OUTSIDER);
         gateway.pass(PAUSE);
-        gateway.reply(listed(), STRANGER);
-        assertThat(told.getFirst()).isPresent();
+        gateway.reply(listed(), OUTSIDER);
+        assertThat(reported.getFirst()).isPresent();
         assertThat(gateway.sought).containsExactly(SLOT);
         assertThat(gateway.askedOf(A)).hasSize(1);
     }
@@ -82,7 +82,7 @@ class RangeSurveyTest {
 
     @Test
     void aNodeWithHalfOfTheSlotsIsAskedForAmplyHalfOfTheKeysButForAllFolders() {
-        giveASlotToTheStranger();
+        giveASlotToTheOutsider();
         survey("");
         assertThat(gateway.latest(A, ListKeys.class).limit()).isBetween(550, 650);
         survey("/");
@@ -96,17 +96,17 @@ class RangeSurveyTest {
         gateway.reply(new KeysListed(later, List.of(), null), A, B, C);
         gateway.learn(new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(A, B, C))));
         gateway.pass(PAUSE);
-        assertThat(told.getFirst()).isPresent();
+        assertThat(reported.getFirst()).isPresent();
     }
 
     private void survey(String delimiter) {
         RangeContext context = new RangeContext(gateway.context, (_, _, _) -> {}, gateway.compared::add);
-        new RangeSurvey(context, KeyRange.of("", delimiter), 1_000, 0, gateway.deadline()).start(told::add);
+        new RangeSurvey(context, KeyRange.of("", delimiter), 1_000, 0, gateway.deadline()).start(reported::add);
     }
 
-    private void giveASlotToTheStranger() {
+    private void giveASlotToTheOutsider() {
         gateway.context.table().learn(SLOT,
-                new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(STRANGER))));
+                new ConfigurationTransition(null, new Configuration(EPOCH + 1, List.of(OUTSIDER))));
     }
 
     private static KeysListed serving(int epoch) {

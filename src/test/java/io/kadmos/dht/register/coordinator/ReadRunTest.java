@@ -35,8 +35,8 @@ class ReadRunTest {
 
     private static final StoredRecord LARGE = record(2, "x".repeat(Bodies.SMALL_BYTES + 1));
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Ending> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<Ending> reported = new ArrayList<>();
     private boolean hasMadeWay;
 
     @Test
@@ -44,7 +44,7 @@ class ReadRunTest {
         read();
         gateway.reply(current(held(LARGE)), A);
         gateway.reply(current(headerOnly(LARGE)), B);
-        assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
+        assertThat(reported).containsExactly(new Ending.Agreed(held(LARGE)));
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.ALWAYS);
         assertThat(bodiesAskedOf(B)).containsExactly(Bodies.IF_SMALL);
         assertThat(gateway.askedOf(C)).isEmpty();
@@ -58,7 +58,7 @@ class ReadRunTest {
         assertThat(hasMadeWay).isTrue();
         gateway.reply(current(held(LARGE)), A);
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.IF_SMALL, Bodies.ALWAYS);
-        assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
+        assertThat(reported).containsExactly(new Ending.Agreed(held(LARGE)));
     }
 
     @Test
@@ -67,7 +67,7 @@ class ReadRunTest {
         read();
         gateway.reply(current(headerOnly(LARGE)), A, B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.Failed(Reason.OVERLOADED));
+        assertThat(reported).containsExactly(new Ending.Failed(Reason.OVERLOADED));
     }
 
     @Test
@@ -78,7 +78,7 @@ class ReadRunTest {
         gateway.reply(current(headerOnly(LARGE)), A, B);
         gateway.reply(current(newer), A);
         gateway.reply(current(newer), A, B);
-        assertThat(told).containsExactly(new Ending.Agreed(newer));
+        assertThat(reported).containsExactly(new Ending.Agreed(newer));
     }
 
     @Test
@@ -89,7 +89,7 @@ class ReadRunTest {
         gateway.reply(current(headerOnly(LARGE)), A, B);
         gateway.reply(current(held(LARGE)), A);
         assertThat(bodiesAskedOf(A)).containsExactly(Bodies.ALWAYS, Bodies.IF_SMALL);
-        assertThat(told).containsExactly(new Ending.Agreed(held(LARGE)));
+        assertThat(reported).containsExactly(new Ending.Agreed(held(LARGE)));
     }
 
     @Test
@@ -108,20 +108,20 @@ class ReadRunTest {
         gateway.reply(new NotActive(), A);
         gateway.reply(NOTHING, B, C);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new Ending.Agreed(ReplicaValue.NOTHING));
+        assertThat(reported).containsExactly(new Ending.Agreed(ReplicaValue.NOTHING));
         assertThat(gateway.sought).isEmpty();
     }
 
     @Test
     void onlyTheThirdDisagreementCallsForAnIdentityRound() {
         read();
-        for (int look = 0; look < 3; look++) {
+        for (int check = 0; check < 3; check++) {
             gateway.reply(NOTHING, A);
             gateway.reply(current(headerOnly(LARGE)), B);
             gateway.reply(NOTHING, C);
             gateway.pass(PAUSE);
         }
-        assertThat(told).containsExactly(new Ending.NeedsIdentityRound());
+        assertThat(reported).containsExactly(new Ending.NeedsIdentityRound());
         assertThat(gateway.rounds()).hasSize(3).containsOnly("QUERY DISAGREED");
     }
 
@@ -129,7 +129,7 @@ class ReadRunTest {
     void anExpiredValueCallsForAnIdentityRound() {
         read();
         gateway.reply(current(held(EXPIRED)), A, B);
-        assertThat(told).containsExactly(new Ending.NeedsIdentityRound());
+        assertThat(reported).containsExactly(new Ending.NeedsIdentityRound());
     }
 
     @Test
@@ -160,7 +160,7 @@ class ReadRunTest {
     }
 
     private void read() {
-        new ReadRun(gateway.context, KEY, gateway.deadline(), () -> hasMadeWay = true, told::add).start();
+        new ReadRun(gateway.context, KEY, gateway.deadline(), () -> hasMadeWay = true, reported::add).start();
     }
 
     private List<Bodies> bodiesAskedOf(Member member) {

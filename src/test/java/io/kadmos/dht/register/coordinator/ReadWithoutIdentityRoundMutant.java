@@ -15,19 +15,19 @@ import io.kadmos.dht.register.coordinator.QuorumRead.Step;
 final class ReadWithoutIdentityRoundMutant {
 
     private static final int EPOCH = 1;
-    private static final Map<QuorumRead, List<ReplicaValue>> ANSWERS = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<QuorumRead, List<ReplicaValue>> RESPONSES = Collections.synchronizedMap(new WeakHashMap<>());
 
     private ReadWithoutIdentityRoundMutant() {}
 
     static Step responded(QuorumRead read, Member member, Response response) {
         Step step = read.responded(member, response);
-        List<ReplicaValue> answers = ANSWERS.computeIfAbsent(read, _ -> new ArrayList<>());
+        List<ReplicaValue> responses = RESPONSES.computeIfAbsent(read, _ -> new ArrayList<>());
         if (response instanceof Response.Current(var header, var body)) {
-            answers.add(new ReplicaValue(header, body));
+            responses.add(new ReplicaValue(header, body));
         }
         boolean undecided = step instanceof Step.Wait || step instanceof Step.Disagreement;
         return undecided && read.hasQuorum()
-                ? new Step.Agreed(answers.stream().reduce((a, b) -> ReplicaValue.newer(a, b, EPOCH)).orElseThrow(),
+                ? new Step.Agreed(responses.stream().reduce((a, b) -> ReplicaValue.newer(a, b, EPOCH)).orElseThrow(),
                         Set.of(member))
                 : step;
     }

@@ -41,27 +41,27 @@ class RegisterClientTest {
 
     private static final ReplicaValue VALUE = held(record(2, "v"));
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Object> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<Object> reported = new ArrayList<>();
 
     @Test
     void aGatewayThatKnowsNoClusterSaysSoAtOnceHoweverOftenItIsAsked() {
         ScriptedGateway unformed = new ScriptedGateway(TIME);
         for (int i = 0; i < 200; i++) {
-            unformed.registers.read(KEY, CALL, told::add);
-            unformed.registers.readLocal(KEY, CALL, told::add);
-            unformed.registers.list(new Slot(0), null, CALL, told::add);
-            unformed.ranges.list(new KeyRanges(List.of(KeyRange.of("", ""))), 1, CALL, told::add);
+            unformed.registers.read(KEY, CALL, reported::add);
+            unformed.registers.readLocal(KEY, CALL, reported::add);
+            unformed.registers.list(new Slot(0), null, CALL, reported::add);
+            unformed.ranges.list(new KeyRanges(List.of(KeyRange.of("", ""))), 1, CALL, reported::add);
         }
-        assertThat(told).hasSize(4 * 200).containsOnly(new NotApplied(Reason.NO_CONFIGURATION));
+        assertThat(reported).hasSize(4 * 200).containsOnly(new NotApplied(Reason.NO_CONFIGURATION));
     }
 
     @Test
     void readsBeyondAFullLineAreRefusedAtOnce() {
         for (int i = 0; i < 2 * AsyncSemaphore.MAX_WAITING; i++) {
-            gateway.registers.read(KEY, CALL, told::add);
+            gateway.registers.read(KEY, CALL, reported::add);
         }
-        assertThat(told).containsOnly(new NotApplied(Reason.OVERLOADED));
+        assertThat(reported).containsOnly(new NotApplied(Reason.OVERLOADED));
     }
 
     @Test
@@ -72,64 +72,64 @@ class RegisterClientTest {
 
     @Test
     void aLocalReadTellsTheValueOfTheFirstMemberThatAnswers() {
-        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(new NotActive(), A);
         gateway.pass(CALL.timeout().dividedBy(2));
         gateway.reply(current(VALUE), C);
-        assertThat(told).containsExactly(VALUE.read());
+        assertThat(reported).containsExactly(VALUE.read());
     }
 
     @Test
     void aLocalReadTellsNoExpiredValue() {
-        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(current(held(EXPIRED)), A);
-        assertThat(told).containsExactly(new Read(Optional.empty()));
+        assertThat(reported).containsExactly(new Read(Optional.empty()));
     }
 
     @Test
     void aLocalReadFailsWhenAllMembersRefuse() {
-        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(new NotActive(), A, B, C);
-        assertThat(told).containsExactly(new NotApplied(Reason.NO_QUORUM));
+        assertThat(reported).containsExactly(new NotApplied(Reason.NO_QUORUM));
     }
 
     @Test
     void aLocalReadThatGetsNoPermitEndsAsOverloaded() {
         gateway.takePermits(PERMITS);
-        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(new NotApplied(Reason.OVERLOADED));
+        assertThat(reported).containsExactly(new NotApplied(Reason.OVERLOADED));
     }
 
     @Test
     void onlyAMemberThatAnswersWithALivingValueHasAVersion() {
-        gateway.registers.versions(KEY, CALL, told::add);
+        gateway.registers.versions(KEY, CALL, reported::add);
         gateway.reply(current(VALUE), A);
         gateway.reply(current(held(EXPIRED)), B);
         gateway.pass(CALL.timeout());
-        assertThat(told).containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
+        assertThat(reported).containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
     }
 
     @Test
     void aGatewayThatKnowsNoClusterTellsNoVersions() {
-        new ScriptedGateway(TIME).registers.versions(KEY, CALL, told::add);
-        assertThat(told).containsExactly(Map.of());
+        new ScriptedGateway(TIME).registers.versions(KEY, CALL, reported::add);
+        assertThat(reported).containsExactly(Map.of());
     }
 
     @Test
     void aLocalReadGoesOnInTheEpochThatAMemberTells() {
-        gateway.registers.readLocal(KEY, CALL, told::add);
+        gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY)))
                 .contains(NEWER.current());
         gateway.reply(NOTHING, A);
-        assertThat(told).containsExactly(new Read(Optional.empty()));
+        assertThat(reported).containsExactly(new Read(Optional.empty()));
     }
 
     @Test
     void aWriteAsksAgainAMemberThatWasBusyWhileAnotherIsSuspected() {
         gateway.suspect(C);
-        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, reported::add);
         gateway.reply(PROMISE, A);
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
@@ -138,7 +138,7 @@ class RegisterClientTest {
 
     @Test
     void aWriteWaitsForASlowMemberRatherThanAskABusyOneAgain() {
-        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, reported::add);
         gateway.reply(PROMISE, A);
         gateway.end(new CallResult.Refused("busy"), B);
         gateway.pass(CALL.timeout());
@@ -147,7 +147,7 @@ class RegisterClientTest {
 
     @Test
     void aWriteBeginsAnotherRoundIfItsAcceptIsRefusedBesideASilentMember() {
-        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, told::add);
+        gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, reported::add);
         gateway.reply(PROMISE, A, B);
         gateway.reply(new Response.Accepted(), A);
         gateway.reply(new Response.NotActive(), B);

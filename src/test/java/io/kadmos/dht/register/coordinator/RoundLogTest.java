@@ -32,42 +32,42 @@ import io.kadmos.dht.register.Explanation.Reply;
 
 class RoundLogTest {
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<Explanation> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<Explanation> reported = new ArrayList<>();
 
     @Test
     void anExplanationTellsWhoAnsweredWhatAndWhen() {
         ReplicaValue value = held(record(2, "v"));
-        gateway.registers.explain(KEY, CALL, told::add);
+        gateway.registers.explain(KEY, CALL, reported::add);
         gateway.reply(NOTHING, A);
         gateway.pass(ofMillis(3));
         gateway.reply(current(value), B, C);
         Optional<Version> found = Optional.of(version(2));
         List<Reply> replies = List.of(new Reply(A, "nothing", Optional.empty(), Duration.ZERO),
                 new Reply(B, "value", found, ofMillis(3)), new Reply(C, "value", found, ofMillis(3)));
-        assertThat(told).containsExactly(new Explanation(value.read(), found, ofMillis(3),
+        assertThat(reported).containsExactly(new Explanation(value.read(), found, ofMillis(3),
                 List.of(new Explanation.Round(NodeEvent.Phase.QUERY, replies))));
         assertThat(gateway.rounds()).containsExactly("QUERY SUCCEEDED");
     }
 
     @Test
     void anExplanationHasTheIdentityRoundOfItsRead() {
-        gateway.registers.explain(KEY, CALL, told::add);
+        gateway.registers.explain(KEY, CALL, reported::add);
         gateway.reply(current(held(EXPIRED)), A, B);
         gateway.grant(promised(held(EXPIRED)));
-        assertThat(told.getFirst().rounds()).flatMap(Explanation.Round::replies).map(Reply::outcome)
+        assertThat(reported.getFirst().rounds()).flatMap(Explanation.Round::replies).map(Reply::outcome)
                 .containsExactly("value", "value", "promised", "promised", "accepted", "accepted");
     }
 
     @Test
     void allRoundsAreCountedAndOnlyTheFirstAreExplained() {
-        gateway.registers.explain(KEY, CALL, told::add);
+        gateway.registers.explain(KEY, CALL, reported::add);
         for (int i = 1; i <= RoundLog.MAX_ROUNDS; i++) {
             gateway.reply(new WrongEpoch(new ConfigurationTransition(null, new Configuration(EPOCH + i, List.of(A)))),
                     A);
         }
         gateway.reply(NOTHING, A);
-        assertThat(told.getFirst().rounds()).hasSize(RoundLog.MAX_ROUNDS);
+        assertThat(reported.getFirst().rounds()).hasSize(RoundLog.MAX_ROUNDS);
         assertThat(gateway.rounds()).hasSize(RoundLog.MAX_ROUNDS + 1);
     }
 }

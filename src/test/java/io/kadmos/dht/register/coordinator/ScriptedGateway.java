@@ -62,11 +62,11 @@ final class ScriptedGateway {
     /** The members that were queried for newer configurations. */
     final List<Member> compared = new ArrayList<>();
     private final FakeNetwork stage = new FakeNetwork(1);
-    private final List<Question> asked = new ArrayList<>();
-    private final List<Question> open = new ArrayList<>();
+    private final List<SentRequest> asked = new ArrayList<>();
+    private final List<SentRequest> open = new ArrayList<>();
     private final LoneGateway node;
 
-    private record Question(Id to, Request request, Consumer<CallResult> done) {}
+    private record SentRequest(Id to, Request request, Consumer<CallResult> done) {}
 
     /** Creates a gateway that has no bootstrap record yet. */
     ScriptedGateway(TrustedTime time) {
@@ -80,7 +80,7 @@ final class ScriptedGateway {
     }
 
     /** A gateway that knows two slots, both with the sample configuration. */
-    static ScriptedGateway formed() {
+    static ScriptedGateway bootstrapped() {
         ScriptedGateway gateway = new ScriptedGateway(TIME);
         gateway.context.table().adopt(new BootstrapRecord(CONFIGURATION.members(), 3, new SlotSpace(1)));
         gateway.learn(new ConfigurationTransition(null, CONFIGURATION));
@@ -127,13 +127,13 @@ final class ScriptedGateway {
     /** Each of these members responds to its latest pending request. */
     void reply(Response response, Member... members) {
         for (Member member : members) {
-            end(new CallResult.Answered(response, Duration.ZERO), member);
+            end(new CallResult.Responded(response, Duration.ZERO), member);
         }
     }
 
     /** Completes the latest pending request to a member. */
     void end(CallResult result, Member member) {
-        close(open.stream().filter(question -> question.to.equals(member.node())).toList().getLast(), result);
+        close(open.stream().filter(sentRequest -> sentRequest.to.equals(member.node())).toList().getLast(), result);
     }
 
     /** A quorum responds with this promise, and then accepts the proposal. */
@@ -148,7 +148,7 @@ final class ScriptedGateway {
 
     /** All requests sent to a member so far. */
     List<Request> askedOf(Member member) {
-        return asked.stream().filter(question -> question.to.equals(member.node())).map(Question::request).toList();
+        return asked.stream().filter(sentRequest -> sentRequest.to.equals(member.node())).map(SentRequest::request).toList();
     }
 
     /** The latest request to a member, which must be of this type. */
@@ -166,15 +166,15 @@ final class ScriptedGateway {
     }
 
     private void ask(Contact to, Request request, Call call, Consumer<CallResult> done) {
-        Question question = new Question(to.id(), request, done);
-        asked.add(question);
-        open.add(question);
-        stage.schedule(call.timeout(), () -> close(question, new CallResult.TimedOut()));
+        SentRequest sentRequest = new SentRequest(to.id(), request, done);
+        asked.add(sentRequest);
+        open.add(sentRequest);
+        stage.schedule(call.timeout(), () -> close(sentRequest, new CallResult.TimedOut()));
     }
 
-    private void close(Question question, CallResult result) {
-        if (open.remove(question)) {
-            question.done.accept(result);
+    private void close(SentRequest sentRequest, CallResult result) {
+        if (open.remove(sentRequest)) {
+            sentRequest.done.accept(result);
         }
     }
 }

@@ -38,6 +38,6 @@ public final class SentCases {
         }
         return Optional
                 .of(write.decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), ballot(3),
-                        TIME) instanceof Decision.Answer);
+                        TIME) instanceof Decision.Resolution);
     }
 }

@@ -43,17 +43,17 @@ class WritesInLineTest {
     private static final Effect PUT = new Effect.Put(body("v"), null);
     private static final Effect SMALL = new Effect.Update(new Small(), null);
 
-    private final ScriptedGateway gateway = ScriptedGateway.formed();
-    private final List<WriteOutcome> told = new ArrayList<>();
+    private final ScriptedGateway gateway = ScriptedGateway.bootstrapped();
+    private final List<WriteOutcome> reported = new ArrayList<>();
 
     @Test
     void aWriteBeyondAFullLineIsRefusedAtOnce() {
         for (int i = 0; i <= KeyQueues.MAX_WAITING; i++) {
             write(i, Conditions.NONE, PUT);
         }
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         write(-1, Conditions.NONE, PUT);
-        assertThat(told).containsExactly(new NotApplied(Reason.OVERLOADED));
+        assertThat(reported).containsExactly(new NotApplied(Reason.OVERLOADED));
     }
 
     @Test
@@ -63,8 +63,8 @@ class WritesInLineTest {
         gateway.pass(ofMillis(1));
         gateway.grant(PROMISE);
         gateway.pass(CALL.timeout());
-        Version winner = ((Written) told.getFirst()).applied().version();
-        assertThat(told).hasSize(2).endsWith(new PreconditionFailed(Optional.of(winner)));
+        Version winner = ((Written) reported.getFirst()).applied().version();
+        assertThat(reported).hasSize(2).endsWith(new PreconditionFailed(Optional.of(winner)));
     }
 
     /** Another gateway may have deleted the first value before the second write arrived. */
@@ -76,7 +76,7 @@ class WritesInLineTest {
         gateway.reply(new Accepted(), A, B);
         gateway.grant(promised(held(tombstone(2))));
         gateway.pass(CALL.timeout());
-        assertThat(told).hasSize(2).hasOnlyElementsOfType(Written.class);
+        assertThat(reported).hasSize(2).hasOnlyElementsOfType(Written.class);
     }
 
     @Test
@@ -84,7 +84,7 @@ class WritesInLineTest {
         write(1, Conditions.NONE, SMALL);
         write(2, Conditions.NONE, SMALL);
         gateway.grant(PROMISE);
-        assertThat(told).hasSize(2).hasOnlyElementsOfType(Written.class);
+        assertThat(reported).hasSize(2).hasOnlyElementsOfType(Written.class);
     }
 
     @Test
@@ -92,16 +92,16 @@ class WritesInLineTest {
         write(1, Conditions.NONE, SMALL);
         write(2, Conditions.NONE, SMALL);
         gateway.pass(CALL.timeout());
-        assertThat(told).hasSize(2).containsOnly(new NotApplied(Reason.NO_QUORUM));
+        assertThat(reported).hasSize(2).containsOnly(new NotApplied(Reason.NO_QUORUM));
     }
 
     @ParameterizedTest
     @MethodSource("particularUpdates")
     void anUpdateThatIsLargeOrHasAConditionAnEndOrAKeySharesNoRound(Mutation update) {
         write(1, Conditions.NONE, SMALL);
-        gateway.registers.write(KEY, update, CALL, told::add);
+        gateway.registers.write(KEY, update, CALL, reported::add);
         gateway.grant(PROMISE);
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
     }
 
     static Stream<Mutation> particularUpdates() {
@@ -112,7 +112,7 @@ class WritesInLineTest {
     }
 
     private void write(int number, Conditions conditions, Effect effect) {
-        gateway.registers.write(KEY, new Mutation(OpId.once(number), conditions, effect), CALL, told::add);
+        gateway.registers.write(KEY, new Mutation(OpId.once(number), conditions, effect), CALL, reported::add);
     }
 
     private record Small() implements Mutation.Function {

@@ -66,10 +66,10 @@ class AcceptorTest {
 
     @Test
     void aDamagedRowPromisesNothingAndAcceptsOnlyAboveTheCeiling() {
-        Row damaged = SampleRows.damaged(SLOT, KEY, ballot(9).hlc());
-        assertThat(Acceptor.prepare(damaged, ballot(20))).isEqualTo(new Verdict.Refuse(new Response.Damaged()));
-        assertThat(Acceptor.accept(damaged, record(9, "below"))).isInstanceOf(Verdict.Refuse.class);
-        assertThat(Acceptor.accept(damaged, record(10, "above"))).isEqualTo(GRANT);
+        Row corrupt = SampleRows.corrupt(SLOT, KEY, ballot(9).hlc());
+        assertThat(Acceptor.prepare(corrupt, ballot(20))).isEqualTo(new Verdict.Refuse(new Response.Corrupt()));
+        assertThat(Acceptor.accept(corrupt, record(9, "below"))).isInstanceOf(Verdict.Refuse.class);
+        assertThat(Acceptor.accept(corrupt, record(10, "above"))).isEqualTo(GRANT);
     }
 
     @ParameterizedTest

@@ -37,11 +37,11 @@ class KeyChangeServerTest {
     private final SlotTable table = lone.context.table();
     private final KeyChangeServer server = new KeyChangeServer(lone.replica, lone.context.loop(),
             lone.context.clock(), 1);
-    private final List<KeyChanges> told = new ArrayList<>();
+    private final List<KeyChanges> reported = new ArrayList<>();
 
     @BeforeEach
     void aGatewayFollows() {
-        table.adopt(LoneReplica.FORMATION);
+        table.adopt(LoneReplica.BOOTSTRAP_RECORD);
         ask(ChangePoint.NONE);
     }
 
@@ -49,7 +49,7 @@ class KeyChangeServerTest {
     void whatAnActiveReplicaStoresCountsAsAccepted() {
         store();
         assertThat(next().rows()).extracting(KeyEntry::key).containsExactly(KEY);
-        assertThat(told.getLast().served()).isNull();
+        assertThat(reported.getLast().served()).isNull();
     }
 
     /** The gateway may not know the new epoch yet, and would count this node among the members that accepted. */
@@ -60,7 +60,7 @@ class KeyChangeServerTest {
         table.learn(slot, new ConfigurationTransition(first, new Configuration(2, first.members())));
         store();
         assertThat(next().rows()).extracting(KeyEntry::key).containsExactly(KEY);
-        assertThat(told.getLast().served()).isNotEmpty().doesNotContain(new SlotEpoch(slot, 1));
+        assertThat(reported.getLast().served()).isNotEmpty().doesNotContain(new SlotEpoch(slot, 1));
     }
 
     private void store() {
@@ -70,14 +70,14 @@ class KeyChangeServerTest {
     }
 
     private KeyChanges next() {
-        ask(told.getLast().upTo());
-        return told.getLast();
+        ask(reported.getLast().upTo());
+        return reported.getLast();
     }
 
     private void ask(ChangePoint behind) {
-        WatchKeys question = new WatchKeys(behind, KeyPrefixes.covering(List.of(Bytes.EMPTY)),
+        WatchKeys request = new WatchKeys(behind, KeyPrefixes.covering(List.of(Bytes.EMPTY)),
                 table.open().digest());
-        lone.ask(server::register, question, reply -> told.add(((Response.KeysChanged) reply).changes()));
+        lone.ask(server::register, request, reply -> reported.add(((Response.KeysChanged) reply).changes()));
         lone.pass();
     }
 }

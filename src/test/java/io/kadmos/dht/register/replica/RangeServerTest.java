@@ -25,24 +25,24 @@ class RangeServerTest {
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final ReplicaFixture node = trio.first;
     private final OpenSlots served = node.context.table().open();
-    private final ListKeys question = new ListKeys(ALL, 10, served.digest(), 0);
+    private final ListKeys request = new ListKeys(ALL, 10, served.digest(), 0);
 
     @Test
     void aNodeWithoutItsIndexIsNotActive() {
-        assertThat(node.ask(question)).containsExactly(new Response.NotActive());
+        assertThat(node.ask(request)).containsExactly(new Response.NotActive());
     }
 
     @Test
     void aNodeThatCannotReadItsIndexIsBusy() {
         buildIndex();
         node.disk.unreadable(true);
-        assertThat(node.ask(question)).containsExactly(new Response.Busy());
+        assertThat(node.ask(request)).containsExactly(new Response.Busy());
     }
 
     @Test
     void theServedSlotsAreNamedOnlyToAGatewayThatBelievesOthers() {
         buildIndex();
-        assertThat(listed(question).served()).isNull();
+        assertThat(listed(request).served()).isNull();
         assertThat(listed(new ListKeys(ALL, 10, served.digest() + 1, 0)).served()).isEqualTo(served.epochs());
     }
 
@@ -61,15 +61,15 @@ class RangeServerTest {
     void fourListingsReadAtOnceSomeWaitAndTheRestIsRefused() {
         buildIndex();
         for (int i = 0; i < 4; i++) {
-            node.disk.keepNextAnswer();
-            node.ask(question);
+            node.disk.keepNextResponse();
+            node.ask(request);
         }
-        List<List<Response>> waiting = Stream.generate(() -> node.ask(question)).limit(64).toList();
+        List<List<Response>> waiting = Stream.generate(() -> node.ask(request)).limit(64).toList();
         assertThat(waiting).allMatch(List::isEmpty);
-        assertThat(node.ask(question)).containsExactly(new Response.Busy());
+        assertThat(node.ask(request)).containsExactly(new Response.Busy());
 
         node.disk.reply();
-        assertThat(waiting).containsOnly(List.of(listed(question)));
+        assertThat(waiting).containsOnly(List.of(listed(request)));
     }
 
     private void buildIndex() {

@@ -62,21 +62,21 @@ class ReplicaServerTest {
     @Test
     void aQueryIsShownARecordOnlyWhenItIsDurable() {
         StoredRecord value = acceptWithoutSync();
-        List<Response> answers = new ArrayList<>();
-        server.query(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS), answers::add);
-        assertThat(answers).isEmpty();
+        List<Response> responses = new ArrayList<>();
+        server.query(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS), responses::add);
+        assertThat(responses).isEmpty();
         node.disk.sync();
-        assertThat(answers).containsExactly(new Response.Current(value.header(), value.body()));
+        assertThat(responses).containsExactly(new Response.Current(value.header(), value.body()));
     }
 
     @Test
     void aPromiseShowsARecordOnlyWhenItIsDurable() {
         StoredRecord value = acceptWithoutSync();
-        List<Response> answers = new ArrayList<>();
-        server.prepare(new Prepare(FIRST_EPOCH, KEY, trio.value(1).accepted(), Bodies.ALWAYS), answers::add);
-        assertThat(answers).isEmpty();
+        List<Response> responses = new ArrayList<>();
+        server.prepare(new Prepare(FIRST_EPOCH, KEY, trio.value(1).accepted(), Bodies.ALWAYS), responses::add);
+        assertThat(responses).isEmpty();
         node.disk.sync();
-        assertThat(answers).containsExactly(new Response.Promised(value.header(), value.body(), false));
+        assertThat(responses).containsExactly(new Response.Promised(value.header(), value.body(), false));
     }
 
     @Test
@@ -100,19 +100,19 @@ class ReplicaServerTest {
 
     @Test
     void aQueryLearnsThatARowIsDamaged() {
-        node.holdDamaged(KEY, trio.value(1));
-        assertThat(node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS))).containsExactly(new Response.Damaged());
+        node.holdCorrupt(KEY, trio.value(1));
+        assertThat(node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS))).containsExactly(new Response.Corrupt());
     }
 
     /** The round may treat the row as lost (protocol.md R18). */
     @Test
     void aRowThatToldARoundOfItsDamageTakesNoEarlierRound() {
-        node.holdDamaged(KEY, trio.value(1));
+        node.holdCorrupt(KEY, trio.value(1));
         prepare(trio.value(1));
         trio.pass(ofMinutes(1));
         StoredRecord earlier = trio.value(1);
         StoredRecord later = trio.value(1);
-        assertThat(prepare(later)).containsExactly(new Response.Damaged());
+        assertThat(prepare(later)).containsExactly(new Response.Corrupt());
         assertThat(accept(earlier)).containsExactly(new Response.Preempted(later.accepted()));
         assertThat(accept(later)).containsExactly(new Response.Accepted());
     }

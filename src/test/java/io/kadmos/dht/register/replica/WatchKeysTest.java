@@ -31,67 +31,67 @@ import io.kadmos.dht.slot.OpenSlots;
 /** Tests when a replica responds to gateways that watch keys, and what it guarantees (protocol.md R22). */
 class WatchKeysTest {
 
-    private static final KeyPrefixes FOLLOWED = KeyPrefixes.covering(List.of(Bytes.wrap(KEY.utf8())));
+    private static final KeyPrefixes WATCHED = KeyPrefixes.covering(List.of(Bytes.wrap(KEY.utf8())));
     private static final Duration MOMENT = ofMillis(10);
     private static final int MOST_GATEWAYS = 1_024;
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final ReplicaFixture node = trio.first;
     private final OpenSlots served = node.context.table().open();
-    private final WatchKeys firstQuestion = new WatchKeys(ChangePoint.NONE, FOLLOWED, served.digest());
-    private final WatchKeys nextQuestion = new WatchKeys(told(node.ask(firstQuestion)).upTo(), FOLLOWED,
+    private final WatchKeys firstRequest = new WatchKeys(ChangePoint.NONE, WATCHED, served.digest());
+    private final WatchKeys nextRequest = new WatchKeys(reported(node.ask(firstRequest)).upTo(), WATCHED,
             served.digest());
 
     @Test
     void aQuestionWaitsForAChangeOfAFollowedKeyAndIsAnsweredOnce() {
-        List<Response> answers = node.ask(nextQuestion);
+        List<Response> responses = node.ask(nextRequest);
         node.hold(Key.of("not followed"), trio.value(1));
         trio.pass(MOMENT);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         node.hold(KEY, trio.value(1));
         trio.pass(MOMENT);
-        assertThat(told(answers).rows()).extracting(KeyEntry::key).containsExactly(KEY);
+        assertThat(reported(responses).rows()).extracting(KeyEntry::key).containsExactly(KEY);
         trio.pass(KeyChanges.HELD);
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 
     @Test
     void aChangeBetweenTwoQuestionsIsToldSoon() {
         node.hold(KEY, trio.value(1));
-        List<Response> answers = node.ask(nextQuestion);
+        List<Response> responses = node.ask(nextRequest);
         trio.pass(MOMENT);
-        assertThat(told(answers).rows()).extracting(KeyEntry::key).containsExactly(KEY);
+        assertThat(reported(responses).rows()).extracting(KeyEntry::key).containsExactly(KEY);
     }
 
     @Test
     void anotherQuestionOfTheGatewayEndsTheOneThatWaits() {
-        List<Response> answers = node.ask(nextQuestion);
-        node.ask(nextQuestion);
-        assertThat(answers).hasSize(1);
+        List<Response> responses = node.ask(nextRequest);
+        node.ask(nextRequest);
+        assertThat(responses).hasSize(1);
         trio.pass(KeyChanges.HELD);
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 
     @Test
     void aGatewayThatBeginsAnewLearnsFromWhenOnAllIsTold() {
-        KeyChanges changes = told(node.ask(firstQuestion));
+        KeyChanges changes = reported(node.ask(firstRequest));
         assertThat(changes.continues()).isFalse();
         assertThat(HybridClock.time(changes.until())).isEqualTo(trio.wallTime());
     }
 
     @Test
     void theServedSlotsAreNamedOnlyToAGatewayThatBelievesOthers() {
-        assertThat(told(node.ask(firstQuestion)).served()).isNull();
-        WatchKeys mistaken = new WatchKeys(ChangePoint.NONE, FOLLOWED, served.digest() + 1);
-        assertThat(told(node.ask(mistaken)).served()).isEqualTo(served.epochs());
+        assertThat(reported(node.ask(firstRequest)).served()).isNull();
+        WatchKeys mistaken = new WatchKeys(ChangePoint.NONE, WATCHED, served.digest() + 1);
+        assertThat(reported(node.ask(mistaken)).served()).isEqualTo(served.epochs());
     }
 
     @Test
     void aRecordFromLongBeforeWhatIsToldIsOutbid() {
         StoredRecord late = trio.value(1);
         trio.pass(ChangePoint.LATENESS.plus(MOMENT));
-        long until = told(node.ask(firstQuestion)).until();
+        long until = reported(node.ask(firstRequest)).until();
         assertThat(node.ask(new Accept(FIRST_EPOCH, KEY, late)))
                 .containsExactly(new Response.Preempted(Ballot.ceiling(1, until)));
         assertThat(node.held(KEY)).isEmpty();
@@ -99,25 +99,25 @@ class WatchKeysTest {
 
     @Test
     void aGatewayTooManyIsRefusedUntilSilentOnesAreForgotten() {
-        IntStream.range(0, MOST_GATEWAYS).forEach(gateway -> node.ask(firstQuestion, gateway));
-        assertThat(node.ask(firstQuestion, MOST_GATEWAYS)).containsExactly(new Response.Busy());
-        assertThat(node.ask(firstQuestion)).singleElement().isInstanceOf(Response.KeysChanged.class);
+        IntStream.range(0, MOST_GATEWAYS).forEach(gateway -> node.ask(firstRequest, gateway));
+        assertThat(node.ask(firstRequest, MOST_GATEWAYS)).containsExactly(new Response.Busy());
+        assertThat(node.ask(firstRequest)).singleElement().isInstanceOf(Response.KeysChanged.class);
         trio.pass(ofMinutes(2));
-        assertThat(node.ask(firstQuestion, MOST_GATEWAYS)).singleElement().isInstanceOf(Response.KeysChanged.class);
+        assertThat(node.ask(firstRequest, MOST_GATEWAYS)).singleElement().isInstanceOf(Response.KeysChanged.class);
     }
 
     @Test
     void changesAreLoggedOnlyWhileAGatewayAsks() {
         trio.pass(ofSeconds(50));
-        node.ask(nextQuestion);
+        node.ask(nextRequest);
         trio.pass(ofSeconds(50));
         assertThat(node.replica.rows().changes().isOpen()).isTrue();
         trio.pass(ofMinutes(1));
         assertThat(node.replica.rows().changes().isOpen()).isFalse();
     }
 
-    private static KeyChanges told(List<Response> answers) {
-        assertThat(answers).hasSize(1);
-        return ((Response.KeysChanged) answers.getFirst()).changes();
+    private static KeyChanges reported(List<Response> responses) {
+        assertThat(responses).hasSize(1);
+        return ((Response.KeysChanged) responses.getFirst()).changes();
     }
 }

@@ -41,31 +41,31 @@ class ExpirySweeperTest {
         trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
         trio.allHold(OTHER_KEY, trio.expiringIn(ofSeconds(7)));
         sweep(trio.first);
-        assertThat(buriedAfter(ofSeconds(6))).isOne();
-        assertThat(buriedAfter(INTERVAL)).isEqualTo(2);
+        assertThat(tombstonedAfter(ofSeconds(6))).isOne();
+        assertThat(tombstonedAfter(INTERVAL)).isEqualTo(2);
     }
 
     @Test
     void aDamagedRowDoesNotStopTheSweeps() {
-        trio.first.holdDamaged(KEY, trio.expiringIn(ofSeconds(1)));
+        trio.first.holdCorrupt(KEY, trio.expiringIn(ofSeconds(1)));
         trio.allHold(OTHER_KEY, trio.expiringIn(ofSeconds(7)));
         sweep(trio.first);
-        assertThat(buriedAfter(ofSeconds(11))).isOne();
+        assertThat(tombstonedAfter(ofSeconds(11))).isOne();
     }
 
     @Test
     void aMemberLeavesHalfAMinuteToEachOneBeforeIt() {
         trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
         sweep(trio.third);
-        assertThat(buriedAfter(ofSeconds(61))).isZero();
-        assertThat(buriedAfter(ofSeconds(10))).isOne();
+        assertThat(tombstonedAfter(ofSeconds(61))).isZero();
+        assertThat(tombstonedAfter(ofSeconds(10))).isOne();
     }
 
     @Test
     void aSuspectedMemberIsNotWaitedFor() {
         trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
         sweep(trio.second, trio.first);
-        assertThat(buriedAfter(ofSeconds(6))).isOne();
+        assertThat(tombstonedAfter(ofSeconds(6))).isOne();
     }
 
     @Test
@@ -92,7 +92,7 @@ class ExpirySweeperTest {
         trio.allHold(Key.of("lock"), trio.expiringIn(ofSeconds(2)));
         trio.first.ask(new WatchKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));
         sweep(trio.first);
-        assertThat(buriedAfter(ofMillis(2_500))).isEqualTo(71);
+        assertThat(tombstonedAfter(ofMillis(2_500))).isEqualTo(71);
     }
 
     @Test
@@ -116,7 +116,7 @@ class ExpirySweeperTest {
                 .hasSize(16);
 
         trio.members.forEach(member -> member.refused.clear());
-        assertThat(buriedAfter(ofSeconds(15))).isEqualTo(700);
+        assertThat(tombstonedAfter(ofSeconds(15))).isEqualTo(700);
         assertThat(outcomes).hasSize(100).hasOnlyElementsOfType(Written.class);
         assertThat(sweeper.isBehind()).isFalse();
     }
@@ -125,7 +125,7 @@ class ExpirySweeperTest {
         new ExpirySweeper(node.replica, node.gateway(suspected), trio, INTERVAL).start();
     }
 
-    private long buriedAfter(Duration time) {
+    private long tombstonedAfter(Duration time) {
         trio.pass(time);
         return trio.second.replica.rows().tombstones();
     }

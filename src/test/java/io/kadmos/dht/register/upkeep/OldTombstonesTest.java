@@ -112,15 +112,15 @@ class OldTombstonesTest {
     void keepsAKeyThatIsWrittenAnewWhileItsTombstoneIsLookedUp() {
         Rows started = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
-        StoredRecord anew = tombstone(2);
-        started.cover(anew, () -> {});
+        StoredRecord again = tombstone(2);
+        started.cover(again, () -> {});
         disk.sync();
-        disk.keepNextAnswer();
-        started.load(SLOT, KEY, row -> started.store(row, anew, () -> {}));
+        disk.keepNextResponse();
+        started.load(SLOT, KEY, row -> started.store(row, again, () -> {}));
         new OldTombstones(table, started).forgetAll(SECOND);
         disk.reply();
         disk.sync();
-        started.load(SLOT, KEY, row -> assertThat(row.record()).contains(anew));
+        started.load(SLOT, KEY, row -> assertThat(row.record()).contains(again));
     }
 
     private void store(Key key, StoredRecord record) {

@@ -23,7 +23,7 @@ class RepairServerTest {
         Listing listing = new Listing(List.of(new Listing.Item(KEYS.get(0), RECORD.header()),
                 new Listing.Item(KEYS.get(2), RECORD.header())), List.of(KEYS.get(1)), false);
         assertThat(RepairServer.rows(listing)).isEqualTo(new Response.Rows(List.of(
-                new RowDigest(KEYS.get(0), RECORD.accepted()), RowDigest.damaged(KEYS.get(1)),
+                new RowDigest(KEYS.get(0), RECORD.accepted()), RowDigest.corrupt(KEYS.get(1)),
                 new RowDigest(KEYS.get(2), RECORD.accepted())), false));
     }
 

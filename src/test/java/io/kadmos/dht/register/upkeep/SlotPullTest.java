@@ -82,7 +82,7 @@ class SlotPullTest {
 
     @Test
     void aRowThatIsDamagedThereIsPassedOver() {
-        source.holdDamaged(KEY, trio.value(1));
+        source.holdCorrupt(KEY, trio.value(1));
         source.hold(OTHER_KEY, trio.value(1));
         pull(FIRST_EPOCH);
         assertThat(node.held(KEY)).isEmpty();
@@ -92,7 +92,7 @@ class SlotPullTest {
     @Test
     void aRowThatIsDamagedHereGetsWhatARoundFinds() {
         StoredRecord newest = trio.value(1);
-        node.holdDamaged(KEY, newest);
+        node.holdCorrupt(KEY, newest);
         source.hold(KEY, newest);
         pull(FIRST_EPOCH);
         assertThat(node.held(KEY).orElseThrow().header().version()).isEqualTo(newest.header().version());

@@ -25,7 +25,7 @@ import io.kadmos.simulation.clients.RecordingSubscriber;
 class CatchUpsTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingSubscriber follower = new RecordingSubscriber();
+    private final RecordingSubscriber subscriber = new RecordingSubscriber();
     private final long since = cluster.now();
     private final Version missed = cluster.put("a");
 
@@ -36,74 +36,74 @@ class CatchUpsTest {
     @ParameterizedTest
     @MethodSource("keyAndRange")
     void whoComesAgainHearsWhatItMissedAndIsThenWhereTheOthersAre(WatchedKeys keys) {
-        WatchHandle following = cluster.join(keys, since, follower);
+        WatchHandle watching = cluster.join(keys, since, subscriber);
         cluster.pass(ofSeconds(1));
-        assertThat(follower.versions()).containsExactly(missed);
-        assertThat(following.position()).isGreaterThan(missed.hlc());
+        assertThat(subscriber.versions()).containsExactly(missed);
+        assertThat(watching.position()).isGreaterThan(missed.hlc());
     }
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
     void whatIsToldLiveIsNotFollowedByAnOlderPage(WatchedKeys keys) {
         delayPages();
-        cluster.join(keys, since, follower);
+        cluster.join(keys, since, subscriber);
         cluster.hear();
         Version live = cluster.put("a");
         cluster.pass(ofSeconds(2));
-        assertThat(follower.versions()).containsExactly(live);
+        assertThat(subscriber.versions()).containsExactly(live);
     }
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
     void aPageIsNewerThanWhatWasToldLiveBeforeItWasAskedFor(WatchedKeys keys) {
         refusePages();
-        cluster.join(keys, since, follower);
+        cluster.join(keys, since, subscriber);
         cluster.hear();
         Version live = cluster.put("a");
-        Version last = cluster.putUntold("a");
+        Version last = cluster.putUnreported("a");
         cluster.pass(ofSeconds(6));
         cluster.refuseNothing();
         cluster.pass(ofSeconds(3));
-        assertThat(follower.versions()).containsExactly(live, last);
+        assertThat(subscriber.versions()).containsExactly(live, last);
     }
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
     void aPageThatIsTriedAgainWaitsUntilTheFollowerIsReady(WatchedKeys keys) {
         refusePages();
-        cluster.join(keys, since, follower);
+        cluster.join(keys, since, subscriber);
         cluster.hear();
-        follower.takeChanges(false);
+        subscriber.takeChanges(false);
         cluster.pass(ofSeconds(6));
         cluster.refuseNothing();
         cluster.pass(ofSeconds(2));
-        assertThat(follower.told()).isEmpty();
-        follower.takeChanges(true);
+        assertThat(subscriber.reported()).isEmpty();
+        subscriber.takeChanges(true);
         cluster.pass(ofSeconds(1));
-        assertThat(follower.versions()).containsExactly(missed);
+        assertThat(subscriber.versions()).containsExactly(missed);
     }
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
     void whoIsNotReadyForAChangeWhileItCatchesUpCatchesUpAgain(WatchedKeys keys) {
         delayPages();
-        cluster.join(keys, since, follower);
+        cluster.join(keys, since, subscriber);
         cluster.hear();
-        follower.takeChanges(false);
+        subscriber.takeChanges(false);
         Version last = cluster.put("a");
-        follower.takeChanges(true);
+        subscriber.takeChanges(true);
         cluster.pass(ofSeconds(3));
-        assertThat(follower.versions()).endsWith(last);
+        assertThat(subscriber.versions()).endsWith(last);
     }
 
     @Test
     void eightCatchUpAtATime() {
         delayPages();
-        IntStream.range(0, 9).forEach(_ -> cluster.join(under("a"), since, follower));
+        IntStream.range(0, 9).forEach(_ -> cluster.join(under("a"), since, subscriber));
         cluster.pass(ofMillis(1_500));
-        assertThat(follower.told()).hasSize(8);
+        assertThat(subscriber.reported()).hasSize(8);
         cluster.pass(ofSeconds(1));
-        assertThat(follower.told()).hasSize(9);
+        assertThat(subscriber.reported()).hasSize(9);
     }
 
     @Test
@@ -111,30 +111,30 @@ class CatchUpsTest {
         cluster.refuse(Query.class);
         List<WatchHandle> crowd = Stream.generate(() -> cluster.join(one("a"), since, new RecordingSubscriber()))
                 .limit(16).toList();
-        cluster.join(under("a"), since, follower);
+        cluster.join(under("a"), since, subscriber);
         cluster.hear();
         crowd.forEach(WatchHandle::end);
         cluster.pass(ofSeconds(7));
-        assertThat(follower.versions()).containsExactly(missed);
+        assertThat(subscriber.versions()).containsExactly(missed);
     }
 
     @Test
     void whoIsNotReadyUntilDeletedKeysMayBeForgottenIsToldSo() {
-        follower.takeChanges(false);
-        cluster.join(under("a"), since, follower);
+        subscriber.takeChanges(false);
+        cluster.join(under("a"), since, subscriber);
         cluster.pass(WatchedCluster.FORGET_AFTER);
-        assertThat(follower.end()).contains(End.TOO_OLD);
+        assertThat(subscriber.end()).contains(End.TOO_OLD);
     }
 
     @Test
     void whoFallsBehindAgainKeepsTheGroundThatItHasMadeUp() {
         delayPages();
-        WatchHandle following = cluster.join(under("a"), since, follower);
+        WatchHandle watching = cluster.join(under("a"), since, subscriber);
         cluster.hear();
-        follower.takeChanges(false);
-        Version untold = cluster.put("a");
+        subscriber.takeChanges(false);
+        Version unreported = cluster.put("a");
         cluster.pass(ofSeconds(2));
-        assertThat(following.position()).isStrictlyBetween(missed.hlc(), untold.hlc());
+        assertThat(watching.position()).isStrictlyBetween(missed.hlc(), unreported.hlc());
     }
 
     private void delayPages() {

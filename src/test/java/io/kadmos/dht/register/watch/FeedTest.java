@@ -34,8 +34,8 @@ class FeedTest {
         take(new ChangePoint(1, 0), true, 100);
         take(new ChangePoint(1, 0), true, 200);
         assertThat(feed.coversKeys(1)).isTrue();
-        assertThat(feed.told(99)).isZero();
-        assertThat(feed.told(100)).isEqualTo(200);
+        assertThat(feed.reported(99)).isZero();
+        assertThat(feed.reported(100)).isEqualTo(200);
     }
 
     @Test

@@ -5,7 +5,7 @@ final class GapUnnoticedMutant {
 
     private GapUnnoticedMutant() {}
 
-    static long told(Feed feed, long since) {
-        return feed.told(Long.MAX_VALUE);
+    static long reported(Feed feed, long since) {
+        return feed.reported(Long.MAX_VALUE);
     }
 }

@@ -20,17 +20,17 @@ import io.kadmos.simulation.clients.RecordingSubscriber;
 class GapsTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingSubscriber follower = new RecordingSubscriber();
-    private final WatchHandle following = cluster.follow(under("a"), follower);
+    private final RecordingSubscriber subscriber = new RecordingSubscriber();
+    private final WatchHandle watching = cluster.watch(under("a"), subscriber);
 
     @Test
     void oneListingClosesAGap() {
         Version forgotten = putAndForget("a");
         untilAPageIsOnItsWay();
-        assertThat(following.position()).isLessThan(forgotten.hlc());
+        assertThat(watching.position()).isLessThan(forgotten.hlc());
         cluster.pass(ofSeconds(8));
-        assertThat(follower.versions()).containsExactly(forgotten);
-        assertThat(following.position()).isGreaterThan(forgotten.hlc());
+        assertThat(subscriber.versions()).containsExactly(forgotten);
+        assertThat(watching.position()).isGreaterThan(forgotten.hlc());
     }
 
     @Test
@@ -39,7 +39,7 @@ class GapsTest {
         untilAPageIsOnItsWay();
         Version live = cluster.put("a");
         cluster.pass(ofSeconds(2));
-        assertThat(follower.versions()).containsExactly(live);
+        assertThat(subscriber.versions()).containsExactly(live);
     }
 
     /** While only other keys are watched, the gateway receives no change that would supersede the page. */
@@ -47,12 +47,12 @@ class GapsTest {
     void whoComesDuringAListingIsToldNothingOlderByIt() {
         putAndForget("a");
         untilAPageIsOnItsWay();
-        following.end();
+        watching.end();
         cluster.hear();
-        cluster.follow(under("b"), new RecordingSubscriber());
+        cluster.watch(under("b"), new RecordingSubscriber());
         cluster.put("a");
         RecordingSubscriber late = new RecordingSubscriber();
-        cluster.follow(under("a"), late);
+        cluster.watch(under("a"), late);
         cluster.pass(ofSeconds(2));
         assertThat(late.versions()).isEmpty();
         Version live = cluster.put("a");
@@ -67,7 +67,7 @@ class GapsTest {
         Version live = cluster.put("a2");
         Version last = putAndForget("a2");
         cluster.pass(ofSeconds(3));
-        assertThat(follower.versions()).containsExactly(live, onFirstPage, last);
+        assertThat(subscriber.versions()).containsExactly(live, onFirstPage, last);
     }
 
     @Test
@@ -76,7 +76,7 @@ class GapsTest {
         untilAPageIsOnItsWay();
         Version last = putAndForget("a");
         cluster.pass(ofSeconds(9));
-        assertThat(follower.versions()).endsWith(last);
+        assertThat(subscriber.versions()).endsWith(last);
     }
 
     @Test
@@ -89,7 +89,7 @@ class GapsTest {
         long listed = cluster.now();
         cluster.second.states = true;
         cluster.pass(ofSeconds(1));
-        assertThat(following.position()).isGreaterThan(listed);
+        assertThat(watching.position()).isGreaterThan(listed);
     }
 
     @Test
@@ -100,15 +100,15 @@ class GapsTest {
         assertThat(cluster.asked(ListKeys.class)).isEmpty();
         cluster.members.forEach(each -> each.states = true);
         cluster.pass(ofSeconds(1));
-        assertThat(follower.versions()).containsExactly(forgotten);
+        assertThat(subscriber.versions()).containsExactly(forgotten);
     }
 
     @Test
     void aChangeIsListedWhileNoQuorumTellsMore() {
         cluster.refuse(WatchKeys.class);
-        Version untold = cluster.put("a");
+        Version unreported = cluster.put("a");
         cluster.pass(ofSeconds(7));
-        assertThat(follower.versions()).containsExactly(untold);
+        assertThat(subscriber.versions()).containsExactly(unreported);
     }
 
     @Test
@@ -118,12 +118,12 @@ class GapsTest {
         cluster.pass(WatchedCluster.FORGET_AFTER);
         cluster.refuseNothing();
         cluster.pass(ofSeconds(3));
-        assertThat(follower.end()).contains(End.TOO_OLD);
+        assertThat(subscriber.end()).contains(End.TOO_OLD);
     }
 
     @Test
     void aListedStateIsNotFollowedForGoodByAnOlderOne() {
-        cluster.follow(under("a"), follower);
+        cluster.watch(under("a"), subscriber);
         cluster.refuse(Prepare.class);
         StoredRecord older = cluster.value();
         cluster.third.refused.add(WatchKeys.class);
@@ -141,12 +141,12 @@ class GapsTest {
         cluster.pass(ofSeconds(6));
         cluster.refuseNothing();
         cluster.pass(ofSeconds(20));
-        assertThat(follower.versions()).endsWith(newer.header().version());
+        assertThat(subscriber.versions()).endsWith(newer.header().version());
     }
 
     private Version putAndForget(String key) {
         cluster.members.forEach(PlayedMember::restart);
-        return cluster.putUntold(key);
+        return cluster.putUnreported(key);
     }
 
     private void untilAPageIsOnItsWay() {

@@ -19,8 +19,8 @@ import io.kadmos.simulation.clients.RecordingSubscriber;
 class HeardChangesTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingSubscriber follower = new RecordingSubscriber();
-    private final WatchHandle following = cluster.follow(under("a"), follower);
+    private final RecordingSubscriber subscriber = new RecordingSubscriber();
+    private final WatchHandle watching = cluster.watch(under("a"), subscriber);
 
     @Test
     void aRecordIsToldWhenAQuorumHasAcceptedIt() {
@@ -28,9 +28,9 @@ class HeardChangesTest {
         accept(cluster.first, cluster.value());
         StoredRecord newer = cluster.value();
         accept(cluster.second, newer);
-        assertThat(follower.told()).isEmpty();
+        assertThat(subscriber.reported()).isEmpty();
         accept(cluster.first, newer);
-        assertThat(follower.versions()).containsExactly(newer.header().version());
+        assertThat(subscriber.versions()).containsExactly(newer.header().version());
     }
 
     @Test
@@ -40,10 +40,10 @@ class HeardChangesTest {
         cluster.first.served = List.of();
         accept(cluster.first, value);
         accept(cluster.second, value);
-        assertThat(follower.told()).isEmpty();
+        assertThat(subscriber.reported()).isEmpty();
         cluster.first.served = WatchedCluster.BOTH_SLOTS;
         accept(cluster.first, value);
-        assertThat(follower.told()).containsExactly("put a");
+        assertThat(subscriber.reported()).containsExactly("put a");
     }
 
     @Test
@@ -54,7 +54,7 @@ class HeardChangesTest {
         cluster.first.served = List.of();
         accept(cluster.first, value);
         accept(cluster.second, value);
-        assertThat(follower.told()).containsExactly("put a");
+        assertThat(subscriber.reported()).containsExactly("put a");
     }
 
     @Test
@@ -62,10 +62,10 @@ class HeardChangesTest {
         StoredRecord value = cluster.value();
         Version version = cluster.put("a", value);
         cluster.put("a", value.at(cluster.value().accepted()));
-        assertThat(follower.versions()).containsExactly(version);
+        assertThat(subscriber.versions()).containsExactly(version);
         RecordHeader ending = new RecordHeader(cluster.value().accepted(), version, false, 1, value.header().history());
         cluster.put("a", new StoredRecord(ending, value.body()));
-        assertThat(follower.versions()).containsExactly(version, version);
+        assertThat(subscriber.versions()).containsExactly(version, version);
     }
 
     @Test
@@ -77,7 +77,7 @@ class HeardChangesTest {
         cluster.third.accept("a", older);
         cluster.second.hold("a", newer);
         cluster.pass(ofSeconds(1));
-        assertThat(follower.versions()).containsExactly(older.header().version(), newer.header().version());
+        assertThat(subscriber.versions()).containsExactly(older.header().version(), newer.header().version());
     }
 
     @Test
@@ -87,20 +87,20 @@ class HeardChangesTest {
         cluster.second.hold("a", value);
         accept(cluster.first, value);
         cluster.pass(ofSeconds(7));
-        assertThat(following.position()).isLessThan(value.accepted().hlc());
+        assertThat(watching.position()).isLessThan(value.accepted().hlc());
         cluster.refuseNothing();
         cluster.pass(ofSeconds(3));
-        assertThat(follower.told()).containsExactly("put a");
-        assertThat(following.position()).isGreaterThan(value.accepted().hlc());
+        assertThat(subscriber.reported()).containsExactly("put a");
+        assertThat(watching.position()).isGreaterThan(value.accepted().hlc());
     }
 
     @Test
     void aRecordThatNoQuorumShowsHoldsThePositionNoLonger() {
         StoredRecord lost = cluster.value();
-        cluster.first.tell("a", lost);
+        cluster.first.report("a", lost);
         cluster.pass(ofSeconds(2));
-        assertThat(follower.versions()).isEmpty();
-        assertThat(following.position()).isGreaterThan(lost.accepted().hlc());
+        assertThat(subscriber.versions()).isEmpty();
+        assertThat(watching.position()).isGreaterThan(lost.accepted().hlc());
     }
 
     @Test

@@ -48,7 +48,7 @@ final class PlayedMember {
 
     void accept(String key, StoredRecord record) {
         hold(key, record);
-        tell(key, record);
+        report(key, record);
     }
 
     /** Stores a record without adding it to the change log. */
@@ -57,7 +57,7 @@ final class PlayedMember {
     }
 
     /** Adds a record to the change log, whether or not it is stored. */
-    void tell(String key, StoredRecord record) {
+    void report(String key, StoredRecord record) {
         log.add(new KeyEntry(Key.of(key), Summary.of(record)));
     }
 
@@ -71,7 +71,7 @@ final class PlayedMember {
             return new Response.Busy();
         }
         return switch (request) {
-            case WatchKeys follow -> new Response.KeysChanged(changes(follow, states ? now : 0));
+            case WatchKeys watch -> new Response.KeysChanged(changes(watch, states ? now : 0));
             case ListKeys list -> page(list);
             case Query query -> current(query.key());
             case Prepare prepare -> {
@@ -94,7 +94,7 @@ final class PlayedMember {
     private KeyChanges changes(WatchKeys asked, long until) {
         boolean continues = asked.behind().log() == starts;
         List<KeyEntry> news = log.stream().skip(continues ? asked.behind().number() : log.size())
-                .filter(row -> asked.followed().cover(row.key())).toList();
+                .filter(row -> asked.watched().cover(row.key())).toList();
         return new KeyChanges(new ChangePoint(starts, log.size()), continues, until, served, news);
     }
 

@@ -28,135 +28,135 @@ import io.kadmos.simulation.clients.RecordingSubscriber;
 class SubscribersTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
-    private final RecordingSubscriber follower = new RecordingSubscriber();
+    private final RecordingSubscriber subscriber = new RecordingSubscriber();
 
     @Test
     void aFollowerOfARangeHearsFromItsBeginToBeforeItsEnd() {
-        cluster.follow(under(""), new RecordingSubscriber());
+        cluster.watch(under(""), new RecordingSubscriber());
         KeyRange range = KeyRange.of("b", "").from(Bytes.wrap(Key.of("b2").utf8()));
-        cluster.follow(new WatchedKeys.Many(new KeyRanges(List.of(range))), follower);
+        cluster.watch(new WatchedKeys.Many(new KeyRanges(List.of(range))), subscriber);
         List.of("a", "b1", "b2", "b3", "c").forEach(cluster::put);
-        assertThat(follower.told()).containsExactly("put b2", "put b3");
+        assertThat(subscriber.reported()).containsExactly("put b2", "put b3");
     }
 
     @Test
     void aFollowerOfKeysThatAreFollowedIsLiveAtOnce() {
-        cluster.follow(under("a"), new RecordingSubscriber());
-        cluster.join(one("a1"), WatchHandle.NOW, follower);
-        assertThat(follower.isLive()).isTrue();
+        cluster.watch(under("a"), new RecordingSubscriber());
+        cluster.join(one("a1"), WatchHandle.NOW, subscriber);
+        assertThat(subscriber.isLive()).isTrue();
     }
 
     @Test
     void aFollowerOfOtherKeysHasTheMembersAskedAtOnceAndIsLiveWhenTheyAnswer() {
-        cluster.follow(one("a"), new RecordingSubscriber());
-        cluster.join(one("b"), WatchHandle.NOW, follower);
+        cluster.watch(one("a"), new RecordingSubscriber());
+        cluster.join(one("b"), WatchHandle.NOW, subscriber);
         assertThat(isAskedFor("b")).isTrue();
-        assertThat(follower.isLive()).isFalse();
+        assertThat(subscriber.isLive()).isFalse();
         cluster.hear();
         cluster.put("b");
-        assertThat(follower.told()).containsExactly("put b");
+        assertThat(subscriber.reported()).containsExactly("put b");
     }
 
     @Test
     void furtherKeysCostNoFurtherQuestionsInTheLongRun() {
-        cluster.follow(one("a"), follower);
+        cluster.watch(one("a"), subscriber);
         List<Request> forOneKey = cluster.askedWithin(ofSeconds(1));
-        cluster.follow(one("b"), new RecordingSubscriber());
+        cluster.watch(one("b"), new RecordingSubscriber());
         assertThat(cluster.askedWithin(ofSeconds(1))).hasSameSizeAs(forOneKey);
     }
 
     @Test
     void nobodyBecomesLiveWhileASlotIsServedByNoQuorum() {
-        cluster.follow(one("a"), new RecordingSubscriber());
+        cluster.watch(one("a"), new RecordingSubscriber());
         cluster.members.forEach(each -> each.served = WatchedCluster.BOTH_SLOTS.subList(0, 1));
         cluster.hear();
-        cluster.follow(one("a"), follower);
+        cluster.watch(one("a"), subscriber);
         cluster.first.served = null;
         cluster.hear();
-        assertThat(follower.isLive()).isFalse();
+        assertThat(subscriber.isLive()).isFalse();
         cluster.second.served = null;
         cluster.hear();
-        assertThat(follower.isLive()).isTrue();
+        assertThat(subscriber.isLive()).isTrue();
     }
 
     @Test
     void theFirstFollowerIsNotLiveBeforeItHasAPosition() {
         cluster.second.states = false;
         cluster.third.states = false;
-        WatchHandle following = cluster.follow(one("a"), follower);
+        WatchHandle watching = cluster.watch(one("a"), subscriber);
         cluster.first.restart();
         cluster.first.states = false;
         cluster.hear();
         cluster.second.states = true;
         cluster.hear();
-        assertThat(follower.isLive()).isFalse();
+        assertThat(subscriber.isLive()).isFalse();
         cluster.first.states = true;
         cluster.hear();
-        assertThat(follower.isLive()).isTrue();
-        assertThat(following.position()).isPositive();
+        assertThat(subscriber.isLive()).isTrue();
+        assertThat(watching.position()).isPositive();
     }
 
     @Test
     void aNodeIsAskedWhenItComesToServeSlots() {
-        cluster.follow(one("a"), new RecordingSubscriber());
+        cluster.watch(one("a"), new RecordingSubscriber());
         cluster.moveSlots();
-        cluster.join(one("a"), WatchHandle.NOW, follower);
-        assertThat(follower.isLive()).isFalse();
+        cluster.join(one("a"), WatchHandle.NOW, subscriber);
+        assertThat(subscriber.isLive()).isFalse();
         cluster.pass(ofSeconds(1));
-        assertThat(follower.isLive()).isTrue();
+        assertThat(subscriber.isLive()).isTrue();
     }
 
     @Test
     void thePositionRisesOnTheWordOfAQuorumWhileNothingChanges() {
         cluster.third.refused.add(WatchKeys.class);
-        WatchHandle following = cluster.follow(one("a"), follower);
+        WatchHandle watching = cluster.watch(one("a"), subscriber);
         long begin = cluster.now();
         cluster.pass(ofSeconds(1));
-        assertThat(following.position()).isGreaterThan(begin);
+        assertThat(watching.position()).isGreaterThan(begin);
     }
 
     @Test
     void thePositionOfAFollowerOfNoKeysRisesToo() {
-        WatchHandle following = cluster.follow(new WatchedKeys.Many(new KeyRanges(List.of())), follower);
+        WatchHandle watching = cluster.watch(new WatchedKeys.Many(new KeyRanges(List.of())), subscriber);
         long begin = cluster.now();
         cluster.pass(ofSeconds(1));
-        assertThat(following.position()).isGreaterThan(begin);
+        assertThat(watching.position()).isGreaterThan(begin);
     }
 
     @Test
     void whoLeavesHearsNoMoreAndOthersOfItsKeyGoOn() {
         RecordingSubscriber staying = new RecordingSubscriber();
-        cluster.follow(one("a"), staying);
-        WatchHandle leaving = cluster.follow(one("a"), follower);
+        cluster.watch(one("a"), staying);
+        WatchHandle leaving = cluster.watch(one("a"), subscriber);
         leaving.end();
         leaving.end();
         cluster.put("a");
-        assertThat(follower.told()).isEmpty();
-        assertThat(staying.told()).containsExactly("put a");
-        assertThat(cluster.followers.count()).isOne();
+        assertThat(subscriber.reported()).isEmpty();
+        assertThat(staying.reported()).containsExactly("put a");
+        assertThat(cluster.subscribers.count()).isOne();
     }
 
     @Test
     void theKeysOfThoseWhoLeftAreNoLongerAskedFor() {
-        cluster.follow(one("a"), follower);
-        cluster.follow(one("b"), new RecordingSubscriber()).end();
-        cluster.follow(under("c"), new RecordingSubscriber()).end();
+        cluster.watch(one("a"), subscriber);
+        cluster.watch(one("b"), new RecordingSubscriber()).end();
+        cluster.watch(under("c"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(1));
         assertThat(List.of("a", "b", "c")).filteredOn(this::isAskedFor).containsExactly("a");
     }
 
     @Test
     void aClientThatPollsIsLiveAtOnceWhenItComesAgain() {
-        cluster.follow(one("a"), new RecordingSubscriber()).end();
+        cluster.watch(one("a"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(5));
-        cluster.join(one("a"), WatchHandle.NOW, follower);
-        assertThat(follower.isLive()).isTrue();
+        cluster.join(one("a"), WatchHandle.NOW, subscriber);
+        assertThat(subscriber.isLive()).isTrue();
     }
 
     @Test
     void withoutFollowersAGatewayFallsSilentThoughAChangeIsUndecided() {
         cluster.refuse(Prepare.class);
-        cluster.follow(one("a"), follower).end();
+        cluster.watch(one("a"), subscriber).end();
         cluster.first.accept("a", cluster.value());
         cluster.pass(ofSeconds(16));
         assertThat(cluster.askedWithin(ofSeconds(10))).isEmpty();
@@ -164,63 +164,63 @@ class SubscribersTest {
 
     @Test
     void aGatewayThatHadFallenSilentAsksForNothingOfBefore() {
-        cluster.follow(one("a"), new RecordingSubscriber()).end();
+        cluster.watch(one("a"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(11));
-        cluster.join(one("a"), WatchHandle.NOW, follower);
+        cluster.join(one("a"), WatchHandle.NOW, subscriber);
         assertThat(cluster.asked(WatchKeys.class).getLast().behind()).isEqualTo(ChangePoint.NONE);
     }
 
     @Test
     void allAreToldThatTheNodeCloses() {
         RecordingSubscriber ofRange = new RecordingSubscriber();
-        cluster.follow(one("a"), follower);
-        cluster.follow(under("a"), ofRange);
-        cluster.followers.close();
-        assertThat(follower.end()).contains(End.CLOSED);
+        cluster.watch(one("a"), subscriber);
+        cluster.watch(under("a"), ofRange);
+        cluster.subscribers.close();
+        assertThat(subscriber.end()).contains(End.CLOSED);
         assertThat(ofRange.end()).contains(End.CLOSED);
-        assertThat(cluster.followers.count()).isZero();
+        assertThat(cluster.subscribers.count()).isZero();
     }
 
     @Test
     void oneFollowerTooManyIsToldSo() {
         WatchedKeys keys = one("a");
         RecordingSubscriber crowd = new RecordingSubscriber();
-        cluster.follow(keys, crowd);
+        cluster.watch(keys, crowd);
         IntStream.range(1, Subscribers.MOST).forEach(_ -> cluster.join(keys, WatchHandle.NOW, crowd));
-        cluster.follow(keys, follower);
+        cluster.watch(keys, subscriber);
         assertThat(crowd.end()).isEmpty();
-        assertThat(follower.end()).contains(End.TOO_MANY);
+        assertThat(subscriber.end()).contains(End.TOO_MANY);
     }
 
     @Test
     void aFollowerThatDoesNotSayWhenItIsReadyAlwaysIs() {
-        cluster.follow(one("a"), new Subscriber() {
+        cluster.watch(one("a"), new Subscriber() {
             @Override
             public void live() {}
 
             @Override
             public void changed(KeyChange change) {
-                follower.changed(change);
+                subscriber.changed(change);
             }
 
             @Override
             public void ended(End end) {}
         });
         cluster.put("a");
-        assertThat(follower.told()).containsExactly("put a");
+        assertThat(subscriber.reported()).containsExactly("put a");
     }
 
     @Test
     void aPositionNeverFalls() {
-        cluster.follow(one("a"), new RecordingSubscriber());
+        cluster.watch(one("a"), new RecordingSubscriber());
         long ofAnotherGateway = cluster.now();
-        WatchHandle following = cluster.join(one("a"), ofAnotherGateway, follower);
-        long before = following.position();
+        WatchHandle watching = cluster.join(one("a"), ofAnotherGateway, subscriber);
+        long before = watching.position();
         cluster.hear();
-        assertThat(following.position()).isGreaterThanOrEqualTo(before);
+        assertThat(watching.position()).isGreaterThanOrEqualTo(before);
     }
 
     private boolean isAskedFor(String key) {
-        return cluster.asked(WatchKeys.class).getLast().followed().cover(Key.of(key));
+        return cluster.asked(WatchKeys.class).getLast().watched().cover(Key.of(key));
     }
 }

@@ -52,9 +52,9 @@ final class WatchedCluster {
     final PlayedMember first = new PlayedMember(1);
     final PlayedMember second = new PlayedMember(2);
     final PlayedMember third = new PlayedMember(3);
-    final PlayedMember newcomer = new PlayedMember(4);
+    final PlayedMember joiner = new PlayedMember(4);
     final List<PlayedMember> members = List.of(first, second, third);
-    final Subscribers followers;
+    final Subscribers subscribers;
     private final FakeNetwork stage = new FakeNetwork(1);
     private final HybridClock clock = new HybridClock(0);
     private final SlotTable table;
@@ -67,7 +67,7 @@ final class WatchedCluster {
         table = registers.gateway().table();
         table.adopt(new BootstrapRecord(members.stream().map(each -> each.member).toList(), 3, new SlotSpace(1)));
         RangeClient ranges = new RangeClient(registers, RegisterSettings.DEFAULT, _ -> {});
-        followers = new Subscribers(registers, ranges, FORGET_AFTER);
+        subscribers = new Subscribers(registers, ranges, FORGET_AFTER);
     }
 
     static WatchedKeys one(String key) {
@@ -79,17 +79,17 @@ final class WatchedCluster {
     }
 
     /** Adds a subscriber without advancing the time. */
-    WatchHandle join(WatchedKeys keys, long since, Subscriber follower) {
-        Subscription subscription = new Subscription(keys, since, follower, stage);
-        followers.follow(subscription);
+    WatchHandle join(WatchedKeys keys, long since, Subscriber subscriber) {
+        Subscription subscription = new Subscription(keys, since, subscriber, stage);
+        subscribers.watch(subscription);
         return subscription;
     }
 
     /** Adds a subscriber for future changes, and lets the members respond. */
-    WatchHandle follow(WatchedKeys keys, Subscriber follower) {
-        WatchHandle following = join(keys, WatchHandle.NOW, follower);
+    WatchHandle watch(WatchedKeys keys, Subscriber subscriber) {
+        WatchHandle watching = join(keys, WatchHandle.NOW, subscriber);
         hear();
-        return following;
+        return watching;
     }
 
     long now() {
@@ -115,7 +115,7 @@ final class WatchedCluster {
     }
 
     /** All members store a new value without adding it to their change logs. */
-    Version putUntold(String key) {
+    Version putUnreported(String key) {
         StoredRecord value = value();
         members.forEach(each -> each.hold(key, value));
         return value.header().version();
@@ -124,7 +124,7 @@ final class WatchedCluster {
     /** The gateway learns that the joining replica is the only member of both slots in the second epoch. */
     void moveSlots() {
         ConfigurationTransition moved = new ConfigurationTransition(null,
-                new Configuration(2, List.of(newcomer.member)));
+                new Configuration(2, List.of(joiner.member)));
         BOTH_SLOTS.forEach(where -> table.learn(where.slot(), moved));
     }
 
@@ -172,9 +172,9 @@ final class WatchedCluster {
 
     private void ask(Id to, Request request, Consumer<CallResult> done) {
         asked.add(request);
-        Response reply = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElse(newcomer)
+        Response reply = members.stream().filter(each -> each.member.node().equals(to)).findFirst().orElse(joiner)
                 .reply(request, now());
         Duration delay = slow.contains(request.getClass()) ? ofSeconds(1) : ROUND_TRIP;
-        stage.schedule(delay, () -> done.accept(new CallResult.Answered(reply, delay)));
+        stage.schedule(delay, () -> done.accept(new CallResult.Responded(reply, delay)));
     }
 }

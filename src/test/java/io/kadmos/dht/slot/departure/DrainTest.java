@@ -1,7 +1,7 @@
 package io.kadmos.dht.slot.departure;
 
+import static io.kadmos.dht.slot.PlayedCluster.OUTSIDER;
 import static io.kadmos.dht.slot.PlayedCluster.SLOT;
-import static io.kadmos.dht.slot.PlayedCluster.STRANGER;
 import static io.kadmos.dht.slot.PlayedCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,12 +24,12 @@ import io.kadmos.dht.status.DrainStatus;
 
 class DrainTest {
 
-    private static final Duration BEYOND_PATIENCE = TICK.multipliedBy(13);
+    private static final Duration BEYOND_TIMEOUT = TICK.multipliedBy(13);
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final PreCopies warmUps = new PreCopies(cluster.context, new TransferProgress());
-    private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, warmUps, _ -> {});
+    private final PreCopies preCopies = new PreCopies(cluster.context, new TransferProgress());
+    private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, preCopies, _ -> {});
     private final Releases releases = new Releases(cluster.context, Stream::empty);
     private final AtomicInteger begun = new AtomicInteger();
     private final Drain drain = drainOf(cluster.membership);
@@ -70,7 +70,7 @@ class DrainTest {
     void doesNotEndBeforeItIsReleasedAndSaysByWhom() {
         cluster.reply(AskRelease.class, _ -> new Response.Disagrees("not yet"));
         drain.begin();
-        cluster.pass(BEYOND_PATIENCE);
+        cluster.pass(BEYOND_TIMEOUT);
         assertThat(drain.status().state()).isEqualTo(DrainStatus.State.FAILED);
         assertThat(drain.status().detail()).startsWith("0 of 0 slots are handed over; waiting for second to confirm");
         assertThat(drain.status().awaited()).isOne();
@@ -81,11 +81,11 @@ class DrainTest {
 
     @Test
     void namesAMemberThatItHasNeverMetByItsId() {
-        cluster.place(2, List.of(cluster.self, STRANGER));
+        cluster.place(2, List.of(cluster.self, OUTSIDER));
         drain.begin();
-        cluster.pass(BEYOND_PATIENCE);
+        cluster.pass(BEYOND_TIMEOUT);
         assertThat(drain.status().state()).isEqualTo(DrainStatus.State.FAILED);
-        assertThat(drain.status().detail()).contains("2 slots wait for " + STRANGER.node().shortHex());
+        assertThat(drain.status().detail()).contains("2 slots wait for " + OUTSIDER.node().shortHex());
     }
 
     @ParameterizedTest
@@ -100,12 +100,12 @@ class DrainTest {
     void neitherEndsNorFailsBeforeTheNodeKnowsItsCluster() {
         Drain early = drainOf(IdleMembership.membership());
         early.begin();
-        cluster.pass(BEYOND_PATIENCE);
+        cluster.pass(BEYOND_TIMEOUT);
         assertThat(early.status().state()).isEqualTo(DrainStatus.State.DRAINING);
     }
 
     private Drain drainOf(Membership membership) {
-        return new Drain(cluster.context, membership, new Drain.Steps(warmUps, retirement, releases),
+        return new Drain(cluster.context, membership, new Drain.Steps(preCopies, retirement, releases),
                 begun::incrementAndGet);
     }
 }

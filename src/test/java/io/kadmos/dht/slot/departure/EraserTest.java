@@ -25,7 +25,7 @@ class EraserTest {
     void erasesAllPagesOfItsSlotWithTombstonesAndDamagedRows() {
         rows.storeValues(SLOT, 200);
         rows.storeTombstone(SLOT);
-        rows.storeDamaged(SLOT);
+        rows.storeCorrupt(SLOT);
         rows.storeValues(NEXT, 1);
         erase();
         assertThat(rows.onDisk(SLOT)).isZero();
@@ -35,7 +35,7 @@ class EraserTest {
     @Test
     void leavesTheRowsWhenTheNodeBecomesAMemberMeanwhile() {
         rows.storeValues(SLOT, 1);
-        cluster.disk.keepNextAnswer();
+        cluster.disk.keepNextResponse();
         erase();
         cluster.move(SLOT, cluster.present);
         cluster.disk.reply();
@@ -56,7 +56,7 @@ class EraserTest {
     void takesOnePageAndOneSlotAfterTheOther() {
         rows.storeValues(SLOT, 200);
         rows.storeValues(NEXT, 1);
-        cluster.disk.keepNextAnswer();
+        cluster.disk.keepNextResponse();
         eraser.erase(SLOT);
         eraser.erase(NEXT);
         cluster.pass(A_MOMENT);
@@ -85,7 +85,7 @@ class EraserTest {
     void goesOnOnlyWhenEveryRowOfAPageIsRead() {
         rows.storeValues(SLOT, 2);
         rows.storeValues(NEXT, 1);
-        eraseUpToTheReadOfADamagedRow();
+        eraseUpToTheReadOfACorruptRow();
         eraser.erase(NEXT);
         cluster.pass(A_MOMENT);
         assertThat(rows.onDisk(NEXT)).isOne();
@@ -97,7 +97,7 @@ class EraserTest {
 
     @Test
     void leavesARowWhoseSlotIsKeptByTheTimeItIsRead() {
-        eraseUpToTheReadOfADamagedRow();
+        eraseUpToTheReadOfACorruptRow();
         kept.add(SLOT);
         cluster.disk.reply();
         cluster.pass(A_MOMENT);
@@ -105,11 +105,11 @@ class EraserTest {
     }
 
     /** The disk returns the slot's listing, and delays the read of the only row that is not cached. */
-    private void eraseUpToTheReadOfADamagedRow() {
-        rows.storeDamaged(SLOT);
-        cluster.disk.keepNextAnswer();
+    private void eraseUpToTheReadOfACorruptRow() {
+        rows.storeCorrupt(SLOT);
+        cluster.disk.keepNextResponse();
         erase();
-        cluster.disk.keepNextAnswer();
+        cluster.disk.keepNextResponse();
         cluster.disk.reply();
     }
 

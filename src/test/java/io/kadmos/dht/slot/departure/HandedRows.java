@@ -43,7 +43,7 @@ final class HandedRows {
         store(slot, Key.of("deleted"), true);
     }
 
-    void storeDamaged(Slot slot) {
+    void storeCorrupt(Slot slot) {
         cluster.disk.write(List.of(new Disk.Edit(DurableRows.nameOf(slot, Key.of("damaged")), new byte[9])), () -> {});
     }
 
@@ -63,7 +63,7 @@ final class HandedRows {
     int onDisk(Slot slot) {
         List<Listing> found = new ArrayList<>();
         cluster.context.rows().list(slot, null, 1_000, listing -> found.add(listing.orElseThrow()));
-        return found.getFirst().items().size() + found.getFirst().damaged().size();
+        return found.getFirst().items().size() + found.getFirst().corrupt().size();
     }
 
     private void store(Slot slot, Key key, boolean isTombstone) {

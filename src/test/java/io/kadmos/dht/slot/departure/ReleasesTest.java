@@ -23,7 +23,7 @@ import io.kadmos.dht.slot.PlayedCluster;
 class ReleasesTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
-    private final Member leaver = cluster.newcomer;
+    private final Member departing = cluster.joiner;
     private final List<List<Member>> proposed = new ArrayList<>();
     private final Releases releases = new Releases(cluster.context, proposed::stream);
 
@@ -68,43 +68,43 @@ class ReleasesTest {
 
     @Test
     void keepsTheOtherMemberOfASlotOfTwoButNotAnotherDiskOfItsNode() {
-        cluster.place(1, List.of(cluster.self, leaver));
-        assertThat(isReleased(leaver)).isFalse();
-        assertThat(isReleased(new Member(leaver.node(), new DiskId(7, 7)))).isTrue();
+        cluster.place(1, List.of(cluster.self, departing));
+        assertThat(isReleased(departing)).isFalse();
+        assertThat(isReleased(new Member(departing.node(), new DiskId(7, 7)))).isTrue();
     }
 
     @Test
     void keepsTheOnlySuccessorOfItsRows() {
         cluster.place(1, List.of(cluster.self));
-        cluster.move(SLOT, List.of(leaver));
-        assertThat(isReleased(leaver)).isFalse();
+        cluster.move(SLOT, List.of(departing));
+        assertThat(isReleased(departing)).isFalse();
     }
 
     @Test
     void keepsANodeThatItHasAcceptedAsANextMember() {
         cluster.place(1, List.of(cluster.self));
-        assertThat(isReleased(leaver)).isTrue();
-        cluster.change(SLOT, state -> state.accepting(new Decree(Decree.ballot(1, 1), List.of(cluster.self, leaver))));
-        assertThat(isReleased(leaver)).isFalse();
+        assertThat(isReleased(departing)).isTrue();
+        cluster.change(SLOT, state -> state.accepting(new Decree(Decree.ballot(1, 1), List.of(cluster.self, departing))));
+        assertThat(isReleased(departing)).isFalse();
     }
 
     @Test
     void keepsANodeThatItIsProposing() {
-        proposed.add(List.of(cluster.self, leaver));
-        assertThat(isReleased(leaver)).isFalse();
+        proposed.add(List.of(cluster.self, departing));
+        assertThat(isReleased(departing)).isFalse();
     }
 
     @Test
     void releasesOneOfThreeMembers() {
-        cluster.place(1, List.of(cluster.self, cluster.second, leaver));
-        assertThat(isReleased(leaver)).isTrue();
+        cluster.place(1, List.of(cluster.self, cluster.second, departing));
+        assertThat(isReleased(departing)).isTrue();
     }
 
     /** The node's information about other slots may be long out of date. */
     @Test
     void leavesSlotsInWhichItHasNoPartToTheirMembers() {
-        cluster.place(1, List.of(cluster.second, leaver));
-        assertThat(isReleased(leaver)).isTrue();
+        cluster.place(1, List.of(cluster.second, departing));
+        assertThat(isReleased(departing)).isTrue();
     }
 
     private boolean isReleased(Member asker) {

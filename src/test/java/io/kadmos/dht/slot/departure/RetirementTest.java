@@ -30,9 +30,9 @@ class RetirementTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final HandedRows rows = new HandedRows(cluster);
-    private final PreCopies warmUps = new PreCopies(cluster.context, new TransferProgress());
+    private final PreCopies preCopies = new PreCopies(cluster.context, new TransferProgress());
     private final List<Integer> toGo = new ArrayList<>();
-    private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, warmUps, toGo::add);
+    private final Retirement retirement = new Retirement(cluster.context, cluster.metadata, preCopies, toGo::add);
 
     @BeforeEach
     void start() {
@@ -50,7 +50,7 @@ class RetirementTest {
 
     @Test
     void aQuorumOfSuccessorsIsEnoughOnlyAfterRetireAfter() {
-        cluster.silence(cluster.newcomer);
+        cluster.silence(cluster.joiner);
         handOver(1);
         cluster.pass(RETIRE_AFTER);
         assertThat(rows.onDisk(SLOT)).isOne();
@@ -60,7 +60,7 @@ class RetirementTest {
 
     @Test
     void aMinorityOfSuccessorsIsNeverEnough() {
-        cluster.silence(cluster.newcomer);
+        cluster.silence(cluster.joiner);
         cluster.silence(cluster.third);
         handOver(1);
         cluster.pass(RETIRE_AFTER.multipliedBy(2));
@@ -90,7 +90,7 @@ class RetirementTest {
 
     @Test
     void aNodeThatDrainsErasesWhatItHasReadBack() {
-        warmUps.drain();
+        preCopies.drain();
         rows.successorsHave(1);
         handOver(1);
         cluster.pass(ONE_LOOK);
@@ -100,7 +100,7 @@ class RetirementTest {
 
     @Test
     void aValueThatIsNotReadBackStaysUntilTheNodeHasServedItsSlotAgain() {
-        warmUps.drain();
+        preCopies.drain();
         handOver(1);
         cluster.pass(TICK);
         assertThat(rows.onDisk(SLOT)).isOne();
@@ -120,9 +120,9 @@ class RetirementTest {
         Slot returning = new Slot(1);
         rows.storeValues(SLOT, 1);
         rows.storeValues(returning, 1);
-        cluster.disk.keepNextAnswer();
+        cluster.disk.keepNextResponse();
         cluster.pass(ONE_LOOK);
-        new LoneReplica(_ -> new Response.Busy()).ask(warmUps::register,
+        new LoneReplica(_ -> new Response.Busy()).ask(preCopies::register,
                 new PreCopy(List.of(new SlotEpoch(returning, 1)), List.of(cluster.second)), _ -> {});
         cluster.disk.reply();
         cluster.pass(MOMENT);

@@ -1,7 +1,7 @@
 package io.kadmos.dht.slot.reconfiguration;
 
+import static io.kadmos.dht.slot.PlayedCluster.OUTSIDER;
 import static io.kadmos.dht.slot.PlayedCluster.REPLACE_AFTER;
-import static io.kadmos.dht.slot.PlayedCluster.STRANGER;
 import static io.kadmos.dht.slot.PlayedCluster.TICK;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,16 +24,16 @@ class NodeConditionsTest {
 
     @Test
     void aMemberThatWasNeverMetIsLostOnlyAfterReplaceAfter() {
-        cluster.place(1, List.of(cluster.self, STRANGER));
-        assertThat(watch(REPLACE_AFTER)).containsEntry(STRANGER, Condition.SUSPECT);
-        assertThat(watch(TICK)).containsEntry(STRANGER, Condition.LOST);
+        cluster.place(1, List.of(cluster.self, OUTSIDER));
+        assertThat(watch(REPLACE_AFTER)).containsEntry(OUTSIDER, Condition.SUSPECT);
+        assertThat(watch(TICK)).containsEntry(OUTSIDER, Condition.LOST);
     }
 
     @Test
     void anotherDiskOfANodeIsLostAtOnceIfThatNodeAnswers() {
         Member former = new Member(cluster.second.node(), new DiskId(9, 9));
         cluster.place(1, List.of(cluster.self, former));
-        assertThat(conditions.look()).containsEntry(former, Condition.LOST);
+        assertThat(conditions.check()).containsEntry(former, Condition.LOST);
         cluster.village.crash(cluster.second);
         assertThat(watch(ofSeconds(10))).containsEntry(former, Condition.SUSPECT);
     }
@@ -61,7 +61,7 @@ class NodeConditionsTest {
         Map<Member, Condition> seen = Map.of();
         for (long left = time.dividedBy(TICK); left > 0; left--) {
             cluster.pass(TICK);
-            seen = conditions.look();
+            seen = conditions.check();
         }
         return seen;
     }

@@ -74,20 +74,20 @@ class OutagesTest {
 
     private void away(int ticks) {
         for (int i = 0; i < ticks; i++) {
-            look();
+            check();
             outages.isAway(MEMBER);
         }
     }
 
     private void serves(long incarnation, int ticks) {
         for (int i = 0; i < ticks; i++) {
-            look();
+            check();
             outages.serves(MEMBER, incarnation);
         }
     }
 
-    private void look() {
+    private void check() {
         now = now.plus(TICK);
-        outages.look(List.of(MEMBER), now);
+        outages.check(List.of(MEMBER), now);
     }
 }

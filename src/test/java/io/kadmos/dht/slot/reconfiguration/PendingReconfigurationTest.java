@@ -15,7 +15,7 @@ import io.kadmos.dht.record.Member;
 class PendingReconfigurationTest {
 
     private static final Duration TICK = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration BEGIN = Duration.ofSeconds(100);
     private static final List<Member> PRESENT = members("a", "b", "c");
 
@@ -53,7 +53,7 @@ class PendingReconfigurationTest {
 
     private List<Integer> secondsUntilTheTurns(Set<Member> suspects) {
         return PRESENT.stream().map(member -> IntStream.range(0, 1_000)
-                .filter(second -> wish.isTurnOf(member, PRESENT, suspects::contains, PATIENCE,
+                .filter(second -> wish.isTurnOf(member, PRESENT, suspects::contains, TIMEOUT,
                         BEGIN.plusSeconds(second)))
                 .findFirst().orElseThrow()).toList();
     }

@@ -1,8 +1,8 @@
 package io.kadmos.dht.slot.reconfiguration;
 
 import static io.kadmos.dht.slot.PlayedCluster.MOMENT;
+import static io.kadmos.dht.slot.PlayedCluster.OUTSIDER;
 import static io.kadmos.dht.slot.PlayedCluster.SLOT;
-import static io.kadmos.dht.slot.PlayedCluster.STRANGER;
 import static io.kadmos.dht.slot.PlayedCluster.TICK;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -31,8 +31,8 @@ class RebalancingTest {
 
     private final PlayedCluster cluster = new PlayedCluster();
     private final Set<Slot> toRenew = new HashSet<>();
-    private final Set<Member> givenUp = new HashSet<>();
-    private final OwnView view = new OwnView(cluster.context, cluster.membership, _ -> false, givenUp::contains);
+    private final Set<Member> abandoned = new HashSet<>();
+    private final OwnView view = new OwnView(cluster.context, cluster.membership, _ -> false, abandoned::contains);
     private final Rebalancing rebalancing = new Rebalancing(cluster.context, cluster.membership, toRenew::contains,
             view, new PeerViews(cluster.context, cluster.membership, view));
 
@@ -47,7 +47,7 @@ class RebalancingTest {
     void tellsWhomItProposesUntilTheChangeHasEnded() {
         toRenew.addAll(cluster.place(1, cluster.present));
         assertThat(rebalancing.proposed()).isEmpty();
-        cluster.delayAnswers(TICK.dividedBy(4));
+        cluster.delayResponses(TICK.dividedBy(4));
         rebalancing.start();
         cluster.untilAsked(cluster.self, PrepareReconfiguration.class);
         assertThat(rebalancing.proposed()).containsExactly(cluster.present);
@@ -64,9 +64,9 @@ class RebalancingTest {
     @Test
     void nobodyWaitsForTheTurnOfASuspect() {
         cluster.place(1, List.of(cluster.third, cluster.self, cluster.second));
-        cluster.village.enter(cluster.newcomer, NodeState.ACTIVE);
+        cluster.village.enter(cluster.joiner, NodeState.ACTIVE);
         cluster.village.crash(cluster.third);
-        givenUp.add(cluster.third);
+        abandoned.add(cluster.third);
         cluster.pass(ofSeconds(10));
         assertThat(untilProposed()).isLessThan(ticks(3));
         assertThat(reasons()).containsExactly(ReconfigurationReason.LOSS);
@@ -85,11 +85,11 @@ class RebalancingTest {
 
     @Test
     void aMemberLeavesWithoutThePromiseOfASilentOneThatStays() {
-        cluster.place(1, List.of(cluster.self, cluster.second, cluster.third, STRANGER));
+        cluster.place(1, List.of(cluster.self, cluster.second, cluster.third, OUTSIDER));
         cluster.village.enter(cluster.third, NodeState.DRAINING);
         untilProposed();
         assertThat(cluster.state(SLOT).current().members())
-                .containsExactlyInAnyOrder(cluster.self, cluster.second, STRANGER);
+                .containsExactlyInAnyOrder(cluster.self, cluster.second, OUTSIDER);
         assertThat(reasons()).containsExactly(ReconfigurationReason.DRAIN);
     }
 
@@ -143,7 +143,7 @@ class RebalancingTest {
     @Test
     void undecidedSlotsAreProposedOnceAndTwoBatchesAtATime() {
         leaveUndecided();
-        cluster.delayAnswers(ofMillis(300));
+        cluster.delayResponses(ofMillis(300));
         untilProposed();
         assertThat(batches()).hasSize(2);
         cluster.pass(ticks(2));
@@ -152,7 +152,7 @@ class RebalancingTest {
 
     @Test
     void aSilentMemberThatIsReplacedBecauseAnotherDrainsCountsAsDrain() {
-        cluster.place(1, List.of(cluster.self, cluster.second, STRANGER));
+        cluster.place(1, List.of(cluster.self, cluster.second, OUTSIDER));
         cluster.village.enter(cluster.second, NodeState.DRAINING);
         untilProposed();
         assertThat(reasons()).containsExactly(ReconfigurationReason.DRAIN);

@@ -55,7 +55,7 @@ class ReconfigurationAcceptorTest {
         table.trust().seen(OTHER, 1);
         prepare(FIRST, 5);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoSay(SLOT));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT));
     }
 
     @Test
@@ -71,8 +71,8 @@ class ReconfigurationAcceptorTest {
         prepare(FIRST, 4);
         accept(FIRST, 4);
         disk.sync();
-        ReconfigurationVerdict outbid = new ReconfigurationVerdict.Preempted(SLOT, Decree.ballot(5, 1));
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.Granted(SLOT, null), outbid, outbid);
+        ReconfigurationVerdict preempted = new ReconfigurationVerdict.Preempted(SLOT, Decree.ballot(5, 1));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.Granted(SLOT, null), preempted, preempted);
         assertThat(table.refusal(FIRST)).isEmpty();
     }
 
@@ -92,7 +92,7 @@ class ReconfigurationAcceptorTest {
         prepare(FIRST, 5);
         prepare(new SlotEpoch(SLOT, 3), 5);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.Moved(SLOT, second), new ReconfigurationVerdict.NoSay(SLOT));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.Moved(SLOT, second), new ReconfigurationVerdict.NoVote(SLOT));
     }
 
     @Test
@@ -103,7 +103,7 @@ class ReconfigurationAcceptorTest {
         prepare(second, 5);
         acceptor.prepare(new PrepareReconfiguration(List.of(second), Decree.recoveryBallot(5, 1)), this::take);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoSay(SLOT), new ReconfigurationVerdict.Granted(SLOT, null));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT), new ReconfigurationVerdict.Granted(SLOT, null));
     }
 
     @Test
@@ -122,7 +122,7 @@ class ReconfigurationAcceptorTest {
         acceptor.prepare(new PrepareReconfiguration(List.of(new SlotEpoch(SLOT, 3), new SlotEpoch(other, 1)),
                 Decree.ballot(5, 1)), this::take);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoSay(SLOT), new ReconfigurationVerdict.Granted(other, null));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT), new ReconfigurationVerdict.Granted(other, null));
     }
 
     private void prepare(SlotEpoch where, long hlc) {

@@ -73,7 +73,7 @@ class ReconfigurationProposalTest {
         careful.onPrepareResponse(A, PROMISED);
         careful.onPrepareResponse(A, PROMISED);
         assertThat(careful.state()).isEqualTo(State.PREPARING);
-        careful.onPrepareResponse(A, new ReconfigurationVerdict.NoSay(SLOT));
+        careful.onPrepareResponse(A, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(careful.state()).isEqualTo(State.PREPARING);
     }
 
@@ -83,8 +83,8 @@ class ReconfigurationProposalTest {
         proposal.onPrepareResponse(D, new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
         assertThat(proposal.value()).isEqualTo(WANTED);
-        proposal.onPrepareResponse(B, new ReconfigurationVerdict.NoSay(SLOT));
-        proposal.onPrepareResponse(D, new ReconfigurationVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(B, new ReconfigurationVerdict.NoVote(SLOT));
+        proposal.onPrepareResponse(D, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
         proposal.onPrepareResponse(C, PROMISED);
         proposal.onAcceptResponse(A, PROMISED);
@@ -94,26 +94,26 @@ class ReconfigurationProposalTest {
 
     @Test
     void failsWhenNoQuorumIsLeft() {
-        proposal.onPrepareResponse(A, new ReconfigurationVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(A, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
         proposal.onPrepareResponse(B, new ReconfigurationVerdict.Preempted(SLOT, Decree.ballot(9, 9)));
         assertThat(proposal.state()).isEqualTo(State.FAILED);
         ReconfigurationProposal promised = proposal(Set.of());
         promised.onPrepareResponse(A, PROMISED);
         promised.onPrepareResponse(B, PROMISED);
-        promised.onAcceptResponse(A, new ReconfigurationVerdict.NoSay(SLOT));
+        promised.onAcceptResponse(A, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(promised.state()).isEqualTo(State.ACCEPTING);
-        promised.onAcceptResponse(B, new ReconfigurationVerdict.NoSay(SLOT));
+        promised.onAcceptResponse(B, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(promised.state()).isEqualTo(State.FAILED);
     }
 
     @Test
     void aMemberThatFailedInTheFirstPhaseMayAcceptInTheSecond() {
-        proposal.onPrepareResponse(A, new ReconfigurationVerdict.NoSay(SLOT));
+        proposal.onPrepareResponse(A, new ReconfigurationVerdict.NoVote(SLOT));
         proposal.onPrepareResponse(B, PROMISED);
         proposal.onPrepareResponse(C, PROMISED);
         proposal.onAcceptResponse(A, PROMISED);
-        proposal.onAcceptResponse(C, new ReconfigurationVerdict.NoSay(SLOT));
+        proposal.onAcceptResponse(C, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(proposal.state()).isEqualTo(State.ACCEPTING);
         proposal.onAcceptResponse(B, PROMISED);
         assertThat(proposal.state()).isEqualTo(State.DECIDED);
@@ -125,7 +125,7 @@ class ReconfigurationProposalTest {
         careful.onPrepareResponse(A, PROMISED);
         careful.onPrepareResponse(C, PROMISED);
         assertThat(careful.state()).isEqualTo(State.PREPARING);
-        careful.onPrepareResponse(B, new ReconfigurationVerdict.NoSay(SLOT));
+        careful.onPrepareResponse(B, new ReconfigurationVerdict.NoVote(SLOT));
         assertThat(careful.state()).isEqualTo(State.FAILED);
     }
 

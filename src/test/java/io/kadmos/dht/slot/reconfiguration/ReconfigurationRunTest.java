@@ -40,20 +40,20 @@ class ReconfigurationRunTest {
         propose(cluster.successors);
         assertThat(ended).containsExactly(decision);
         assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
-        assertThat(List.of(cluster.self, cluster.second, cluster.third, cluster.newcomer))
-                .allSatisfy(member -> assertThat(told(member)).containsExactly(new AnnounceTransitions(decision)));
+        assertThat(List.of(cluster.self, cluster.second, cluster.third, cluster.joiner))
+                .allSatisfy(member -> assertThat(reported(member)).containsExactly(new AnnounceTransitions(decision)));
     }
 
     @Test
     void oneOfTwoNextMembersIsToldThePresentOnesFirst() {
         cluster.move(SLOT, cluster.present);
         ConfigurationTransition present = cluster.state(SLOT).transition();
-        cluster.silence(cluster.newcomer);
-        propose(List.of(cluster.self, cluster.newcomer));
+        cluster.silence(cluster.joiner);
+        propose(List.of(cluster.self, cluster.joiner));
         cluster.pass(ofSeconds(5));
-        assertThat(told(cluster.newcomer))
+        assertThat(reported(cluster.joiner))
                 .containsExactly(new AnnounceTransitions(List.of(new SlotTransition(SLOT, present))));
-        assertThat(cluster.asked(cluster.newcomer, PreCopy.class)).isEmpty();
+        assertThat(cluster.asked(cluster.joiner, PreCopy.class)).isEmpty();
         assertThat(ended).containsExactly(List.of());
     }
 
@@ -62,23 +62,23 @@ class ReconfigurationRunTest {
         cluster.silence(cluster.third);
         propose(cluster.successors);
         cluster.pass(ofSeconds(10));
-        assertThat(told(cluster.third)).hasSize(5);
+        assertThat(reported(cluster.third)).hasSize(5);
     }
 
     @Test
     void theNewcomerOfAnEarlierDecreeIsToldThatItWon() {
-        answerPrepares(new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), cluster.successors)));
+        respondToPrepares(new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), cluster.successors)));
         propose(cluster.present);
-        assertThat(told(cluster.newcomer)).containsExactly(new AnnounceTransitions(decision));
+        assertThat(reported(cluster.joiner)).containsExactly(new AnnounceTransitions(decision));
     }
 
     @Test
     void aProposerThatIsBehindLearnsItAndEndsAtOnce() {
-        answerPrepares(new ReconfigurationVerdict.Moved(SLOT, moved));
+        respondToPrepares(new ReconfigurationVerdict.Moved(SLOT, moved));
         propose(cluster.present);
         assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
         assertThat(ended).containsExactly(List.of());
-        assertThat(told(cluster.second)).isEmpty();
+        assertThat(reported(cluster.second)).isEmpty();
     }
 
     @Test
@@ -121,11 +121,11 @@ class ReconfigurationRunTest {
         cluster.pass(MOMENT);
     }
 
-    private void answerPrepares(ReconfigurationVerdict verdict) {
+    private void respondToPrepares(ReconfigurationVerdict verdict) {
         cluster.reply(PrepareReconfiguration.class, _ -> new Response.ReconfigurationVerdicts(List.of(verdict)));
     }
 
-    private List<AnnounceTransitions> told(Member member) {
+    private List<AnnounceTransitions> reported(Member member) {
         return cluster.asked(member, AnnounceTransitions.class);
     }
 }

@@ -31,7 +31,7 @@ import io.kadmos.dht.slot.PlayedCluster;
 /** Tests a recovery that finds a slot in the middle of gaining a new member, when no disk is lost. */
 class BlockedSlotTest {
 
-    private static final StateTransferPage DAMAGED = new StateTransferPage(false, List.of(), List.of(Key.of("k")), false,
+    private static final StateTransferPage CORRUPT = new StateTransferPage(false, List.of(), List.of(Key.of("k")), false,
             ClosedTimestamp.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
@@ -42,14 +42,14 @@ class BlockedSlotTest {
         cluster.place(1, cluster.present);
         cluster.move(SLOT, cluster.successors);
         cluster.present.forEach(member -> says(member, ReplicaState.SEALED, 1));
-        says(cluster.newcomer, ReplicaState.INACTIVE, 0);
+        says(cluster.joiner, ReplicaState.INACTIVE, 0);
         cluster.reply(SurveySlots.class,
                 _ -> new Response.Surveyed(List.of(requireNonNull(surveys.get(cluster.askedLast())))));
     }
 
     @Test
     void itBeginsAnewIfDamageBlocksIt() {
-        cluster.reply(ListStateTransfer.class, _ -> DAMAGED);
+        cluster.reply(ListStateTransfer.class, _ -> CORRUPT);
         assertThat(recoveredSlots()).isOne();
     }
 
@@ -63,8 +63,8 @@ class BlockedSlotTest {
     @Test
     void itIsLeftAloneIfAMemberHasTakenItOverSinceTheSurvey() {
         cluster.reply(ListStateTransfer.class, _ -> {
-            says(cluster.newcomer, ReplicaState.ACTIVE, 2);
-            return DAMAGED;
+            says(cluster.joiner, ReplicaState.ACTIVE, 2);
+            return CORRUPT;
         });
         assertThat(recoveredSlots()).isZero();
     }

@@ -33,7 +33,7 @@ class RecoveryDecisionTest {
     private final ReplicaFixture other = trio.second;
     private final Configuration present = proposer.context.table().configuration(SLOT).orElseThrow();
     private final List<Member> planned = List.of(proposer.member);
-    private final List<Member> rival = List.of(other.member);
+    private final List<Member> competitor = List.of(other.member);
     private final List<Member> living = List.of(proposer.member, other.member);
 
     @BeforeEach
@@ -44,13 +44,13 @@ class RecoveryDecisionTest {
     @Test
     void theLatestDecreeOfAnotherRecoveryIsDecidedAgainForItsSlotAlone() {
         proposer.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(1, 7), living)));
-        other.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(2, 7), rival)));
-        assertThat(successors()).containsExactly(rival, planned);
+        other.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.recoveryBallot(2, 7), competitor)));
+        assertThat(successors()).containsExactly(competitor, planned);
     }
 
     @Test
     void theDecreeOfAnOrdinaryChangeDoesNotBind() {
-        other.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.ballot(1, 7), rival)));
+        other.ask(new AcceptReconfiguration(List.of(FIRST_EPOCH), new Decree(Decree.ballot(1, 7), competitor)));
         assertThat(successors()).containsExactly(planned, planned);
     }
 
@@ -64,7 +64,7 @@ class RecoveryDecisionTest {
 
     @Test
     void aSlotThatHasMovedOnStopsItAndIsLearned() {
-        Configuration next = new Configuration(2, rival);
+        Configuration next = new Configuration(2, competitor);
         other.context.table().learn(SLOT, new ConfigurationTransition(present, next));
         assertThat(objection()).contains("advanced to epoch 2");
         assertThat(proposer.context.table().configuration(SLOT)).contains(next);

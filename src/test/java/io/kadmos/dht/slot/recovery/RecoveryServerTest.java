@@ -33,8 +33,8 @@ class RecoveryServerTest {
     void givesUpEveryNamedDiskButItsOwn() {
         assertThat(node.ask(new ForceRemoveDisks(List.of(node.member, trio.second.member))))
                 .containsExactly(new Response.DisksForceRemoved());
-        assertThat(watermarks.isGivenUp(trio.second.member)).isTrue();
-        assertThat(watermarks.isGivenUp(node.member)).isFalse();
+        assertThat(watermarks.isForceRemoved(trio.second.member)).isTrue();
+        assertThat(watermarks.isForceRemoved(node.member)).isFalse();
     }
 
     @Test

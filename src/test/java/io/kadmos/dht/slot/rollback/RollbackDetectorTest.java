@@ -30,7 +30,7 @@ class RollbackDetectorTest {
 
     private static final Member ONE = member("one", 2);
     private static final Member TWO = member("two", 3);
-    private static final Member NEWCOMER = member("newcomer", 4);
+    private static final Member JOINER = member("newcomer", 4);
     private static final SlotSpace SLOTS = new SlotSpace(1);
     private static final Response SAW_NO_MORE = new Response.DiskSeen(STARTED_WITH);
 
@@ -40,40 +40,40 @@ class RollbackDetectorTest {
     void asksEachOtherMemberUntilItHasAnswered() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, new Response.Busy());
-        assertThat(node.nextQuestions()).isEqualTo(Map.of(ONE.disk(), STARTED_WITH, TWO.disk(), STARTED_WITH));
+        assertThat(node.nextRequests()).isEqualTo(Map.of(ONE.disk(), STARTED_WITH, TWO.disk(), STARTED_WITH));
         node.reply(ONE, SAW_NO_MORE);
-        assertThat(node.nextQuestions()).containsOnlyKeys(ONE.disk(), TWO.disk());
+        assertThat(node.nextRequests()).containsOnlyKeys(ONE.disk(), TWO.disk());
         node.silent.add(TWO);
-        assertThat(node.nextQuestions()).doesNotContainKey(TWO.disk());
+        assertThat(node.nextRequests()).doesNotContainKey(TWO.disk());
     }
 
     @Test
     void oneThatSawMoreIsReportedAndNobodyIsAskedAnyMore() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, new Response.DiskSeen(STARTED_WITH + 1));
-        node.nextQuestions();
+        node.nextRequests();
         assertThat(node.contradictions).isEqualTo(Map.of(ONE, STARTED_WITH + 1));
-        assertThat(node.nextQuestions()).isEmpty();
-        assertThat(node.answerTo(TWO, new CompareDisk(SELF.disk(), TWO.disk(), 1))).isEqualTo(new Response.Busy());
+        assertThat(node.nextRequests()).isEmpty();
+        assertThat(node.responseTo(TWO, new CompareDisk(SELF.disk(), TWO.disk(), 1))).isEqualTo(new Response.Busy());
     }
 
     @Test
     void oneThatDoesNotSayWhatItHasSeenConfirmsNothing() {
         begin(SELF, ONE);
         node.reply(ONE, new Response.Disagrees("has another disk by now"));
-        node.nextQuestions();
-        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
+        node.nextRequests();
+        assertThat(isTrustedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
     void tellsTheMembersThatConfirmedItHowManyEditsItHasByNow() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
+        node.nextRequests();
         write();
         long edits = node.disk.durableEdits();
-        assertThat(node.nextQuestions()).isEqualTo(Map.of(ONE.disk(), edits, TWO.disk(), STARTED_WITH));
-        assertThat(node.nextQuestions()).as("nothing new").containsEntry(ONE.disk(), edits);
+        assertThat(node.nextRequests()).isEqualTo(Map.of(ONE.disk(), edits, TWO.disk(), STARTED_WITH));
+        assertThat(node.nextRequests()).as("nothing new").containsEntry(ONE.disk(), edits);
     }
 
     /** Otherwise, two nodes would write forever, each in response to the other's write. */
@@ -81,52 +81,52 @@ class RollbackDetectorTest {
     void doesNotTellThatItWroteMarksOfOtherDisks() {
         begin(SELF, ONE);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
-        Map<DiskId, Long> reported = node.nextQuestions();
-        node.answerTo(ONE, new CompareDisk(SELF.disk(), ONE.disk(), 1));
+        node.nextRequests();
+        Map<DiskId, Long> reported = node.nextRequests();
+        node.responseTo(ONE, new CompareDisk(SELF.disk(), ONE.disk(), 1));
         long before = node.disk.durableEdits();
-        node.nextQuestions();
+        node.nextRequests();
         assertThat(node.disk.durableEdits()).isGreaterThan(before);
-        assertThat(node.nextQuestions()).isNotEmpty().isEqualTo(reported);
+        assertThat(node.nextRequests()).isNotEmpty().isEqualTo(reported);
     }
 
     @Test
     void aMarkAboveTheOwnCountIsARollbackAtAnyTime() {
         begin(SELF, ONE);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
+        node.nextRequests();
         LongStream.rangeClosed(0, STARTED_WITH).forEach(_ -> write());
         long edits = node.disk.durableEdits();
         node.reply(ONE, new Response.DiskSeen(edits));
-        node.nextQuestions();
+        node.nextRequests();
         assertThat(node.contradictions).isEmpty();
         node.reply(ONE, new Response.DiskSeen(edits + 1));
-        node.nextQuestions();
+        node.nextRequests();
         assertThat(node.contradictions).isEqualTo(Map.of(ONE, edits + 1));
-        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
+        assertThat(isTrustedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
     void asksANewMemberAtOnceAndDoesNotWaitForIt() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
-        change(0, SELF, TWO, NEWCOMER);
-        assertThat(isBelievedAmong(SELF, NEWCOMER)).isTrue();
-        assertThat(isBelievedAmong(SELF, TWO)).as("one that it still waits for").isFalse();
+        node.nextRequests();
+        change(0, SELF, TWO, JOINER);
+        assertThat(isTrustedAmong(SELF, JOINER)).isTrue();
+        assertThat(isTrustedAmong(SELF, TWO)).as("one that it still waits for").isFalse();
         node.loop.run();
-        assertThat(node.questions()).containsKey(NEWCOMER.disk());
+        assertThat(node.requests()).containsKey(JOINER.disk());
         change(1, SELF, TWO);
         node.loop.run();
-        assertThat(node.questions()).as("no member is new").isEmpty();
+        assertThat(node.requests()).as("no member is new").isEmpty();
     }
 
     @Test
     void aNodeThatWasAloneDoesNotWaitForItsFirstNewcomer() {
         begin(SELF);
         node.trust.trustAsSoleReplica();
-        change(0, SELF, NEWCOMER);
-        assertThat(isBelievedAmong(SELF, NEWCOMER)).isTrue();
+        change(0, SELF, JOINER);
+        assertThat(isTrustedAmong(SELF, JOINER)).isTrue();
     }
 
     /** The next members accept the node's rows only if the previous members trust its disk. */
@@ -134,12 +134,12 @@ class RollbackDetectorTest {
     void asksTheMembersOfASlotUntilItIsHandedOver() {
         begin(SELF, ONE);
         slots().forEach(slot -> change(slot.index(), TWO));
-        node.nextQuestions();
-        assertThat(node.nextQuestions()).containsOnlyKeys(ONE.disk());
+        node.nextRequests();
+        assertThat(node.nextRequests()).containsOnlyKeys(ONE.disk());
         slots().forEach(slot -> node.table
                 .replace(Map.of(slot, node.table.state(slot).orElseThrow().retired()), () -> {}));
-        node.nextQuestions();
-        assertThat(node.nextQuestions()).isEmpty();
+        node.nextRequests();
+        assertThat(node.nextRequests()).isEmpty();
     }
 
     /** Too few members respond to the node, and then the unresponsive members are replaced. */
@@ -147,22 +147,22 @@ class RollbackDetectorTest {
     void isConfirmedWhenNoSlotNeedsMoreAnswers() {
         begin(SELF, ONE, TWO, member("three", 5));
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
+        node.nextRequests();
         slots().forEach(slot -> change(slot.index(), SELF, ONE));
-        node.nextQuestions();
+        node.nextRequests();
         write();
-        assertThat(node.nextQuestions()).containsEntry(ONE.disk(), node.disk.durableEdits());
+        assertThat(node.nextRequests()).containsEntry(ONE.disk(), node.disk.durableEdits());
     }
 
     @Test
     void confirmsADiskOnlyAsTheOneThatIsAsked() {
-        CompareDisk question = new CompareDisk(SELF.disk(), ONE.disk(), 5);
-        assertThat(node.answerTo(ONE, question)).as("before it knows its marks").isEqualTo(new Response.Busy());
+        CompareDisk request = new CompareDisk(SELF.disk(), ONE.disk(), 5);
+        assertThat(node.responseTo(ONE, request)).as("before it knows its marks").isEqualTo(new Response.Busy());
         begin(SELF, ONE);
-        assertThat(node.answerTo(ONE, new CompareDisk(new DiskId(9, 9), ONE.disk(), 5)))
+        assertThat(node.responseTo(ONE, new CompareDisk(new DiskId(9, 9), ONE.disk(), 5)))
                 .isInstanceOf(Response.Disagrees.class);
-        assertThat(node.answerTo(ONE, question)).isEqualTo(new Response.DiskSeen(0));
-        assertThat(node.answerTo(ONE, question)).isEqualTo(new Response.DiskSeen(5));
+        assertThat(node.responseTo(ONE, request)).isEqualTo(new Response.DiskSeen(0));
+        assertThat(node.responseTo(ONE, request)).isEqualTo(new Response.DiskSeen(5));
     }
 
     /** The disk may have been rolled back to its initial state. */
@@ -170,7 +170,7 @@ class RollbackDetectorTest {
     void aDiskThatKnowsOfNobodyWaitsForTheInitialMembers() {
         node.trust.trustAsSoleReplica();
         begin(SELF, ONE, TWO);
-        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
+        assertThat(isTrustedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
@@ -178,32 +178,32 @@ class RollbackDetectorTest {
         node.trust.trustAsSoleReplica();
         begin(ONE, TWO);
         change(0, SELF, ONE, TWO);
-        assertThat(isBelievedAmong(SELF, ONE)).isFalse();
+        assertThat(isTrustedAmong(SELF, ONE)).isFalse();
     }
 
     @Test
     void aConfirmedDiskWaitsForStrangersWithWhomItIsSaidToHaveSharedASlot() {
         begin(SELF, ONE);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
+        node.nextRequests();
         node.table.learn(new Slot(0), new ConfigurationTransition(new Configuration(7, List.of(SELF, TWO)),
-                new Configuration(8, List.of(SELF, TWO, NEWCOMER))));
-        assertThat(isBelievedAmong(SELF, NEWCOMER)).isFalse();
+                new Configuration(8, List.of(SELF, TWO, JOINER))));
+        assertThat(isTrustedAmong(SELF, JOINER)).isFalse();
     }
 
     @Test
     void aLateContradictionTakesTheConfirmationBackForTheNextStart() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
+        node.nextRequests();
         LongStream.rangeClosed(0, STARTED_WITH).forEach(_ -> write());
         node.reply(TWO, new Response.DiskSeen(STARTED_WITH + 1));
-        node.nextQuestions();
+        node.nextRequests();
         node.disk.sync();
 
         NodeMetadata next = new NodeMetadata(node.disk);
         next.load(_ -> {});
-        node.nextQuestions();
+        node.nextRequests();
 
         assertThat(next.unconfirmedEdits()).isEqualTo(STARTED_WITH);
     }
@@ -213,12 +213,12 @@ class RollbackDetectorTest {
     void amongThreeMembersANewcomerCountsOnlyWhenItHasConfirmed() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, SAW_NO_MORE);
-        node.nextQuestions();
-        change(0, SELF, TWO, NEWCOMER);
-        assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isFalse();
-        node.reply(NEWCOMER, SAW_NO_MORE);
-        node.nextQuestions();
-        assertThat(isBelievedAmong(SELF, TWO, NEWCOMER)).isTrue();
+        node.nextRequests();
+        change(0, SELF, TWO, JOINER);
+        assertThat(isTrustedAmong(SELF, TWO, JOINER)).isFalse();
+        node.reply(JOINER, SAW_NO_MORE);
+        node.nextRequests();
+        assertThat(isTrustedAmong(SELF, TWO, JOINER)).isTrue();
     }
 
     @Test
@@ -226,25 +226,25 @@ class RollbackDetectorTest {
         begin(SELF, ONE, TWO, member("three", 5));
         node.reply(ONE, SAW_NO_MORE);
         change(0, SELF, ONE);
-        node.nextQuestions();
-        assertThat(isBelievedAmong(SELF, ONE)).isTrue();
-        change(0, SELF, NEWCOMER);
-        assertThat(isBelievedAmong(SELF, NEWCOMER)).isFalse();
+        node.nextRequests();
+        assertThat(isTrustedAmong(SELF, ONE)).isTrue();
+        change(0, SELF, JOINER);
+        assertThat(isTrustedAmong(SELF, JOINER)).isFalse();
     }
 
     @Test
     void asksAtOnceWhenANodeComesBack() {
         begin(SELF, ONE);
-        node.nextQuestions();
-        node.witnesses.entered(NodeState.SUSPECT);
-        assertThat(node.questions()).isEmpty();
-        node.witnesses.entered(NodeState.ACTIVE);
-        assertThat(node.questions()).containsOnlyKeys(ONE.disk());
+        node.nextRequests();
+        node.verifiers.entered(NodeState.SUSPECT);
+        assertThat(node.requests()).isEmpty();
+        node.verifiers.entered(NodeState.ACTIVE);
+        assertThat(node.requests()).containsOnlyKeys(ONE.disk());
     }
 
     private void begin(Member... members) {
         node.table.adopt(new BootstrapRecord(List.of(members), members.length, SLOTS));
-        node.witnesses.start();
+        node.verifiers.start();
     }
 
     private void change(int slot, Member... members) {
@@ -253,7 +253,7 @@ class RollbackDetectorTest {
                 new ConfigurationTransition(present, new Configuration(present.epoch() + 1, List.of(members))));
     }
 
-    private boolean isBelievedAmong(Member... members) {
+    private boolean isTrustedAmong(Member... members) {
         return node.trust.covers(new Configuration(1, List.of(members)));
     }
 

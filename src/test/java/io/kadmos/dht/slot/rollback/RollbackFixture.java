@@ -49,12 +49,12 @@ final class RollbackFixture {
     final FakeLoop loop = new FakeLoop();
     final DiskTrust trust = new DiskTrust(SELF, STARTED_WITH);
     final SlotTable table;
-    final RollbackDetector witnesses;
+    final RollbackDetector verifiers;
     final Set<Member> silent = new HashSet<>();
     /** The verifiers that saw a higher write sequence number than the node has, and the number that each saw. */
     final Map<Member, Long> contradictions = new HashMap<>();
-    private final Map<Id, Response> answers = new HashMap<>();
-    private List<CompareDisk> questions = new ArrayList<>();
+    private final Map<Id, Response> responses = new HashMap<>();
+    private List<CompareDisk> requests = new ArrayList<>();
 
     /** Creates a node that has no bootstrap record yet. */
     RollbackFixture() {
@@ -69,10 +69,10 @@ final class RollbackFixture {
         SlotContext context = new SlotContext(table, rows, closedTimestamps, calls, loop, new SplittableRandom(1),
                 clock,
                 SlotSettings.DEFAULT, event -> {});
-        witnesses = new RollbackDetector(context,
+        verifiers = new RollbackDetector(context,
                 new RollbackDetector.OwnDisk(disk, metadata, new PeerWriteWatermarks(disk, loop)),
                 node -> silent.stream().anyMatch(member -> member.node().equals(node)), contradictions::put);
-        table.onChange(witnesses::changed);
+        table.onChange(verifiers::changed);
     }
 
     static Member member(String name, long disk) {
@@ -81,45 +81,45 @@ final class RollbackFixture {
 
     /** Makes a member return this response from now on. */
     void reply(Member member, Response reply) {
-        answers.put(member.node(), reply);
+        responses.put(member.node(), reply);
     }
 
     /** Makes a member stop responding, which is also its initial behaviour. */
-    void noAnswer(Member member) {
-        answers.remove(member.node());
+    void noResponse(Member member) {
+        responses.remove(member.node());
     }
 
     private void call(Contact to, Request request, Call call, Consumer<CallResult> done) {
-        questions.add((CompareDisk) request);
-        Response reply = answers.get(to.id());
+        requests.add((CompareDisk) request);
+        Response reply = responses.get(to.id());
         loop.execute(() -> done.accept(reply == null
                 ? new CallResult.TimedOut()
-                : new CallResult.Answered(reply, loop.uptime())));
+                : new CallResult.Responded(reply, loop.uptime())));
     }
 
     /** The write sequence numbers that the node has sent since the previous call, by the verifier's disk ID. */
-    Map<DiskId, Long> questions() {
+    Map<DiskId, Long> requests() {
         Map<DiskId, Long> asked = new HashMap<>();
-        questions.forEach(question -> asked.put(question.witness(), question.edits()));
-        questions = new ArrayList<>();
+        requests.forEach(request -> asked.put(request.verifier(), request.edits()));
+        requests = new ArrayList<>();
         return asked;
     }
 
     /** The write sequence numbers that the node sends in the next interval. */
-    Map<DiskId, Long> nextQuestions() {
-        questions();
+    Map<DiskId, Long> nextRequests() {
+        requests();
         loop.fireTimers();
         disk.sync();
-        return questions();
+        return requests();
     }
 
     /** The node's response, as a verifier, to a member's request. */
-    Response answerTo(Member asker, CompareDisk question) {
+    Response responseTo(Member asker, CompareDisk request) {
         List<Response> given = new ArrayList<>();
-        witnesses.register(new HandlerRegistry() {
+        verifiers.register(new HandlerRegistry() {
             @Override
             public <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
-                handler.handle(type.cast(question), new Contact(asker.node(), ANYWHERE), given::add);
+                handler.handle(type.cast(request), new Contact(asker.node(), ANYWHERE), given::add);
             }
         });
         return given.getFirst();

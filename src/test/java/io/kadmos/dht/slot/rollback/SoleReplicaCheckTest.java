@@ -29,23 +29,23 @@ class SoleReplicaCheckTest {
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final SlotContext context = trio.first.context;
     private final NodeMetadata metadata = new NodeMetadata(trio.first.disk);
-    private final List<Consumer<CallResult>> questions = new ArrayList<>();
+    private final List<Consumer<CallResult>> requests = new ArrayList<>();
     private final SoleReplicaCheck solitude = new SoleReplicaCheck(context, metadata,
-            new ConfigurationGossip(context, List::of, (_, _, _, done) -> questions.add(done)));
+            new ConfigurationGossip(context, List::of, (_, _, _, done) -> requests.add(done)));
 
     @Test
     void aDiskThatKnowsOfNoOtherNodeIsBelievedAtOnce() {
         solitude.start();
-        assertThat(isBelievedAlone()).isTrue();
+        assertThat(isTrustedAlone()).isTrue();
     }
 
     @Test
     void aDiskThatKnowsOfOthersIsBelievedAfterASecondOfSilence() {
         startAmongOthers();
         trio.pass(ofMillis(999));
-        assertThat(isBelievedAlone()).isFalse();
+        assertThat(isTrustedAlone()).isFalse();
         trio.pass(ofMillis(1));
-        assertThat(isBelievedAlone()).isTrue();
+        assertThat(isTrustedAlone()).isTrue();
     }
 
     @ParameterizedTest
@@ -53,16 +53,16 @@ class SoleReplicaCheckTest {
     void theAnswerOfANodeThatTakesPartEndsTheWait(NodeState state) {
         startAmongOthers();
         solitude.entered(PEER, state);
-        assertThat(isBelievedAlone()).isFalse();
-        questions.getFirst().accept(new CallResult.Answered(new Response.Transitions(List.of(), false), ofMillis(1)));
-        assertThat(isBelievedAlone()).isTrue();
+        assertThat(isTrustedAlone()).isFalse();
+        requests.getFirst().accept(new CallResult.Responded(new Response.Transitions(List.of(), false), ofMillis(1)));
+        assertThat(isTrustedAlone()).isTrue();
     }
 
     @Test
     void aNodeThatIsJoiningIsNotAsked() {
         startAmongOthers();
         solitude.entered(PEER, NodeState.JOINING);
-        assertThat(questions).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
@@ -71,7 +71,7 @@ class SoleReplicaCheckTest {
         for (int i = 0; i < 10; i++) {
             solitude.entered(new Contact(new Id(0, i, 0), PEER.endpoint()), NodeState.ACTIVE);
         }
-        assertThat(questions).hasSize(3);
+        assertThat(requests).hasSize(3);
     }
 
     private void startAmongOthers() {
@@ -79,7 +79,7 @@ class SoleReplicaCheckTest {
         solitude.start();
     }
 
-    private boolean isBelievedAlone() {
+    private boolean isTrustedAlone() {
         return context.table().trust().covers(new Configuration(1, List.of(context.self())));
     }
 }

@@ -35,8 +35,8 @@ class CoveredRowsTest {
     private static final List<Key> KEYS = IntStream.range(0, 16).mapToObj(i -> Key.of("key-" + i)).toList();
 
     private final Handover handover = new Handover(new SlotSpace(2));
-    private final ReplicaFixture newcomer = handover.newcomer;
-    private long reading = newcomer.context.clock().latest();
+    private final ReplicaFixture joiner = handover.joiner;
+    private long reading = joiner.context.clock().latest();
 
     static LongStream seeds() {
         return LongStream.range(0, 50);
@@ -46,23 +46,23 @@ class CoveredRowsTest {
     @MethodSource("seeds")
     void noWarmUpTakeoverOrAcceptanceStoresARowAboveTheCeiling(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        new PreCopies(newcomer.context, new TransferProgress()).register(newcomer);
-        newcomer.context.table().onChange(new StateTransfers(newcomer.context, new TransferProgress(), _ -> {})::changed);
+        new PreCopies(joiner.context, new TransferProgress()).register(joiner);
+        joiner.context.table().onChange(new StateTransfers(joiner.context, new TransferProgress(), _ -> {})::changed);
         KEYS.forEach(key -> handover.giver.hold(key, later(1, random)));
         for (int step = 0; step < STEPS; step++) {
             Key key = KEYS.get(random.nextInt(KEYS.size()));
-            Slot slot = newcomer.context.table().slotOf(key);
+            Slot slot = joiner.context.table().slotOf(key);
             switch (random.nextInt(8)) {
                 case 0 -> handover.appoint(slot, 2);
-                case 1, 2 -> newcomer.ask(new PreCopy(List.of(new SlotEpoch(slot, 1)), List.of(handover.giver.member)));
+                case 1, 2 -> joiner.ask(new PreCopy(List.of(new SlotEpoch(slot, 1)), List.of(handover.giver.member)));
                 case 3, 4 -> handover.giver.hold(key, later(1, random));
-                default -> newcomer.ask(new Accept(new SlotEpoch(slot, 2), key, later(2, random)));
+                default -> joiner.ask(new Accept(new SlotEpoch(slot, 2), key, later(2, random)));
             }
             passAndCheck(ofMillis(1));
         }
         handover.slots.forEach(slot -> handover.appoint(slot, 2));
         passAndCheck(Duration.ofSeconds(1));
-        assertThat(KEYS).allSatisfy(key -> assertThat(newcomer.held(key)).isPresent());
+        assertThat(KEYS).allSatisfy(key -> assertThat(joiner.held(key)).isPresent());
     }
 
     private StoredRecord later(int epoch, SplittableRandom random) {
@@ -72,7 +72,7 @@ class CoveredRowsTest {
 
     private void passAndCheck(Duration time) {
         handover.trio.pass(time);
-        assertThat(KEYS.stream().flatMap(key -> newcomer.held(key).stream()).map(record -> record.accepted().hlc()))
-                .allMatch(accepted -> accepted <= newcomer.replica.ceiling().durable());
+        assertThat(KEYS.stream().flatMap(key -> joiner.held(key).stream()).map(record -> record.accepted().hlc()))
+                .allMatch(accepted -> accepted <= joiner.replica.ceiling().durable());
     }
 }

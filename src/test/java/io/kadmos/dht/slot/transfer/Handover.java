@@ -28,15 +28,15 @@ final class Handover {
 
     final ThreeReplicaFixture trio;
     final ReplicaFixture giver;
-    final ReplicaFixture newcomer;
+    final ReplicaFixture joiner;
     final List<Slot> slots;
 
     Handover(SlotSpace space) {
         trio = new ThreeReplicaFixture(space);
         giver = trio.first;
-        newcomer = trio.second;
+        joiner = trio.second;
         slots = IntStream.range(0, space.count()).mapToObj(Slot::new).toList();
-        for (ReplicaFixture each : List.of(giver, newcomer)) {
+        for (ReplicaFixture each : List.of(giver, joiner)) {
             each.context.table().adopt(new BootstrapRecord(List.of(giver.member), 1, space));
             each.context.table().trust().trustAsSoleReplica();
             new TransferServer(each.context, new TransferProgress()).register(each);
@@ -55,9 +55,9 @@ final class Handover {
 
     /** The joining replica learns that it succeeds the source in an epoch. */
     void appoint(Slot slot, int epoch) {
-        newcomer.context.table().learn(slot,
+        joiner.context.table().learn(slot,
                 new ConfigurationTransition(new Configuration(epoch - 1, List.of(giver.member)),
-                        new Configuration(epoch, List.of(newcomer.member))));
+                        new Configuration(epoch, List.of(joiner.member))));
     }
 
     void untilRecordsAreOnTheirWay() {
@@ -74,7 +74,7 @@ final class Handover {
 
     /** The largest number of slots whose rows were requested from the source at the same time. */
     int mostSlotsAtOnce() {
-        return giver.asked.stream().mapToInt(each -> each instanceof ListSlots(var questions) ? questions.size() : 1)
+        return giver.asked.stream().mapToInt(each -> each instanceof ListSlots(var requests) ? requests.size() : 1)
                 .max().orElse(0);
     }
 }

@@ -32,8 +32,8 @@ import io.kadmos.dht.register.coordinator.Samples;
 class InheritedClosedTimestampTest {
 
     private final Handover handover = new Handover(new SlotSpace(1));
-    private final ReplicaFixture newcomer = handover.newcomer;
-    private final long now = newcomer.context.clock().latest();
+    private final ReplicaFixture joiner = handover.joiner;
+    private final long now = joiner.context.clock().latest();
 
     @Test
     void theNewcomerAcceptsNothingLongBeforeThePosition() {
@@ -50,32 +50,32 @@ class InheritedClosedTimestampTest {
         moveTheSlot();
         assertThat(accept(now)).isInstanceOf(Response.Accepted.class);
         assertThat(changedSince(position)).extracting(KeyEntry::key).containsExactly(KEY);
-        newcomer.context.clock().resume(position + 1);
+        joiner.context.clock().resume(position + 1);
         assertThat(changedSince(position)).extracting(KeyEntry::key).containsExactly(KEY);
         assertThat(changedSince(position + 1)).isEmpty();
     }
 
     private long positionOfTheGiver() {
-        WatchKeys question = new WatchKeys(ChangePoint.NONE, KeyPrefixes.covering(List.of(Bytes.EMPTY)), 0);
-        long until = ((Response.KeysChanged) handover.giver.ask(question).getFirst()).changes().until();
-        newcomer.context.clock().observe(until);
+        WatchKeys request = new WatchKeys(ChangePoint.NONE, KeyPrefixes.covering(List.of(Bytes.EMPTY)), 0);
+        long until = ((Response.KeysChanged) handover.giver.ask(request).getFirst()).changes().until();
+        joiner.context.clock().observe(until);
         return until;
     }
 
     private void moveTheSlot() {
-        newcomer.context.rows().keyOrder().start(handover.trio, 1);
-        newcomer.context.table().onChange(new StateTransfers(newcomer.context, new TransferProgress(), _ -> {})::changed);
+        joiner.context.rows().keyOrder().start(handover.trio, 1);
+        joiner.context.table().onChange(new StateTransfers(joiner.context, new TransferProgress(), _ -> {})::changed);
         handover.appoint(SLOT, 2);
         handover.trio.pass(Duration.ofSeconds(1));
     }
 
     private Response accept(long reading) {
-        return newcomer.ask(new Accept(SECOND_EPOCH, KEY,
+        return joiner.ask(new Accept(SECOND_EPOCH, KEY,
                 Samples.record(new Ballot(2, reading, 7), 1, "value", RecordHeader.NEVER))).getFirst();
     }
 
     private List<KeyEntry> changedSince(long reading) {
-        return ((Response.KeysListed) newcomer.ask(new ListKeys(KeyRange.of("", ""), 10, 0, reading)).getFirst())
+        return ((Response.KeysListed) joiner.ask(new ListKeys(KeyRange.of("", ""), 10, 0, reading)).getFirst())
                 .rows();
     }
 }

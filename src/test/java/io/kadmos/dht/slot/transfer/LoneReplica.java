@@ -40,7 +40,7 @@ public final class LoneReplica {
     public static final Member SELF = new Member(Id.ofNode("c", "self"), new DiskId(1, 1));
     public static final Member OTHER = new Member(Id.ofNode("c", "other"), new DiskId(2, 2));
     public static final Contact OTHER_CONTACT = new Contact(OTHER.node(), Endpoint.of(new byte[]{10, 0, 0, 1}, 1));
-    public static final BootstrapRecord FORMATION = new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT);
+    public static final BootstrapRecord BOOTSTRAP_RECORD = new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT);
     public static final Slot SLOT = new Slot(7);
 
     /** The context for the slot packages. */
@@ -62,7 +62,7 @@ public final class LoneReplica {
         trust.seen(OTHER, 0);
         trust.trustAsSoleReplica();
         MemberCalls calls = new MemberCalls((to, request, call, done) -> loop.execute(
-                () -> done.accept(new CallResult.Answered(others.apply(request), loop.uptime()))), loop,
+                () -> done.accept(new CallResult.Responded(others.apply(request), loop.uptime()))), loop,
                 node -> Optional.of(OTHER_CONTACT));
         context = new SlotContext(new SlotTable(SELF, new SlotStates(disk), rows, trust), rows, closedTimestamps, calls,
                 loop,
@@ -71,12 +71,12 @@ public final class LoneReplica {
     }
 
     /** Delivers a request from the other node to a handler on this node. */
-    public void ask(Consumer<HandlerRegistry> server, Request question, Consumer<Response> reply) {
+    public void ask(Consumer<HandlerRegistry> server, Request request, Consumer<Response> reply) {
         server.accept(new HandlerRegistry() {
             @Override
             public <R extends Request> void on(Class<R> type, RequestHandler<? super R> handler) {
-                if (type.isInstance(question)) {
-                    handler.handle(type.cast(question), OTHER_CONTACT, reply);
+                if (type.isInstance(request)) {
+                    handler.handle(type.cast(request), OTHER_CONTACT, reply);
                 }
             }
         });

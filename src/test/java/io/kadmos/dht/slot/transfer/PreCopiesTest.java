@@ -29,65 +29,65 @@ class PreCopiesTest {
     private final Queue<Response> refusals = new ArrayDeque<>();
     private final LoneReplica replica = new LoneReplica(
             request -> Objects.requireNonNullElse(refusals.poll(), new Response.Rows(List.of(), false)));
-    private final PreCopies warmUps = new PreCopies(replica.context, new TransferProgress());
+    private final PreCopies preCopies = new PreCopies(replica.context, new TransferProgress());
 
     @Test
     void aNewcomerIsWarmWhenItHasTheRowsAndNotAnyMoreWhenItDrains() {
         replica.context.table().adopt(WITHOUT_IT);
-        assertThat(warm(1, LoneReplica.OTHER)).isEmpty();
+        assertThat(copied(1, LoneReplica.OTHER)).isEmpty();
         replica.pass();
-        assertThat(warm(1, LoneReplica.OTHER)).isEqualTo(SLOTS);
-        warmUps.drain();
-        assertThat(warm(1, LoneReplica.OTHER)).isEmpty();
+        assertThat(copied(1, LoneReplica.OTHER)).isEqualTo(SLOTS);
+        preCopies.drain();
+        assertThat(copied(1, LoneReplica.OTHER)).isEmpty();
     }
 
     @Test
     void aMemberThatRefusesIsAskedAgainWhenTheProposerAsksAgain() {
         replica.context.table().adopt(WITHOUT_IT);
         refusals.add(new Response.NotActive());
-        warm(1, LoneReplica.OTHER);
+        copied(1, LoneReplica.OTHER);
         replica.pass();
-        assertThat(warm(1, LoneReplica.OTHER)).isEqualTo(SLOTS.subList(1, SLOTS.size()));
+        assertThat(copied(1, LoneReplica.OTHER)).isEqualTo(SLOTS.subList(1, SLOTS.size()));
         replica.pass();
-        assertThat(warm(1, LoneReplica.OTHER)).isEqualTo(SLOTS);
+        assertThat(copied(1, LoneReplica.OTHER)).isEqualTo(SLOTS);
     }
 
     @Test
     void whoHasTheRowsFromTheEpochBeforeIsWarmAtOnce() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         ConfigurationTransition second = new ConfigurationTransition(
                 new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER)),
                 new Configuration(2, List.of(LoneReplica.OTHER)));
         replica.context.table().learn(SLOTS.getFirst(), second);
-        assertThat(warm(2, LoneReplica.OTHER)).contains(SLOTS.getFirst());
+        assertThat(copied(2, LoneReplica.OTHER)).contains(SLOTS.getFirst());
     }
 
     /** The joining replica must not leave before it knows the decision. */
     @Test
     void aNewcomerThatIsWarmExpectsASlotUntilItHearsOfADecision() {
         replica.context.table().adopt(WITHOUT_IT);
-        warm(1, LoneReplica.OTHER);
-        assertThat(warmUps.expected()).isZero();
+        copied(1, LoneReplica.OTHER);
+        assertThat(preCopies.expected()).isZero();
         replica.pass();
-        assertThat(warmUps.expected()).isEqualTo(SLOTS.size());
+        assertThat(preCopies.expected()).isEqualTo(SLOTS.size());
         replica.context.table().learn(SLOTS.getFirst(), new ConfigurationTransition(
                 new Configuration(1, List.of(LoneReplica.OTHER)), new Configuration(2, List.of(LoneReplica.OTHER))));
-        assertThat(warmUps.expected()).isEqualTo(SLOTS.size() - 1);
+        assertThat(preCopies.expected()).isEqualTo(SLOTS.size() - 1);
     }
 
     /** The proposer would keep a lost disk in the slot's configuration instead of this disk. */
     @Test
     void aMemberIsNoNewcomerOfItsSlot() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
-        assertThat(warm(1, LoneReplica.SELF, LoneReplica.OTHER)).isEmpty();
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
+        assertThat(copied(1, LoneReplica.SELF, LoneReplica.OTHER)).isEmpty();
     }
 
     /** The slots for which the node reports a completed pre-copy. */
-    private List<Slot> warm(int epoch, Member... members) {
-        List<Response> answers = new ArrayList<>();
-        PreCopy question = new PreCopy(SLOTS.stream().map(slot -> new SlotEpoch(slot, epoch)).toList(),
+    private List<Slot> copied(int epoch, Member... members) {
+        List<Response> responses = new ArrayList<>();
+        PreCopy request = new PreCopy(SLOTS.stream().map(slot -> new SlotEpoch(slot, epoch)).toList(),
                 List.of(members));
-        replica.ask(warmUps::register, question, answers::add);
-        return ((Response.PreCopied) answers.getFirst()).slots();
+        replica.ask(preCopies::register, request, responses::add);
+        return ((Response.PreCopied) responses.getFirst()).slots();
     }
 }

@@ -23,26 +23,26 @@ class PreCopyProgressTest {
     private final Handover handover = new Handover(new SlotSpace(2));
     private final ThreeReplicaFixture trio = handover.trio;
     private final TransferProgress progress = new TransferProgress();
-    private final PreCopies warmUps = new PreCopies(handover.newcomer.context, progress);
+    private final PreCopies preCopies = new PreCopies(handover.joiner.context, progress);
 
     @BeforeEach
     void start() {
-        warmUps.register(handover.newcomer);
-        warmUps.start();
+        preCopies.register(handover.joiner);
+        preCopies.start();
     }
 
     @Test
     void slotsArePendingUntilTheirRowsHaveCome() {
-        warmUpSlotsOf(1);
-        assertThat(warmUps.pending()).isEqualTo(handover.slots.size());
+        preCopySlotsOf(1);
+        assertThat(preCopies.pending()).isEqualTo(handover.slots.size());
         trio.pass(ofSeconds(1));
-        assertThat(warmUps.pending()).isZero();
+        assertThat(preCopies.pending()).isZero();
         assertThat(progress.status(0).keys()).isEqualTo(handover.slots.size());
     }
 
     @Test
     void smallSlotsWarmUpTogether() {
-        warmUpSlotsOf(1);
+        preCopySlotsOf(1);
         trio.pass(ofSeconds(1));
         assertThat(handover.mostSlotsAtOnce()).isGreaterThan(1);
     }
@@ -50,10 +50,10 @@ class PreCopyProgressTest {
     @Test
     void slotsWithTheLargestValuesWarmUpAboutFourAtATime() {
         Handover dense = new Handover(new SlotSpace(4));
-        PreCopies many = new PreCopies(dense.newcomer.context, progress);
-        many.register(dense.newcomer);
+        PreCopies many = new PreCopies(dense.joiner.context, progress);
+        many.register(dense.joiner);
         dense.slots.forEach(slot -> dense.offer(slot, 1_000_000));
-        warmUp(dense, dense.slots);
+        preCopy(dense, dense.slots);
         dense.trio.pass(ofSeconds(5));
         assertThat(many.expected()).isEqualTo(dense.slots.size());
         assertThat(dense.mostSlotsAtOnce()).isBetween(4, 5);
@@ -65,10 +65,10 @@ class PreCopyProgressTest {
     @Test
     void aFewEmptySlotsBetweenLargeOnesDoNotLetManyWarmUpTogether() {
         Handover sparse = new Handover(new SlotSpace(6));
-        PreCopies many = new PreCopies(sparse.newcomer.context, progress);
-        many.register(sparse.newcomer);
+        PreCopies many = new PreCopies(sparse.joiner.context, progress);
+        many.register(sparse.joiner);
         sparse.slots.stream().filter(slot -> slot.index() % 16 == 0).forEach(slot -> sparse.offer(slot, 1_000_000));
-        warmUp(sparse, sparse.slots);
+        preCopy(sparse, sparse.slots);
         sparse.trio.pass(ofSeconds(5));
         assertThat(many.expected()).isEqualTo(sparse.slots.size());
         assertThat(sparse.mostSlotsAtOnce()).isLessThanOrEqualTo(8);
@@ -77,9 +77,9 @@ class PreCopyProgressTest {
     @Test
     void behindALargeSlotSmallOnesWarmUpManyAtATimeAgain() {
         Handover mixed = new Handover(new SlotSpace(7));
-        new PreCopies(mixed.newcomer.context, progress).register(mixed.newcomer);
+        new PreCopies(mixed.joiner.context, progress).register(mixed.joiner);
         mixed.offer(SLOT, 200_000);
-        warmUp(mixed, mixed.slots);
+        preCopy(mixed, mixed.slots);
         mixed.trio.pass(ofSeconds(5));
         assertThat(mixed.mostSlotsAtOnce()).isGreaterThan(8);
     }
@@ -100,53 +100,53 @@ class PreCopyProgressTest {
     @Test
     void aRecordThatComesAfterTheNodeHasBecomeAMemberIsNotStored() {
         Key key = handover.offer(SLOT, 1);
-        warmUp(List.of(SLOT));
+        preCopy(List.of(SLOT));
         handover.untilRecordsAreOnTheirWay();
         handover.appoint(SLOT, 2);
         trio.pass(ofSeconds(1));
-        assertThat(handover.newcomer.held(key)).isEmpty();
+        assertThat(handover.joiner.held(key)).isEmpty();
     }
 
     @Test
     void aSlotIsForgottenOnlyWhenNobodyHasAskedForAMinute() {
         trio.pass(ofSeconds(30));
-        warmUp(List.of(SLOT));
+        preCopy(List.of(SLOT));
         trio.pass(ofSeconds(59));
-        assertThat(warmUps.isWarmingUp(SLOT)).isTrue();
+        assertThat(preCopies.isPreCopying(SLOT)).isTrue();
         trio.pass(ofMinutes(1));
-        assertThat(warmUps.isWarmingUp(SLOT)).isFalse();
+        assertThat(preCopies.isPreCopying(SLOT)).isFalse();
     }
 
     @Test
     void aNodeThatDrainsFetchesNothing() {
-        assertThat(warmUps.isDraining()).isFalse();
-        warmUps.drain();
-        warmUpSlotsOf(1);
+        assertThat(preCopies.isDraining()).isFalse();
+        preCopies.drain();
+        preCopySlotsOf(1);
         trio.pass(ofSeconds(1));
-        assertThat(warmUps.isDraining()).isTrue();
+        assertThat(preCopies.isDraining()).isTrue();
         assertThat(handover.giver.asked).isEmpty();
     }
 
     /** Pre-copies a slot whose first member is the third node. */
     private boolean isThirdAskedFor(Slot slot) {
         trio.third.asked.clear();
-        handover.newcomer.ask(new PreCopy(List.of(new SlotEpoch(slot, 1)),
+        handover.joiner.ask(new PreCopy(List.of(new SlotEpoch(slot, 1)),
                 List.of(trio.third.member, handover.giver.member)));
         trio.pass(ofSeconds(1));
         return !trio.third.asked.isEmpty();
     }
 
-    private void warmUpSlotsOf(int bytes) {
+    private void preCopySlotsOf(int bytes) {
         handover.slots.forEach(slot -> handover.offer(slot, bytes));
-        warmUp(handover.slots);
+        preCopy(handover.slots);
     }
 
-    private void warmUp(List<Slot> slots) {
-        warmUp(handover, slots);
+    private void preCopy(List<Slot> slots) {
+        preCopy(handover, slots);
     }
 
-    private static void warmUp(Handover between, List<Slot> slots) {
-        between.newcomer.ask(new PreCopy(slots.stream().map(slot -> new SlotEpoch(slot, 1)).toList(),
+    private static void preCopy(Handover between, List<Slot> slots) {
+        between.joiner.ask(new PreCopy(slots.stream().map(slot -> new SlotEpoch(slot, 1)).toList(),
                 List.of(between.giver.member)));
     }
 }

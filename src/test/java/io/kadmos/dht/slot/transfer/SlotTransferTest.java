@@ -87,13 +87,13 @@ class SlotTransferTest {
 
     @Test
     void aDamagedRowThatTheGiverLacksIsObsolete() {
-        taker.holdDamaged(KEY, older);
+        taker.holdCorrupt(KEY, older);
         assertThat(transfer(withoutTaker)).contains(Set.of(KEY));
     }
 
     @Test
     void aDamagedRowThatTheGiverHasIsMended() {
-        taker.holdDamaged(KEY, older);
+        taker.holdCorrupt(KEY, older);
         giver.hold(KEY, older);
         assertThat(transfer(withTaker)).contains(Set.of());
         assertThat(taker.held(KEY)).contains(older);
@@ -125,7 +125,7 @@ class SlotTransferTest {
 
     @Test
     void aRowThatTheOnlyGiverCannotReadFailsTheTransfer() {
-        giver.holdDamaged(KEY, older);
+        giver.holdCorrupt(KEY, older);
         assertThat(transfer(withoutTaker)).isEmpty();
     }
 

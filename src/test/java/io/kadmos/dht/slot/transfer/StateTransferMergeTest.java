@@ -26,7 +26,7 @@ class StateTransferMergeTest {
     private static final Member A = member("a");
     private static final Member B = member("b");
     private static final Member C = member("c");
-    private static final Member NEWCOMER = member("newcomer");
+    private static final Member JOINER = member("newcomer");
     private static final Configuration PREVIOUS = new Configuration(EPOCH, List.of(A, B, C));
     private static final List<Key> KEYS = IntStream.range(0, 6).mapToObj(i -> Key.of("key-" + i)).sorted(Key.BY_ID)
             .toList();
@@ -34,7 +34,7 @@ class StateTransferMergeTest {
     private static final Key SECOND = KEYS.get(1);
     private static final Key THIRD = KEYS.get(2);
 
-    private final StateTransferMerge merge = new StateTransferMerge(NEWCOMER, PREVIOUS, PREVIOUS.quorum());
+    private final StateTransferMerge merge = new StateTransferMerge(JOINER, PREVIOUS, PREVIOUS.quorum());
 
     @Test
     void waitsForAQuorum() {
@@ -46,7 +46,7 @@ class StateTransferMergeTest {
     void aMemberCountsOnceAndOneOfAnotherEpochDoesNot() {
         merge.add(A, page(row(FIRST, EPOCH, 1)));
         assertThat(merge.add(A, page())).isEmpty();
-        assertThat(merge.add(NEWCOMER, page())).isEmpty();
+        assertThat(merge.add(JOINER, page())).isEmpty();
         assertThat(merge.add(B, page())).contains(new Merged(List.of(new Winner(row(FIRST, EPOCH, 1), A)), null));
     }
 
@@ -91,7 +91,7 @@ class StateTransferMergeTest {
 
     @Test
     void ofTwoMembersOneIsEnoughForWhatIsDamagedAtTheOther() {
-        StateTransferMerge both = new StateTransferMerge(NEWCOMER, new Configuration(EPOCH, List.of(A, B)), 2);
+        StateTransferMerge both = new StateTransferMerge(JOINER, new Configuration(EPOCH, List.of(A, B)), 2);
         assertThat(both.add(A, page(row(FIRST, EPOCH, 1), row(SECOND, EPOCH, 1)))).isEmpty();
         assertThat(both.add(B,
                 new StateTransferPage(false, List.of(row(SECOND, EPOCH, 2)), List.of(FIRST), false, ClosedTimestamp.NONE)))
@@ -101,7 +101,7 @@ class StateTransferMergeTest {
 
     @Test
     void behindARecoveryEverySurvivorHandsOverItsPage() {
-        StateTransferMerge recovering = new StateTransferMerge(NEWCOMER, PREVIOUS, PREVIOUS.members().size());
+        StateTransferMerge recovering = new StateTransferMerge(JOINER, PREVIOUS, PREVIOUS.members().size());
         assertThat(recovering.add(A, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE))).isEmpty();
         assertThat(recovering.add(B, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE))).isEmpty();
         assertThat(recovering.add(C, page(row(FIRST, EPOCH, 1))))
@@ -111,7 +111,7 @@ class StateTransferMergeTest {
     @Test
     void oneMemberThatIsActiveAlreadyIsEnough() {
         StateTransferPage active = new StateTransferPage(true, List.of(row(FIRST, EPOCH - 3, 1)), List.of(), false, ClosedTimestamp.NONE);
-        assertThat(merge.add(NEWCOMER, active)).map(Merged::winners).get().asInstanceOf(LIST).hasSize(1);
+        assertThat(merge.add(JOINER, active)).map(Merged::winners).get().asInstanceOf(LIST).hasSize(1);
     }
 
     @Test
@@ -137,42 +137,42 @@ class StateTransferMergeTest {
 
     @Test
     void whatNobodyCanReadStaysDamagedUnlessAMemberIsNew() {
-        StateTransferPage page = damaged(FIRST, row(SECOND, EPOCH, 1));
+        StateTransferPage page = corrupt(FIRST, row(SECOND, EPOCH, 1));
         StateTransferMerge stuck = stuck(page, page, page);
-        assertThat(stuck.keepingDamage(List.of(A, B)))
+        assertThat(stuck.keepingCorruption(List.of(A, B)))
                 .contains(new Merged(List.of(new Winner(row(SECOND, EPOCH, 1), A)), null, Set.of(FIRST)));
-        assertThat(stuck.keepingDamage(List.of(A, NEWCOMER))).isEmpty();
+        assertThat(stuck.keepingCorruption(List.of(A, JOINER))).isEmpty();
     }
 
     @Test
     void noDamageIsKeptWithoutEveryPageOrWithoutASealedOwnOne() {
-        assertThat(stuck(damaged(FIRST), damaged(FIRST)).keepingDamage(List.of(A))).isEmpty();
-        assertThat(stuck(active(damaged(FIRST)), damaged(FIRST), damaged(FIRST)).keepingDamage(List.of(A))).isEmpty();
+        assertThat(stuck(corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A))).isEmpty();
+        assertThat(stuck(active(corrupt(FIRST)), corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A))).isEmpty();
     }
 
     @Test
     void noDamageIsKeptWhereOneMemberHasTheKeyOrLacksIt() {
-        for (StateTransferPage sound : List.of(page(row(FIRST, EPOCH, 1)), page())) {
-            assertThat(stuck(damaged(FIRST), damaged(FIRST), sound).keepingDamage(List.of(A))).isEmpty();
+        for (StateTransferPage intact : List.of(page(row(FIRST, EPOCH, 1)), page())) {
+            assertThat(stuck(corrupt(FIRST), corrupt(FIRST), intact).keepingCorruption(List.of(A))).isEmpty();
         }
     }
 
     @Test
     void besideKeptDamageAllThatAnActiveMemberHoldsSurvivesUpToTheShortestPage() {
         RowDigest old = row(FIRST, EPOCH - 1, 1);
-        StateTransferMerge stuck = stuck(damaged(SECOND), active(damaged(SECOND, old, row(THIRD, EPOCH, 1))),
+        StateTransferMerge stuck = stuck(corrupt(SECOND), active(corrupt(SECOND, old, row(THIRD, EPOCH, 1))),
                 new StateTransferPage(false, List.of(), List.of(SECOND), true, ClosedTimestamp.NONE));
-        assertThat(stuck.keepingDamage(List.of(A, B)))
+        assertThat(stuck.keepingCorruption(List.of(A, B)))
                 .contains(new Merged(List.of(new Winner(old, B)), SECOND, Set.of(SECOND)));
     }
 
     @Test
     void besideKeptDamageEnoughSealedMembersStandInForAnActiveOne() {
-        StateTransferPage sealed = damaged(FIRST, row(SECOND, EPOCH, 1));
+        StateTransferPage sealed = corrupt(FIRST, row(SECOND, EPOCH, 1));
         StateTransferPage worse = new StateTransferPage(true, List.of(), List.of(FIRST, SECOND), false, ClosedTimestamp.NONE);
-        assertThat(stuck(sealed, sealed, worse).keepingDamage(PREVIOUS.members()))
+        assertThat(stuck(sealed, sealed, worse).keepingCorruption(PREVIOUS.members()))
                 .contains(new Merged(List.of(new Winner(row(SECOND, EPOCH, 1), A)), null, Set.of(FIRST)));
-        assertThat(stuck(sealed, worse, worse).keepingDamage(PREVIOUS.members())).isEmpty();
+        assertThat(stuck(sealed, worse, worse).keepingCorruption(PREVIOUS.members())).isEmpty();
     }
 
     /** Returns the merge on a after adding these pages from a, b and c, which must not be enough to complete it. */
@@ -184,12 +184,12 @@ class StateTransferMergeTest {
         return staying;
     }
 
-    private static StateTransferPage damaged(Key key, RowDigest... rows) {
+    private static StateTransferPage corrupt(Key key, RowDigest... rows) {
         return new StateTransferPage(false, List.of(rows), List.of(key), false, ClosedTimestamp.NONE);
     }
 
     private static StateTransferPage active(StateTransferPage page) {
-        return new StateTransferPage(true, page.rows(), page.damaged(), page.more(), ClosedTimestamp.NONE);
+        return new StateTransferPage(true, page.rows(), page.corrupt(), page.more(), ClosedTimestamp.NONE);
     }
 
     private static RowDigest row(Key key, int epoch, long hlc) {

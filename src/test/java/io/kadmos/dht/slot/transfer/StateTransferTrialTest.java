@@ -28,7 +28,7 @@ class StateTransferTrialTest {
     private static final List<Key> KEYS = Stream.of("a", "b").map(Key::of).sorted(Key.BY_ID).toList();
     private static final StateTransferPage FIRST = new StateTransferPage(false,
             List.of(new RowDigest(KEYS.getFirst(), new Ballot(1, 1, 1))), List.of(), true, ClosedTimestamp.NONE);
-    private static final StateTransferPage DAMAGED = new StateTransferPage(false, List.of(), List.of(KEYS.getLast()), false,
+    private static final StateTransferPage CORRUPT = new StateTransferPage(false, List.of(), List.of(KEYS.getLast()), false,
             ClosedTimestamp.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
@@ -41,26 +41,26 @@ class StateTransferTrialTest {
 
     @Test
     void damageOnALaterPageBlocksOnlyWhereAMemberIsNew() {
-        assertThat(isBlocked(cluster.successors, DAMAGED)).isTrue();
-        assertThat(isBlocked(cluster.present, DAMAGED)).isFalse();
+        assertThat(isBlocked(cluster.successors, CORRUPT)).isTrue();
+        assertThat(isBlocked(cluster.present, CORRUPT)).isFalse();
     }
 
     @Test
     void nothingIsProvenWhileAHolderRefusesOrIsSilent() {
         assertThat(isBlocked(cluster.successors, new Response.Busy())).isFalse();
         cluster.silence(cluster.third);
-        assertThat(isBlocked(cluster.successors, DAMAGED)).isFalse();
+        assertThat(isBlocked(cluster.successors, CORRUPT)).isFalse();
     }
 
     private boolean isBlocked(List<Member> next, Response second) {
         cluster.reply(ListStateTransfer.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
         ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present),
                 new Configuration(2, next));
-        List<Boolean> told = new ArrayList<>();
+        List<Boolean> reported = new ArrayList<>();
         new StateTransferTrial(new SlotTransition(PlayedCluster.SLOT, taking), cluster.second, cluster.present)
-                .run(cluster.context.calls(), told::add);
+                .run(cluster.context.calls(), reported::add);
         cluster.pass(Duration.ofSeconds(3));
-        assertThat(told).hasSize(1);
-        return told.getFirst();
+        assertThat(reported).hasSize(1);
+        return reported.getFirst();
     }
 }

@@ -19,23 +19,23 @@ class StateTransfersTest {
     private static final Duration LESS_THAN_A_PAUSE = ofMillis(50);
 
     private final Handover handover = new Handover(new SlotSpace(6));
-    private final ReplicaFixture newcomer = handover.newcomer;
-    private final StateTransfers takeovers = new StateTransfers(newcomer.context, new TransferProgress(), _ -> {});
+    private final ReplicaFixture joiner = handover.joiner;
+    private final StateTransfers stateTransfers = new StateTransfers(joiner.context, new TransferProgress(), _ -> {});
 
     @BeforeEach
     void followTheTable() {
-        newcomer.context.table().onChange(takeovers::changed);
+        joiner.context.table().onChange(stateTransfers::changed);
     }
 
     @Test
     void aSlotIsCountedWhileItIsTakenOverAndReportedWhenItIsActive() {
         Key key = handover.offer(SLOT, 1);
         handover.appoint(SLOT, 2);
-        assertThat(takeovers.count()).isOne();
+        assertThat(stateTransfers.count()).isOne();
         handover.trio.pass(ofSeconds(1));
-        assertThat(takeovers.count()).isZero();
-        assertThat(newcomer.held(key)).isPresent();
-        assertThat(newcomer.events).containsOnlyOnce(new SlotActivated(SLOT.index()));
+        assertThat(stateTransfers.count()).isZero();
+        assertThat(joiner.held(key)).isPresent();
+        assertThat(joiner.events).containsOnlyOnce(new SlotActivated(SLOT.index()));
     }
 
     @Test
@@ -43,8 +43,8 @@ class StateTransfersTest {
         handover.slots.forEach(slot -> handover.appoint(slot, 2));
         handover.trio.pass(LESS_THAN_A_PAUSE);
         assertThat(handover.mostSlotsAtOnce()).isEqualTo(32);
-        assertThat(newcomer.context.table().served()).isEqualTo(handover.slots);
-        assertThat(takeovers.count()).isZero();
+        assertThat(joiner.context.table().served()).isEqualTo(handover.slots);
+        assertThat(stateTransfers.count()).isZero();
     }
 
     @Test
@@ -54,25 +54,25 @@ class StateTransfersTest {
         handover.untilRecordsAreOnTheirWay();
         handover.appoint(SLOT, 4);
         handover.trio.pass(LESS_THAN_A_PAUSE);
-        assertThat(newcomer.held(key)).isEmpty();
+        assertThat(joiner.held(key)).isEmpty();
     }
 
     @Test
     void aDiskThatIsNotBelievedTakesNothingOver() {
-        newcomer.context.table().trust().contested("a copy");
+        joiner.context.table().trust().contested("a copy");
         handover.appoint(SLOT, 2);
         handover.trio.pass(ofSeconds(1));
         assertThat(handover.giver.asked).isEmpty();
-        assertThat(takeovers.count()).isOne();
+        assertThat(stateTransfers.count()).isOne();
     }
 
     @Test
     void thousandsOfWaitingTakeoversThatCannotBeginDoNotFillTheStack() {
         Handover large = new Handover(SlotSpace.DEFAULT);
-        StateTransfers many = new StateTransfers(large.newcomer.context, new TransferProgress(), _ -> {});
-        large.newcomer.context.table().onChange(many::changed);
+        StateTransfers many = new StateTransfers(large.joiner.context, new TransferProgress(), _ -> {});
+        large.joiner.context.table().onChange(many::changed);
         large.slots.forEach(slot -> large.appoint(slot, 2));
-        large.newcomer.context.table().trust().contested("a copy");
+        large.joiner.context.table().trust().contested("a copy");
         large.trio.pass(LESS_THAN_A_PAUSE);
         assertThat(many.count()).isGreaterThan(4_000);
     }

@@ -29,7 +29,7 @@ class TransferServerTest {
     private static final Configuration FIRST = new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER));
     private static final ConfigurationTransition SECOND = new ConfigurationTransition(FIRST,
             new Configuration(2, List.of(LoneReplica.OTHER)));
-    private static final ListStateTransfer QUESTION = takingOver(SECOND);
+    private static final ListStateTransfer RPC_METHOD = takingOver(SECOND);
     private static final Key KEY = Key.of("key");
     private static final StoredRecord RECORD = Samples.record(1, "value");
     private static final SlotEpoch WHERE = new SlotEpoch(LoneReplica.SLOT, 1);
@@ -37,16 +37,16 @@ class TransferServerTest {
     private final LoneReplica replica = new LoneReplica(request -> new Response.NotActive());
     private final TransferProgress progress = new TransferProgress();
     private final TransferServer server = new TransferServer(replica.context, progress);
-    private final List<Response> answers = new ArrayList<>();
+    private final List<Response> responses = new ArrayList<>();
 
     @Test
     void handsOverWhatItSealed() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         store(KEY, RECORD);
-        ask(QUESTION);
+        ask(RPC_METHOD);
         ask(new FetchRecords(WHERE, List.of(Key.of("absent"), KEY)));
         replica.pass();
-        assertThat(answers).containsExactlyInAnyOrder(
+        assertThat(responses).containsExactlyInAnyOrder(
                 new Response.StateTransferPage(false, List.of(new RowDigest(KEY, RECORD.accepted())), List.of(), false,
                         ClosedTimestamp.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, RECORD))));
@@ -54,7 +54,7 @@ class TransferServerTest {
 
     @Test
     void sendsAsManyRecordsAsFitAndAtLeastOne() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         List<Key> keys = Stream.of("small", "large", "small, too").map(Key::of).toList();
         StoredRecord large = Samples.record(1, "x".repeat(300_000));
         store(keys.get(0), RECORD);
@@ -63,69 +63,69 @@ class TransferServerTest {
         ask(new FetchRecords(WHERE, keys));
         ask(new FetchRecords(WHERE, keys.subList(1, 3)));
         replica.pass();
-        assertThat(answers).containsExactly(new Response.Records(List.of(new KeyedRecord(keys.get(0), RECORD))),
+        assertThat(responses).containsExactly(new Response.Records(List.of(new KeyedRecord(keys.get(0), RECORD))),
                 new Response.Records(List.of(new KeyedRecord(keys.get(1), large))));
         assertThat(progress.status(0).keys()).isEqualTo(2);
     }
 
     @Test
     void hasNoRecordsOfAnEpochInWhichItWasNotActive() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         ask(new FetchRecords(new SlotEpoch(LoneReplica.SLOT, 2), List.of(KEY)));
-        assertThat(answers).containsExactly(new Response.NotActive());
+        assertThat(responses).containsExactly(new Response.NotActive());
     }
 
     @Test
     void handsOverWhatItServesInTheNewEpoch() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         ConfigurationTransition staying = new ConfigurationTransition(FIRST, new Configuration(2, FIRST.members()));
         replica.context.table().learn(LoneReplica.SLOT, staying);
         replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(), () -> {});
         replica.pass();
         ask(takingOver(staying));
         replica.pass();
-        assertThat(answers).containsExactly(new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
+        assertThat(responses).containsExactly(new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
     }
 
     @Test
     void handsOverOnlyWhenItsSealIsDurable() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
-        ask(QUESTION);
-        assertThat(answers).isEmpty();
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
+        ask(RPC_METHOD);
+        assertThat(responses).isEmpty();
         replica.pass();
-        assertThat(answers).containsExactly(new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
+        assertThat(responses).containsExactly(new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
     }
 
     /** The replica still counts as sealed, but the activation has already erased rows of the sealed epoch. */
     @Test
     void handsOverNothingWhileItBecomesActive() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         store(KEY, RECORD);
         ConfigurationTransition staying = new ConfigurationTransition(FIRST, new Configuration(2, FIRST.members()));
         ask(takingOver(staying));
         replica.context.table().activate(LoneReplica.SLOT, staying, Set.of(KEY), () -> {});
         replica.pass();
-        assertThat(answers).containsExactly(new Response.NotActive());
+        assertThat(responses).containsExactly(new Response.NotActive());
     }
 
     @Test
     void handsOverNothingForAnEpochThatIsOver() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         ConfigurationTransition third = new ConfigurationTransition(SECOND.current(),
                 new Configuration(3, FIRST.members()));
         replica.context.table().learn(LoneReplica.SLOT, third);
-        ask(QUESTION);
+        ask(RPC_METHOD);
         replica.pass();
-        assertThat(answers).containsExactly(new Response.WrongEpoch(third));
+        assertThat(responses).containsExactly(new Response.WrongEpoch(third));
     }
 
     @Test
     void handsOverNothingFromADiskThatWasPutBack() {
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         replica.context.table().trust().seen(LoneReplica.OTHER, 1);
-        ask(QUESTION);
+        ask(RPC_METHOD);
         replica.pass();
-        assertThat(answers).containsExactly(new Response.NotActive());
+        assertThat(responses).containsExactly(new Response.NotActive());
     }
 
     /**
@@ -134,14 +134,14 @@ class TransferServerTest {
      */
     @Test
     void handsOverNothingIfItHearsOfItsClusterWhileItAnswers() {
-        ask(QUESTION);
-        replica.context.table().adopt(LoneReplica.FORMATION);
+        ask(RPC_METHOD);
+        replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         replica.pass();
-        assertThat(answers).containsExactly(new Response.NotActive());
+        assertThat(responses).containsExactly(new Response.NotActive());
     }
 
-    private void ask(Request question) {
-        replica.ask(server::register, question, answers::add);
+    private void ask(Request request) {
+        replica.ask(server::register, request, responses::add);
     }
 
     private void store(Key key, StoredRecord record) {

@@ -3,9 +3,9 @@ package io.kadmos.dht.register.coordinator;
 import io.kadmos.dht.record.Ballot;
 
 /** Mutant: a gateway that found no idempotency record does not check again in later rounds. */
-final class ReceiptSoughtOnceMutant {
+final class IdempotencyRecordSoughtOnceMutant {
 
-    private ReceiptSoughtOnceMutant() {}
+    private IdempotencyRecordSoughtOnceMutant() {}
 
     static boolean isSoughtIn(KnownIdempotencyRecords known, Ballot ballot) {
         return known.soughtIn() != null;

@@ -6,11 +6,11 @@ import java.util.Optional;
 import io.kadmos.dht.record.Member;
 
 /** Mutant: a joining replica replaces the farthest member, whatever its zone. */
-final class LeaverOfAnotherZoneMutant {
+final class DepartingOfAnotherZoneMutant {
 
-    private LeaverOfAnotherZoneMutant() {}
+    private DepartingOfAnotherZoneMutant() {}
 
-    static Optional<Member> leaverFor(TargetMoves moves, Member joining, List<Member> current) {
+    static Optional<Member> departingFor(TargetMoves moves, Member joining, List<Member> current) {
         return current.stream().filter(member -> !moves.target().contains(member)).max(moves.nearestFirst());
     }
 }

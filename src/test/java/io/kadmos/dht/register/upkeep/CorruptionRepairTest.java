@@ -16,18 +16,18 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.register.ReplicaFixture;
 import io.kadmos.dht.register.ThreeReplicaFixture;
 
-class DamageRepairTest {
+class CorruptionRepairTest {
 
     private final ThreeReplicaFixture trio = new ThreeReplicaFixture();
     private final ReplicaFixture node = trio.first;
     private final StoredRecord value = trio.value(1);
 
     @BeforeEach
-    void aQueryFindsTheRowDamaged() {
-        node.holdDamaged(KEY, value);
+    void aQueryFindsTheRowCorrupt() {
+        node.holdCorrupt(KEY, value);
         trio.second.hold(KEY, value);
         trio.third.hold(KEY, value);
-        node.replica.rows().onDamage(new DamageRepair(node.replica, node.gateway())::found);
+        node.replica.rows().onCorruption(new CorruptionRepair(node.replica, node.gateway())::found);
         node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS));
     }
 

@@ -4,11 +4,11 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.SlotState;
 
 /** Mutant: a member votes on a reconfiguration before it has completed the state transfer for its own epoch. */
-final class SayOfAnyMemberMutant {
+final class VoteOfAnyMemberMutant {
 
-    private SayOfAnyMemberMutant() {}
+    private VoteOfAnyMemberMutant() {}
 
-    static boolean hasSay(ReconfigurationAcceptor acceptor, SlotState state, int epoch, Ballot ballot) {
+    static boolean hasVote(ReconfigurationAcceptor acceptor, SlotState state, int epoch, Ballot ballot) {
         return state.current().epoch() == epoch;
     }
 }

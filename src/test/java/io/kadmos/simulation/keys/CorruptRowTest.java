@@ -28,7 +28,7 @@ import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a row with too few intact copies blocks its key until an operator intervenes (protocol.md R18). */
-class DamagedRowTest {
+class CorruptRowTest {
 
     private static final String KEY = "k-1";
 
@@ -41,38 +41,38 @@ class DamagedRowTest {
 
     @Test
     void aNodeAloneCanWriteTheKeyAgain() {
-        damage(1, 1);
-        assertThat(giveUp()).isEqualTo(new Read(Optional.empty()));
+        corruption(1, 1);
+        assertThat(forceRemove()).isEqualTo(new Read(Optional.empty()));
         writesAgain();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void whatOneMemberCanStillReadIsTheValue(int members) {
-        damage(members, members - 1);
-        assertThat(text(giveUp())).isEqualTo("hello");
+        corruption(members, members - 1);
+        assertThat(text(forceRemove())).isEqualTo("hello");
         writesAgain();
     }
 
     @Test
     void nothingIsGivenUpWhileAMemberIsSilent() {
-        damage(2, 1);
+        corruption(2, 1);
         scenario.machine(1).crash();
-        assertThat(giveUp()).isInstanceOf(NotApplied.class);
+        assertThat(forceRemove()).isInstanceOf(NotApplied.class);
         scenario.cluster().bootAll();
         scenario.untilReady();
-        assertThat(text(giveUp())).isEqualTo("hello");
+        assertThat(text(forceRemove())).isEqualTo("hello");
     }
 
     @Test
     void aMemberWhoseDiskWasGivenUpIsNotWaitedFor() {
-        damage(3, 2);
+        corruption(3, 2);
         scenario.machine(1).crash();
         scenario.pass(Duration.ofSeconds(15));
-        assertThat(giveUp()).isInstanceOf(NotApplied.class);
+        assertThat(forceRemove()).isInstanceOf(NotApplied.class);
         scenario.join(scenario.machine(2).node().orElseThrow()
-                .recover(new RecoveryOrder(Set.of(scenario.machine(1).member()), RecoveryOrder.Intent.GIVE_UP)));
-        assertThat(text(giveUp())).isEqualTo("hello");
+                .recover(new RecoveryOrder(Set.of(scenario.machine(1).member()), RecoveryOrder.Intent.FORCE_REMOVE)));
+        assertThat(text(forceRemove())).isEqualTo("hello");
         writesAgain();
     }
 
@@ -82,25 +82,25 @@ class DamagedRowTest {
         scenario.put(0, KEY, "hello");
         scenario.machine(1).drain(() -> {});
         scenario.until(() -> slotsWithOneMember().size() == SimulationOptions.FEW_SLOTS.count());
-        damageCopies(1);
+        corruptCopiesOf(1);
 
         scenario.cluster().boot(scenario.machine(2));
         scenario.pass(Duration.ofMinutes(1));
         assertThat(slotsWithOneMember()).containsExactly(slot());
 
-        assertThat(giveUp()).isInstanceOf(Read.class);
+        assertThat(forceRemove()).isInstanceOf(Read.class);
         scenario.until(() -> slotsWithOneMember().isEmpty());
     }
 
     @Test
     void aRowThatNoMemberCanReadBlocksOnlyItsKeyInTheNextEpoch() {
-        damage(2, 2);
+        corruption(2, 2);
         scenario.machine(1).drain(() -> {});
         scenario.until(() -> scenario.cluster().state(scenario.machine(0), slot())
                 .filter(state -> state.isActiveIn(2)).isPresent());
 
         assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
-        assertThat(giveUp()).isEqualTo(new Read(Optional.empty()));
+        assertThat(forceRemove()).isEqualTo(new Read(Optional.empty()));
         writesAgain();
     }
 
@@ -109,28 +109,28 @@ class DamagedRowTest {
                 .filter(slot -> scenario.cluster().configurations(slot).getFirst().members().size() == 1).toList();
     }
 
-    private void damage(int members, int damaged) {
+    private void corruption(int members, int corrupt) {
         scenario = new Scenario(options(members));
         scenario.put(0, KEY, "hello");
-        damageCopies(damaged);
+        corruptCopiesOf(corrupt);
     }
 
-    private void damageCopies(int damaged) {
+    private void corruptCopiesOf(int corrupt) {
         scenario.pass(Duration.ofSeconds(1));
         scenario.put(0, "another key, in whose place the first one leaves the memory", "");
         scenario.pass(Duration.ofSeconds(1));
-        for (int i = 0; i < damaged; i++) {
-            scenario.machine(i).disk().damage(new RowName(DurableRows.nameOf(slot(), Key.of(KEY))));
+        for (int i = 0; i < corrupt; i++) {
+            scenario.machine(i).disk().corruption(new RowName(DurableRows.nameOf(slot(), Key.of(KEY))));
         }
         assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
         assertThat(scenario.put(0, KEY, "again")).isInstanceOf(NotApplied.class);
         assertThat(scenario.join(scenario.machine(0).node().orElseThrow().list(slot(), null,
                 Call.within(Scenario.TIMEOUT)))).isInstanceOfSatisfying(KeyPage.class,
-                        page -> assertThat(page.damaged()).isEqualTo(Set.of(Key.of(KEY))));
+                        page -> assertThat(page.corrupt()).isEqualTo(Set.of(Key.of(KEY))));
     }
 
-    private ReadOutcome giveUp() {
-        return scenario.join(scenario.machine(0).node().orElseThrow().giveUpDamage(Key.of(KEY),
+    private ReadOutcome forceRemove() {
+        return scenario.join(scenario.machine(0).node().orElseThrow().discardCorruptCopies(Key.of(KEY),
                 Call.within(Scenario.TIMEOUT)));
     }
 

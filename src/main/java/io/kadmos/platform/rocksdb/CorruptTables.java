@@ -11,14 +11,14 @@ import org.slf4j.LoggerFactory;
  * would hit the block again soon after every restart. A marked database therefore runs with compaction disabled: it
  * serves all other data, but frees no disk space, and reads get slower. Thread-safe; blocks.
  */
-final class DamagedTables {
+final class CorruptTables {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DamagedTables.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CorruptTables.class);
 
     private final Path file;
 
     /** Refers to the marker of the database in this directory, whether or not the marker exists. */
-    DamagedTables(Path database) {
+    CorruptTables(Path database) {
         file = database.resolve("DAMAGED");
     }
 

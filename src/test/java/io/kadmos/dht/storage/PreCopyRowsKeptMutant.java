@@ -6,9 +6,9 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotState;
 
 /** Mutant: pre-copied rows that the state transfer did not confirm are kept when the replica becomes active. */
-final class WarmUpRowsKeptMutant {
+final class PreCopyRowsKeptMutant {
 
-    private WarmUpRowsKeptMutant() {}
+    private PreCopyRowsKeptMutant() {}
 
     static void replaceState(Rows rows, Slot slot, SlotState state, List<Row> erased, Runnable durable) {
         rows.replaceState(slot, state, List.of(), durable);

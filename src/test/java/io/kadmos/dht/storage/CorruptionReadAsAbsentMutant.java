@@ -5,11 +5,11 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Slot;
 
 /** Mutant: an unreadable row is treated as if it never existed. */
-final class DamageReadAsAbsentMutant {
+final class CorruptionReadAsAbsentMutant {
 
-    private DamageReadAsAbsentMutant() {}
+    private CorruptionReadAsAbsentMutant() {}
 
-    static Row damaged(Slot slot, Key key, long ceiling) {
+    static Row corrupt(Slot slot, Key key, long ceiling) {
         return new Row(slot, key, null, Ballot.absentIn(0), ceiling);
     }
 }

@@ -30,7 +30,7 @@ import io.kadmos.dht.storage.Row;
  * and only the row's value is corrupt, the value is fetched from any member, which needs no quorum (protocol.md R26).
  * Both are retried every 10 s until one succeeds. At most 1,024 keys wait at a time. Event loop only.
  */
-public final class DamageRepair {
+public final class CorruptionRepair {
 
     /** Maximum number of waiting keys. Corruption beyond the limit is detected again when the row is next read. */
     private static final int MAX_KEYS = 1024;
@@ -40,12 +40,12 @@ public final class DamageRepair {
     private final ReplicaContext replica;
     private final GatewayContext gateway;
     private final RegisterClient registers;
-    private final Set<Key> damaged = new LinkedHashSet<>();
+    private final Set<Key> corrupt = new LinkedHashSet<>();
     /** Values are fetched one at a time, which limits memory. The first key is being fetched. */
     private final Queue<Key> fetches = new ArrayDeque<>();
 
     /** Repairs this replica through the gateway of the same node. */
-    public DamageRepair(ReplicaContext replica, RegisterClient registers) {
+    public CorruptionRepair(ReplicaContext replica, RegisterClient registers) {
         this.replica = replica;
         this.gateway = registers.gateway();
         this.registers = registers;
@@ -53,21 +53,21 @@ public final class DamageRepair {
 
     /** Records that the row of a key is corrupt. */
     public void found(Key key) {
-        if (damaged.size() < MAX_KEYS && damaged.add(key)) {
+        if (corrupt.size() < MAX_KEYS && corrupt.add(key)) {
             gateway.loop().execute(() -> identityRound(key));
         }
     }
 
     /** Whether corrupt rows are waiting to be repaired. */
     public boolean hasCorruptRows() {
-        return !damaged.isEmpty();
+        return !corrupt.isEmpty();
     }
 
     private void identityRound(Key key) {
         gateway.clock().resume(replica.ceiling().durable());
         registers.repair(key, CALL, outcome -> {
             if (outcome instanceof Read) {
-                damaged.remove(key);
+                corrupt.remove(key);
             } else {
                 fetches.add(key);
                 if (fetches.size() == 1) {
@@ -97,7 +97,7 @@ public final class DamageRepair {
         FetchRecords request = new FetchRecords(new SlotEpoch(row.slot(), BootstrapRecord.EPOCH), List.of(row.key()));
         gateway.members().ask(sources.next(), request, SlotPull.CALL,
                 result -> replica.rows().load(row.slot(), row.key(), current -> {
-                    if (result instanceof CallResult.Answered(Response.Records(var copies), _)) {
+                    if (result instanceof CallResult.Responded(Response.Records(var copies), _)) {
                         copies.forEach(copy -> replica.rows().restoreValue(current, copy.record()));
                     }
                     fetchValue(current, sources);

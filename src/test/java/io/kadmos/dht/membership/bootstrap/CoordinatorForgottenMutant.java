@@ -3,9 +3,9 @@ package io.kadmos.dht.membership.bootstrap;
 import io.kadmos.dht.record.DiskId;
 
 /** Mutant: an initial member accepts an offer from any disk of the bootstrap coordinator, even a superseded one. */
-final class InitiatorForgottenMutant {
+final class CoordinatorForgottenMutant {
 
-    private InitiatorForgottenMutant() {}
+    private CoordinatorForgottenMutant() {}
 
     static boolean follows(BootstrapMember member, DiskId disk) {
         return true;

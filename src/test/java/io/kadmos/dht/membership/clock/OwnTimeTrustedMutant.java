@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Mutant: a node trusts its own wall clock, regardless of what other nodes report. */
-final class OwnTimeBelievedMutant {
+final class OwnTimeTrustedMutant {
 
-    private OwnTimeBelievedMutant() {}
+    private OwnTimeTrustedMutant() {}
 
     static Optional<Instant> time(ClusterTime time) {
-        return Optional.of(time.look().wall());
+        return Optional.of(time.check().wall());
     }
 }

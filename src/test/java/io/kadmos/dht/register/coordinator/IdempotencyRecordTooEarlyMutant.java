@@ -1,9 +1,9 @@
 package io.kadmos.dht.register.coordinator;
 
 /** Mutant: a gateway writes an idempotency record for a write that may never be chosen. */
-final class ReceiptTooEarlyMutant {
+final class IdempotencyRecordTooEarlyMutant {
 
-    private ReceiptTooEarlyMutant() {}
+    private IdempotencyRecordTooEarlyMutant() {}
 
     static boolean areChosen(Promises promises, int epoch) {
         return true;

@@ -30,22 +30,22 @@ import io.kadmos.dht.register.coordinator.Operation.Result;
  * Feeds scripted promises directly to one operation (protocol.md R19). A whole cluster reaches these states only
  * through a chain of rare faults, because eight consecutive writes must fail, or must complete between two rounds.
  */
-public final class ReceiptCases {
+public final class IdempotencyRecordCases {
 
     private static final int WRITES = 20;
 
-    private ReceiptCases() {}
+    private IdempotencyRecordCases() {}
 
     /**
      * One of two members holds a record whose oldest history entry is an idempotent write. Returns whether the gateway
      * writes an idempotency record for that write, although the write may never be chosen; empty if the gateway does
      * anything else instead of getting the record chosen first.
      */
-    public static Optional<Boolean> receiptOfAStraggler(long seed) {
+    public static Optional<Boolean> idempotencyRecordOfAStraggler(long seed) {
         Write next = write(OpId.once(2), Conditions.NONE);
         Promises promises = promises(held(rememberedLast(new OpId(1, seed))), held(record(1, "old")));
         return switch (next.decide(promises, ballot(WRITES + 1), TIME)) {
-            case Decision.WriteReceipt _ -> Optional.of(true);
+            case Decision.WriteIdempotencyRecord _ -> Optional.of(true);
             case Decision.Propose(_, Result.Chosen _) -> Optional.of(false);
             default -> Optional.empty();
         };
@@ -60,7 +60,7 @@ public final class ReceiptCases {
         OpId op = new OpId(1, seed);
         Write retry = write(op, new Conditions(null, new Tags.Any()));
         Promises before = promises(headerOnly(record(WRITES, "there")));
-        boolean isSought = retry.decide(before, ballot(WRITES), TIME).equals(new Decision.FindReceipt(op));
+        boolean isSought = retry.decide(before, ballot(WRITES), TIME).equals(new Decision.FindIdempotencyRecord(op));
         retry.learn(known -> known.read(op, ReplicaValue.NOTHING, ballot(WRITES)));
         if (!isSought || !(retry.decide(before, ballot(WRITES), TIME) instanceof Decision.NeedsBody)) {
             return Optional.empty();

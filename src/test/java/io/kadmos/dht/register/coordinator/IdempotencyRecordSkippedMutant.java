@@ -4,11 +4,11 @@ import io.kadmos.dht.record.AppliedOp;
 import io.kadmos.dht.record.TrustedTime;
 
 /** Mutant: a gateway drops an idempotent write from the write history without writing an idempotency record. */
-final class ReceiptSkippedMutant {
+final class IdempotencyRecordSkippedMutant {
 
-    private ReceiptSkippedMutant() {}
+    private IdempotencyRecordSkippedMutant() {}
 
-    static boolean needsReceipt(Write operation, AppliedOp leaving, TrustedTime now) {
+    static boolean needsIdempotencyRecord(Write operation, AppliedOp leaving, TrustedTime now) {
         return false;
     }
 }

@@ -23,12 +23,12 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.Disk;
 
 /** Tests rows that are corrupt or unreadable on disk (protocol.md R14). */
-class RowDamageTest extends RowsFixture {
+class RowCorruptionTest extends RowsFixture {
 
     @Test
     void aPromiseOfADamagedRowOutlivesItsTimeInMemoryToo() {
         store(record(1, "value"));
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1);
         Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
         rows.load(SLOT, KEY, row -> row.promiseAtLeast(above));
@@ -46,7 +46,7 @@ class RowDamageTest extends RowsFixture {
         loop.run();
         assertThat(row().promised(1)).isEqualTo(above);
         disk.unreadable(true);
-        rows.load(SLOT, KEY, row -> assertThat(row.isDamaged()).isTrue());
+        rows.load(SLOT, KEY, row -> assertThat(row.isCorrupt()).isTrue());
         disk.unreadable(false);
         for (int i = 0; i < 3; i++) {
             assertThat(row().record()).contains(record(1, "value"));
@@ -58,34 +58,34 @@ class RowDamageTest extends RowsFixture {
     void aReadThatFailedIsTriedAgainThoughTheMemoryHasRoom() {
         rows = restart(1 << 20);
         disk.unreadable(true);
-        assertThat(row().isDamaged()).isTrue();
+        assertThat(row().isCorrupt()).isTrue();
         disk.unreadable(false);
-        assertThat(row().isDamaged()).isFalse();
+        assertThat(row().isCorrupt()).isFalse();
     }
 
     @Test
     void aDamagedRecordIsReportedAndIsNeitherPresentNorAbsent() {
         store(record(1, "value"));
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
-        List<Key> damaged = new ArrayList<>();
-        rows.onDamage(damaged::add);
+        List<Key> corrupt = new ArrayList<>();
+        rows.onCorruption(corrupt::add);
         Row row = row();
-        assertThat(row.isDamaged()).isTrue();
+        assertThat(row.isCorrupt()).isTrue();
         assertThatThrownBy(row::record).isInstanceOf(IllegalStateException.class);
-        assertThat(damaged).containsExactly(KEY);
-        assertThat(events).contains(new NodeEvent.RecordDamaged(SLOT.index()));
+        assertThat(corrupt).containsExactly(KEY);
+        assertThat(events).contains(new NodeEvent.CorruptionFound(SLOT.index()));
     }
 
     @Test
     void aDamagedRowIsMendedByTheNextRecordAndItsSlotCountedAfresh() {
         store(record(1, "value"));
         long expected = digestOf(record(2, "mended"));
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
         row();
         store(record(2, "mended"));
-        assertThat(row().isDamaged()).isFalse();
+        assertThat(row().isCorrupt()).isFalse();
         assertThat(rows.digest(SLOT)).isEqualTo(expected);
         assertThat(restart(1).digest(SLOT)).isEqualTo(expected);
     }
@@ -100,9 +100,9 @@ class RowDamageTest extends RowsFixture {
         store(SLOT, erased, record(1, "value"));
         disk.write(List.of(new Disk.Edit(Layout.row(SLOT, KEY), new byte[1])), () -> {});
         rows = restart(1 << 20);
-        assertThat(row().isDamaged()).isTrue();
+        assertThat(row().isCorrupt()).isTrue();
         rows.load(SLOT, erased, row -> assertThat(row.record()).isPresent());
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         rows.store(row(), record(1, "value"), () -> {});
         rows.load(SLOT, erased, rows::erase);
         disk.reply();
@@ -119,7 +119,7 @@ class RowDamageTest extends RowsFixture {
             Checksum.seal(another);
             disk.write(List.of(new Disk.Edit(Layout.row(SLOT, KEY), another)), () -> {});
             rows = restart(1 << 20);
-            assertThat(row().isDamaged()).isTrue();
+            assertThat(row().isCorrupt()).isTrue();
         }
     }
 
@@ -127,7 +127,7 @@ class RowDamageTest extends RowsFixture {
     void aDamagedRowThatIsErasedDoesNotCountAnyMore() {
         Key other = Key.of("another key");
         store(SLOT, other, record(1, "value"));
-        disk.damage('r');
+        disk.corruption('r');
         store(record(1, "value"));
         rows = restart(1 << 20);
         rows.loadAll(SLOT, Set.of(other), loaded -> rows.replaceState(SLOT, STATE, loaded, () -> {}));
@@ -137,7 +137,7 @@ class RowDamageTest extends RowsFixture {
     @Test
     void aTombstoneThatMendsADamagedRowIsCountedOnce() {
         store(tombstone(1));
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
         row();
         store(tombstone(2));
@@ -165,9 +165,9 @@ class RowDamageTest extends RowsFixture {
     @Test
     void aListingMendsTheDiskFromACopyInMemory() {
         store(record(1, "value"));
-        disk.damage('r');
+        disk.corruption('r');
         assertThat(list().items()).containsExactly(new Listing.Item(KEY, record(1, "value").header()));
-        assertThat(events).containsExactly(new NodeEvent.RecordDamaged(SLOT.index()));
+        assertThat(events).containsExactly(new NodeEvent.CorruptionFound(SLOT.index()));
         rows = restart(1 << 20);
         assertThat(row().record()).contains(record(1, "value"));
     }
@@ -175,13 +175,13 @@ class RowDamageTest extends RowsFixture {
     @Test
     void aListingReportsDamageThatItCannotMend() {
         store(record(1, "value"));
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
         List<Key> reported = new ArrayList<>();
-        rows.onDamage(reported::add);
-        assertThat(list().damaged()).containsExactly(KEY);
+        rows.onCorruption(reported::add);
+        assertThat(list().corrupt()).containsExactly(KEY);
         assertThat(reported).containsExactly(KEY);
-        assertThat(list().damaged()).as("also when that is known").containsExactly(KEY);
+        assertThat(list().corrupt()).as("also when that is known").containsExactly(KEY);
     }
 
     @Test
@@ -203,7 +203,7 @@ class RowDamageTest extends RowsFixture {
         List<Boolean> confirmed = new ArrayList<>();
         store(record(1, "short-lived", 1_000));
         rows.expiries().confirm(expiry, confirmed::add);
-        disk.damage('r');
+        disk.corruption('r');
         rows = restart(1 << 20);
         rows.expiries().confirm(expiry, confirmed::add);
         assertThat(disk.count('e')).isEqualTo(1);
@@ -234,23 +234,23 @@ class RowDamageTest extends RowsFixture {
         StoredRecord atCeiling = record((int) (ceiling.durable() - ballot(0).hlc()), "value");
         rows.load(SLOT, KEY, row -> rows.store(row, atCeiling, () -> {}));
         disk.sync();
-        Ballot rival = new Ballot(1, ceiling.durable(), 43);
-        rows.load(SLOT, KEY, row -> row.promise(rival));
+        Ballot competitor = new Ballot(1, ceiling.durable(), 43);
+        rows.load(SLOT, KEY, row -> row.promise(competitor));
         rows.load(SLOT, Key.of("other"), _ -> {});
         disk.unreadable(true);
         row();
         disk.unreadable(false);
         row();
-        assertThat(row().promised(1)).isGreaterThanOrEqualTo(rival);
+        assertThat(row().promised(1)).isGreaterThanOrEqualTo(competitor);
     }
 
     /** Each report starts a repair, whose own read would also fail. */
     @Test
     void readsThatKeepFailingAreReportedOnce() {
         List<Key> reported = new ArrayList<>();
-        rows.onDamage(reported::add);
+        rows.onCorruption(reported::add);
         disk.unreadable(true);
-        assertThat(List.of(row(), row(), row())).allMatch(Row::isDamaged);
+        assertThat(List.of(row(), row(), row())).allMatch(Row::isCorrupt);
         assertThat(reported).containsExactly(KEY);
     }
 
@@ -260,12 +260,12 @@ class RowDamageTest extends RowsFixture {
         store(record(1, "value"));
         rows = restart(cacheBytes);
         Key slow = Key.of("slow");
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         rows.load(SLOT, slow, _ -> {});
         disk.unreadable(true);
         rows.loadAll(SLOT, Set.of(KEY, slow), loaded -> rows.replaceState(SLOT, STATE, loaded, () -> {}));
         disk.unreadable(false);
-        disk.keepNextAnswer();
+        disk.keepNextResponse();
         List<Row> loaded = new ArrayList<>();
         rows.load(SLOT, KEY, loaded::add);
         disk.reply();

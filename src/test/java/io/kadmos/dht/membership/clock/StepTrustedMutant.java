@@ -5,9 +5,9 @@ import java.time.Instant;
 import io.kadmos.dht.membership.peer.Moment;
 
 /** Mutant: once a time has been agreed, a node follows every step of its own wall clock. */
-final class StepBelievedMutant {
+final class StepTrustedMutant {
 
-    private StepBelievedMutant() {}
+    private StepTrustedMutant() {}
 
     static Instant at(AgreedTime time, Moment now) {
         return now.wall();
