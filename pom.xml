@@ -171,11 +171,6 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-actuator-test</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>io.opentelemetry.proto</groupId>
             <artifactId>opentelemetry-proto</artifactId>
             <version>${opentelemetry-proto.version}</version>
@@ -198,11 +193,6 @@
             <groupId>com.microsoft.playwright</groupId>
             <artifactId>playwright</artifactId>
             <version>${playwright.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-testcontainers</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -544,6 +534,8 @@
                                         <exclude>META-INF/native-image/**</exclude>
                                         <!-- Schemas of web.xml, which an embedded Tomcat does not read. -->
                                         <exclude>jakarta/servlet/resources/**</exclude>
+                                        <!-- Java 25 does not run on 32-bit x86. -->
+                                        <exclude>librocksdbjni-linux32*</exclude>
                                     </excludes>
                                 </filter>
                             </filters>
