@@ -66,16 +66,6 @@
           simulations take about 10% less time.
         -->
         <heap.arguments>-XX:+UseParallelGC -XX:InitialRAMPercentage=5 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</heap.arguments>
-        <!-- JUnit runs two test classes at a time, the longest first. @Isolated classes run alone, at the end. -->
-        <tests.side-by-side>
-            junit.jupiter.execution.parallel.enabled = true
-            junit.jupiter.execution.parallel.mode.default = same_thread
-            junit.jupiter.execution.parallel.mode.classes.default = concurrent
-            junit.jupiter.execution.parallel.config.strategy = fixed
-            junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-            junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
-            junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
-        </tests.side-by-side>
         <!-- Tests that need more than a JDK, or minutes: the profile "long" runs them. -->
         <excludedGroups>long</excludedGroups>
         <!-- Tools that instrument the tests (a coverage agent) put their argument here. -->
@@ -385,9 +375,6 @@
                     <includes>
                         <include>**/*Test.java</include>
                     </includes>
-                    <properties>
-                        <configurationParameters>${tests.side-by-side}</configurationParameters>
-                    </properties>
                 </configuration>
             </plugin>
 
@@ -406,7 +393,6 @@
                           These tests spend a quarter of their time waiting for processes, so three run at a time.
                         -->
                         <configurationParameters>
-                            ${tests.side-by-side}
                             junit.jupiter.execution.parallel.config.fixed.parallelism = 3
                             junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
                         </configurationParameters>
