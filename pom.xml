@@ -68,6 +68,8 @@
         <heap.arguments>-XX:+UseParallelGC -XX:InitialRAMPercentage=5 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</heap.arguments>
         <!-- Tests that need more than a JDK, or minutes: the profile "long" runs them. -->
         <excludedGroups>long</excludedGroups>
+        <!-- Tests provoke errors on purpose, so the nodes' logs go to target/*-reports instead of the console. -->
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <!-- Tools that instrument the tests (a coverage agent) put their argument here. -->
         <argLine/>
     </properties>
@@ -869,7 +871,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- A test that is selected by name runs regardless of its tags. -->
+        <!-- A test that is selected by name runs regardless of its tags, and prints to the console. -->
         <profile>
             <id>named-integration-test</id>
             <activation>
@@ -879,6 +881,7 @@
             </activation>
             <properties>
                 <excludedGroups/>
+                <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
             </properties>
         </profile>
         <profile>
@@ -890,6 +893,7 @@
             </activation>
             <properties>
                 <excludedGroups/>
+                <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
             </properties>
         </profile>
     </profiles>
