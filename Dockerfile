@@ -15,7 +15,7 @@ RUN sh libraries.sh /kadmos/lib && sh mvnw -B -ntp -q -Pfast cyclonedx:makeAggre
 COPY src/main src/main
 # Checks and tests are skipped here; ./mvnw verify runs them.
 RUN sh mvnw -B -ntp -q -Pfast prepare-package jar:jar -Dmaven.test.skip -Dcyclonedx.skip \
-    && cp target/fast/target/kadmos-*.jar /kadmos/kadmos.jar
+    && cp target/fast/kadmos-*.jar /kadmos/kadmos.jar
 
 # Trains the AOT cache. The cache is valid only for the same JVM, options and file paths, so it is built from the image
 # that uses it.

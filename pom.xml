@@ -594,12 +594,12 @@
           For fast iteration: ./mvnw -Pfast test compiles with plain javac and runs the tests that need no seeds,
           sockets or containers; -Dtest=SomeTest runs one test of any kind. The image is also compiled with this
           profile. The output goes to a separate directory, so that verify reuses no class that Error Prone has not
-          checked. The directory keeps the folder names by which ArchUnit recognizes tests.
+          checked.
         -->
         <profile>
             <id>fast</id>
             <properties>
-                <build.folder>${project.basedir}/target/fast/target</build.folder>
+                <build.folder>${project.basedir}/target/fast</build.folder>
                 <excludedGroups>seeds,long</excludedGroups>
                 <license.skipAddThirdParty>true</license.skipAddThirdParty>
             </properties>

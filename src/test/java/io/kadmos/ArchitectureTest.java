@@ -16,7 +16,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * <p>
  * The rules apply to production classes; the null-marking and naming rules also apply to tests.
  */
-@AnalyzeClasses(packages = "io.kadmos", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.kadmos", importOptions = ArchitectureTest.WithoutTests.class)
 final class ArchitectureTest {
 
     private static final String ROOT = "io.kadmos";
@@ -212,6 +213,15 @@ final class ArchitectureTest {
 
     private static Stream<JavaPackage> packagesOf(JavaClasses all) {
         return all.stream().map(JavaClass::getPackage).distinct();
+    }
+
+    /** ArchUnit's own option recognizes tests only directly below {@code target}. */
+    static final class WithoutTests implements ImportOption {
+
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/");
+        }
     }
 
     /** One row of the table: a package, and the other packages that it may import. */
