@@ -21,6 +21,15 @@
         <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     </module>
 
+    <!--
+      Files that may catch errors: tests; the top-level handlers of threads, which all call FatalErrorHandler; callers of
+      method handles, which declare Throwable; and the loaders of native libraries that may be missing.
+    -->
+    <module name="SuppressionSingleFilter">
+        <property name="checks" value="IllegalCatch"/>
+        <property name="files" value="[\\/]src[\\/]test[\\/]|[\\/](VertxEventLoop|DiskWriter|ReloadTimer|NativeHeap|PrivateFiles|CompilerPriority|RocksLibrary|NativeAesGcm)\.java$"/>
+    </module>
+
     <!-- Comments do not count, so that none is shortened to fit. -->
     <module name="RegexpSingleline">
         <property name="format" value="^(?!\s*(/\*|\*|//))"/>
@@ -51,6 +60,10 @@
             <message key="matchxpath.match" value="Nesting is deeper than 3."/>
         </module>
         <module name="NeedBraces"/>
+        <!-- An error must reach FatalErrorHandler, which stops the node. -->
+        <module name="IllegalCatch">
+            <property name="illegalClassNames" value="Throwable, Error, AssertionError, VirtualMachineError, OutOfMemoryError, StackOverflowError, InternalError, LinkageError, UnsatisfiedLinkError, NoClassDefFoundError, ExceptionInInitializerError"/>
+        </module>
 
         <module name="AvoidStarImport"/>
         <module name="RedundantImport"/>

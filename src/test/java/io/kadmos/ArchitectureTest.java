@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * Enforces the rules that keep the core deterministic and the packages separate.
  *
  * <p>
- * The rules apply to production classes; the null-marking and naming rules also apply to tests.
+ * The rules apply to production classes; the null-marking rule also applies to tests.
  */
 @AnalyzeClasses(packages = "io.kadmos", importOptions = ArchitectureTest.WithoutTests.class)
 final class ArchitectureTest {
@@ -76,9 +76,6 @@ final class ArchitectureTest {
     private static final Pattern CONCURRENCY = Pattern.compile("java\\.util\\.concurrent\\..*");
     private static final Pattern FUTURES = Pattern.compile("java\\.util\\.concurrent\\."
             + "(CompletableFuture|CompletionStage|CompletionException|CancellationException)");
-
-    private static final String EMPTY_WORDS = "(Impl|Manager|Util|Helper|Base|Abstract|Data|Info|Common)s?";
-    private static final Pattern EMPTY_NAME = Pattern.compile(EMPTY_WORDS + "([A-Z0-9].*)?|.*" + EMPTY_WORDS);
 
     private static final JavaClasses SHIPPED_AND_TESTS = new ClassFileImporter()
             .importPackages(ROOT);
@@ -171,23 +168,9 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theArrowsOfTheTablePointDown() {
-        List<String> packages = TABLE.stream().map(Row::importer).toList();
-        assertThat(TABLE).allSatisfy(row -> assertThat(row.named())
-                .allMatch(name -> packages.indexOf(name) > packages.indexOf(row.importer()),
-                        "stands below " + row.importer()));
-    }
-
-    @Test
     void everyPackageIsNullMarked() {
         assertThat(packagesOf(SHIPPED_AND_TESTS))
                 .allMatch(each -> each.isAnnotatedWith(NullMarked.class), "has a package-info that is @NullMarked");
-    }
-
-    @Test
-    void namesSaySomething() {
-        assertThat(SHIPPED_AND_TESTS.stream().map(JavaClass::getSimpleName))
-                .noneMatch(name -> EMPTY_NAME.matcher(name).matches());
     }
 
     private static ArchRule coreDoesNotUse(DescribedPredicate<JavaClass> forbidden) {

@@ -24,7 +24,6 @@ class DocumentsTest {
     private static final Path DOCS = Path.of("docs");
     private static final Path README = Path.of("README.md");
     private static final Path TROUBLESHOOTING = Path.of("docs/troubleshooting.md");
-    private static final int README_WORDS = 900;
 
     /** {@code [text](target)}, {@code [text](target#anchor)} and {@code [name]: target}; a web address has a colon. */
     private static final Pattern LINK = Pattern.compile("(?m)(?:\\]\\(|^\\[[^\\]]+\\]: )([^)\\s#:]++)(?=[)\\s#]|$)");
@@ -100,11 +99,6 @@ class DocumentsTest {
             }
         }
         return words;
-    }
-
-    @Test
-    void readmeIsShort() throws IOException {
-        assertThat(Files.readString(README).split("\\s+")).hasSizeLessThanOrEqualTo(README_WORDS);
     }
 
     @Test

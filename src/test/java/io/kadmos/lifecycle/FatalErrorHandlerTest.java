@@ -3,16 +3,10 @@ package io.kadmos.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,14 +18,6 @@ final class FatalErrorHandlerTest {
 
     /** Allows for JVM startup on a busy machine; the exit itself is immediate. */
     private static final long TIMEOUT_SECONDS = 120;
-    private static final Pattern CATCHES_ERRORS = Pattern.compile("catch\\s*\\([^)]*\\b(Throwable|\\w*Error)\\b");
-    /**
-     * Files that may catch errors: the top-level handlers of threads, which all call {@link FatalErrorHandler}; callers
-     * of method handles, which declare {@code Throwable}; and the loaders of native libraries that may be missing.
-     */
-    private static final Set<String> MAY_CATCH_ERRORS = Set.of("VertxEventLoop.java", "DiskWriter.java",
-            "ReloadTimer.java", "NativeHeap.java", "PrivateFiles.java", "CompilerPriority.java", "RocksLibrary.java",
-            "NativeAesGcm.java");
 
     @TempDir
     private Path directory;
@@ -50,23 +36,6 @@ final class FatalErrorHandlerTest {
         Process process = start("stack");
         assertThat(errors(process)).hasSize(1).first().asString().startsWith("stack overflow in a JVM thread");
         assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
-    }
-
-    @Test
-    void noOtherCodeCatchesErrors() throws IOException {
-        try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
-            assertThat(sources.filter(each -> each.toString().endsWith(".java") && catchesErrors(each))
-                    .map(each -> each.getFileName().toString()).collect(Collectors.toSet()))
-                    .isEqualTo(MAY_CATCH_ERRORS);
-        }
-    }
-
-    private static boolean catchesErrors(Path source) {
-        try {
-            return CATCHES_ERRORS.matcher(Files.readString(source)).find();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private Process start(String kind) throws IOException {
