@@ -729,36 +729,27 @@
                 <jmh.version>1.37</jmh.version>
                 <hdrhistogram.version>2.2.2</hdrhistogram.version>
                 <jetcd.version>0.8.7</jetcd.version>
-                <benchmark.arguments>-Dpackaged.jar=${project.build.directory}/${project.build.finalName}.jar ${native.arguments}</benchmark.arguments>
+                <benchmark.classes>${project.build.directory}/benchmark-classes</benchmark.classes>
+                <benchmark.arguments>-Dpackaged.jar=${project.build.directory}/${project.build.finalName}.jar ${native.arguments} -cp ${benchmark.classes}${path.separator}%classpath</benchmark.arguments>
+                <benchmark>Load</benchmark>
                 <load/>
                 <micro>-wi 3 -w 1 -i 5 -r 1 -f 1</micro>
             </properties>
             <build>
                 <plugins>
                     <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>build-helper-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>benchmarks</id>
-                                <goals>
-                                    <goal>add-test-source</goal>
-                                </goals>
-                                <configuration>
-                                    <sources>
-                                        <source>src/benchmark/java</source>
-                                    </sources>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-compiler-plugin</artifactId>
                         <executions>
                             <execution>
-                                <id>default-testCompile</id>
+                                <id>benchmarks</id>
+                                <goals>
+                                    <goal>testCompile</goal>
+                                </goals>
                                 <configuration>
+                                    <compileSourceRoots>${project.basedir}/src/benchmark/java</compileSourceRoots>
+                                    <outputDirectory>${benchmark.classes}</outputDirectory>
+                                    <generatedTestSourcesDirectory>${project.build.directory}/generated-benchmark-sources</generatedTestSourcesDirectory>
                                     <annotationProcessorPaths combine.children="append">
                                         <path>
                                             <groupId>org.openjdk.jmh</groupId>
@@ -783,43 +774,13 @@
                             <execution>
                                 <id>load</id>
                                 <configuration>
-                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.LoadBenchmark ${load}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>cold</id>
-                                <configuration>
-                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.ColdBenchmark ${load}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>join</id>
-                                <configuration>
-                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.JoinBenchmark ${load}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>soak</id>
-                                <configuration>
-                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.SoakBenchmark ${load}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>warm-up</id>
-                                <configuration>
-                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.WarmUpBenchmark ${load}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>large</id>
-                                <configuration>
-                                    <commandlineArgs>${benchmark.arguments} -cp %classpath io.kadmos.benchmark.LargeValueBenchmark ${load}</commandlineArgs>
+                                    <commandlineArgs>${benchmark.arguments} io.kadmos.benchmark.${benchmark}Benchmark ${load}</commandlineArgs>
                                 </configuration>
                             </execution>
                             <execution>
                                 <id>micro</id>
                                 <configuration>
-                                    <commandlineArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp %classpath org.openjdk.jmh.Main -bm avgt -tu us ${micro}</commandlineArgs>
+                                    <commandlineArgs>${benchmark.arguments} org.openjdk.jmh.Main -bm avgt -tu us ${micro}</commandlineArgs>
                                 </configuration>
                             </execution>
                         </executions>
