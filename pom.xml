@@ -558,6 +558,32 @@
                 </executions>
             </plugin>
 
+            <!-- The installation archive. This plugin must stay after the shade plugin, whose jar it packs. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-assembly-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>archive</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>single</goal>
+                        </goals>
+                        <configuration>
+                            <descriptors>src/dist/assembly.xml</descriptors>
+                            <appendAssemblyId>false</appendAssemblyId>
+                            <attach>false</attach>
+                            <tarLongFileMode>posix</tarLongFileMode>
+                            <!-- Otherwise root would unpack files that belong to the builder's user ID. -->
+                            <overrideUid>0</overrideUid>
+                            <overrideUserName>root</overrideUserName>
+                            <overrideGid>0</overrideGid>
+                            <overrideGroupName>root</overrideGroupName>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+
             <plugin>
                 <groupId>org.springframework.boot</groupId>
                 <artifactId>spring-boot-maven-plugin</artifactId>
@@ -667,7 +693,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- Trains an AOT cache for the jar, and saves it next to the jar as kadmos.aot. See deploying.md. -->
+        <!-- Trains an AOT cache for the jar, and saves it next to the jar as kadmos.aot, for the benchmarks. -->
         <profile>
             <id>aot</id>
             <build>

@@ -25,7 +25,9 @@ import io.kadmos.platform.files.OwnSecret;
 public final class LocalCluster {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
-    private static final Path DIRECTORY = Path.of("target", "local-cluster");
+    /** {@code kadmos demo} sets the property, because it runs outside the source tree. */
+    private static final Path DIRECTORY = Path
+            .of(System.getProperty("local-cluster.directory", "target/local-cluster"));
     private static final int NODES = 5;
     private static final int ZONES = 3;
     private static final int HTTP_PORT = 8080;
