@@ -1,0 +1,37 @@
+name: Test
+
+on:
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade test builds the last release from its commit
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+      # The script needs Debian 12 and root, mounts file systems and starts its own Docker engine.
+      - run: >
+          docker run --rm --init --privileged --volume /var/lib/docker
+          --volume "$JAVA_HOME:/usr/lib/jvm/temurin-25:ro"
+          --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro"
+          --volume "$PWD:/kadmos" --workdir /kadmos --env LANG=C.UTF-8
+          buildpack-deps:bookworm sh -c 'git config --global safe.directory /kadmos && .ci/run'
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: target/*-reports
