@@ -136,8 +136,7 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     /**
      * Communication with other nodes.
      *
-     * @param port UDP port for traffic between nodes. Range: between 1 and 65535. Reason: The first unassigned block of
-     *        ports that is easy to remember.
+     * @param port UDP port for traffic between nodes. Range: between 1 and 65535.
      * @param bindHost Address or host name on which the node listens for other nodes. 0.0.0.0 means all addresses, and
      *        becomes :: if the machine has no reachable IPv4 address or advertises an IPv6 address.
      * @param advertisedHost Address or host name at which other nodes reach this node. A host name is resolved again
@@ -314,11 +313,12 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     /**
      * Limits and access rules of the gateway.
      *
-     * @param requestDeadline Maximum time to process a request, not counting the time that a large write waits to be
-     *        admitted. Range: between 100ms and 1m. Reason: Allows four transmissions between nodes at the longest
-     *        retransmission timeout, and is well below the timeouts of common clients.
-     * @param maxInFlight Maximum number of concurrent requests. Further requests get 503 immediately. Range: between 1
-     *        and 100000. Reason: A few hundred times what a node's cores can process at once.
+     * @param requestDeadline Maximum time to process a request. It starts after queueing, which can take 5 seconds, or
+     *        45 for a PUT above 16 KiB. Range: between 100ms and 1m. Reason: Allows four transmissions between nodes at
+     *        the longest retransmission timeout, and is well below the timeouts of common clients.
+     * @param maxInFlight Maximum number of requests in progress. Further requests get 503, after up to 5 seconds in the
+     *        port's queue. Range: between 1 and 100000. Reason: A few hundred times what a node's cores can process at
+     *        once.
      * @param maxBatchOperations Maximum number of operations in a batch request (POST /kv/). Range: between 1 and
      *        100000. Reason: Enough to make the per-request overhead negligible, and few enough that a retry repeats
      *        little work.
@@ -410,11 +410,11 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * Client authentication.
      *
      * @param mode Client authentication. With none, anyone who can reach the port has full access. With token, every
-     *        request needs an Authorization: Bearer header, except for the console pages, health and the OpenAPI
-     *        document. Range: none or token.
+     *        request needs a token, as a bearer token or as the password of Basic authentication, except for the
+     *        console pages, health and the OpenAPI document. Range: none or token.
      * @param tokensFile YAML file with token hashes and their permissions; see docs/security.md. Required with
-     *        kadmos.http.auth.mode=token, and rejected otherwise. Reloaded every 3 seconds; an invalid file is logged
-     *        and the last valid tokens stay in use.
+     *        kadmos.http.auth.mode=token, and rejected otherwise. An edit applies within about 6 seconds; an invalid
+     *        file is logged and the last valid tokens stay in use.
      */
     public record Auth(Mode mode, @Nullable String tokensFile) {
 

@@ -16,13 +16,15 @@ final class HelpText {
     private static final String USAGE = """
             Kadmos is a replicated, linearizable key-value store with an HTTP API.
 
-            java -jar kadmos.jar [--name=value ...]   start one node
-            java -jar kadmos.jar --local-cluster      start five nodes in one process, for local trials
-            java -jar kadmos.jar COMMAND [--help]     run a client command: status, get, put, delete, list, watch,
-                                                      backup, restore, can-stop, drain, remove-node, recover, token,
-                                                      completion
-            java -jar kadmos.jar --help               print this help
-            java -jar kadmos.jar --version            print the version
+            java -jar kadmos.jar [serve] [--name=value ...]   start one node
+            java -jar kadmos.jar --local-cluster              start five nodes in one process, for local trials
+            java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete,
+                                                              list, watch, backup, restore, can-stop, drain,
+                                                              remove-node, recover, token, completion
+            java -jar kadmos.jar --help                       print this help
+            java -jar kadmos.jar --version                    print the version
+
+            With the archive, the first two commands are "kadmos serve" and "kadmos demo".
 
             Settings can also be environment variables (KADMOS_NODE_DATADIR=/data for --kadmos.node.data-dir=/data)
             or entries in an application.yml. Spring Boot's settings apply too. See docs/reference/configuration.md.
@@ -30,6 +32,12 @@ final class HelpText {
 
     /** One line of a description, wrapped at a space so that the help fits into 100 columns. */
     private static final Pattern LINE = Pattern.compile("(\\S.{0,93}|\\S+)(?: +|$)");
+
+    /** Replaces those descriptions of Spring Boot that contain markup or do not hold for a node. */
+    private static final Map<String, String> OWN_DESCRIPTIONS = Map.of(
+            "server.forward-headers-strategy", "With none, X-Forwarded-For is ignored. With native, the client address"
+                    + " is the one that a proxy with a private address reports, also for the rate limit.",
+            "management.server.port", "HTTP port for health checks and metrics. It has no authentication.");
 
     private HelpText() {}
 
@@ -66,7 +74,8 @@ final class HelpText {
 
     private static String description(SettingMetadata setting) {
         String range = setting.range().map(each -> " Must be " + each + ".").orElse("");
-        return LINE.matcher(setting.summary() + range).results().map(line -> "      " + line.group(1) + "\n")
+        String summary = OWN_DESCRIPTIONS.getOrDefault(setting.name(), setting.summary());
+        return LINE.matcher(summary + range).results().map(line -> "      " + line.group(1) + "\n")
                 .collect(Collectors.joining());
     }
 }

@@ -49,8 +49,9 @@ final class ErrorReferenceTest {
 
             ## Failed writes
 
-            The error for a PUT, POST, PATCH or DELETE under `/kv/`, or for a write in a batch, has the
-            members `outcome` and `retryable`. If a write gets no response, or an error from a proxy, treat
+            The error for a PUT, POST, PATCH, DELETE, LOCK or UNLOCK under `/kv/`, or for a write in a
+            batch, has the members `outcome` and `retryable`. The exception is a `423` for LOCK or UNLOCK,
+            whose body is the lock's value. If a write gets no response, or an error from a proxy, treat
             its outcome as unknown.
 
             ### outcome
