@@ -40,7 +40,8 @@ class DocumentsTest {
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\n]*`");
 
     static List<Path> documents() throws IOException {
-        return Stream.concat(pages().stream(), Stream.of(README, Path.of("charts/kadmos/README.md"))).toList();
+        return Stream.concat(pages().stream(),
+                Stream.of(README, Path.of(".github/SECURITY.md"), Path.of("charts/kadmos/README.md"))).toList();
     }
 
     static List<Path> pages() throws IOException {
