@@ -11,13 +11,14 @@ import org.slf4j.LoggerFactory;
 import io.kadmos.config.settings.ReloadTimer;
 import io.kadmos.config.settings.Reloaded;
 import io.kadmos.dht.runtime.Disk.Edit;
+import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.StorageException;
 import io.kadmos.platform.net.VertxEventLoop;
 import io.kadmos.platform.process.FatalErrorHandler;
 import io.kadmos.platform.rocksdb.DiskListener;
 import io.kadmos.platform.rocksdb.RocksDisk;
 
-/** A process that exhausts its heap or stack on a given kind of thread, and would otherwise keep running forever. */
+/** A process that exhausts its heap or stack, or breaks an invariant, and would otherwise keep running forever. */
 final class ExhaustedProcess {
 
     private static final long QUEUE_BYTES = 1 << 20;
@@ -38,6 +39,9 @@ final class ExhaustedProcess {
             case "virtual thread" -> Thread.ofVirtual().start(ExhaustedProcess::useUpHeap);
             case "stack" -> Thread.ofPlatform().start(() -> useUpStack(0));
             case "event loop" -> VertxEventLoop.start(_ -> {}).execute(ExhaustedProcess::useUpHeap);
+            case "invariant" -> VertxEventLoop.start(_ -> {}).execute(() -> {
+                throw new InvariantError(7, "the epoch would fall");
+            });
             case "disk writer" -> onDiskWriter(Path.of(arguments[1]));
             case "reload timer" -> onReloadTimer();
             case "caught and logged" -> Thread.ofPlatform().start(ExhaustedProcess::catchAndLog);

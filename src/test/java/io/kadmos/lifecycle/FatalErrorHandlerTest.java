@@ -21,6 +21,8 @@ final class FatalErrorHandlerTest {
 
     @TempDir
     private Path directory;
+    @TempDir
+    private Path logs;
 
     @ParameterizedTest
     @ValueSource(strings = {"platform thread", "virtual thread", "event loop", "disk writer", "reload timer",
@@ -29,6 +31,16 @@ final class FatalErrorHandlerTest {
         Process process = start(kind);
         assertThat(errors(process)).hasSize(1).first().asString().startsWith("the JVM is out of memory");
         assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.EXIT_STATUS);
+    }
+
+    @Test
+    void haltsAndLogsTheCauseWhenAnInvariantFails() throws Exception {
+        Process process = start("invariant");
+
+        assertThat(errors(process)).isEmpty();
+        assertThat(process.exitValue()).isEqualTo(FatalErrorHandler.INVARIANT_EXIT_STATUS);
+        assertThat(logs.resolve("out")).content().containsOnlyOnce("a safety invariant failed")
+                .contains("slot 7: the epoch would fall", "ExhaustedProcess.java");
     }
 
     @Test
@@ -43,7 +55,7 @@ final class FatalErrorHandlerTest {
                 "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", "-cp",
                 System.getProperty("java.class.path"), ExhaustedProcess.class.getName(), kind,
-                directory.toString()).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+                directory.toString()).redirectOutput(logs.resolve("out").toFile()).start();
     }
 
     private static List<String> errors(Process process) throws IOException, InterruptedException {

@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /**
  * A node's single thread and its two clocks. Tasks run one at a time, and tasks submitted by the same thread run in
- * submission order. A task that throws aborts only its own operation.
+ * submission order. A task that throws aborts only its own operation, but an {@link InvariantError} stops the node.
  */
 public interface EventLoop {
 

@@ -29,6 +29,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.record.SlotTransition;
+import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 import io.kadmos.dht.storage.SlotStates.Loaded;
@@ -240,6 +241,19 @@ public final class SlotTable {
         return mayPass ? Optional.empty() : Optional.of(new Response.NotActive());
     }
 
+    /**
+     * Verifies, independently of {@link #refusal}, that a record may be accepted in an epoch.
+     *
+     * @throws InvariantError if the replica is sealed, inactive, or active in another epoch
+     */
+    public void checkWritable(Slot slot, int epoch) {
+        SlotState state = states[slot.index()];
+        if (!state.isActiveIn(epoch)) {
+            throw new InvariantError(slot.index(), "a write of epoch " + epoch + " would reach a replica that is "
+                    + state.replica() + " in epoch " + state.replicaEpoch());
+        }
+    }
+
     /** Applies a transition from another node if it is newer. The caller does not wait until it is durable. */
     public void learn(Slot slot, ConfigurationTransition newer) {
         learn(List.of(new SlotTransition(slot, newer)), () -> {});
@@ -263,12 +277,33 @@ public final class SlotTable {
     /**
      * Replaces states at once. The new states must not let more requests pass than the old ones. Runs
      * {@code whenDurable} when these and all earlier states are durable (protocol.md C5).
+     *
+     * @throws InvariantError if an epoch or a promise would decrease, or a seal would be undone
      */
     public void replace(Map<Slot, SlotState> news, Runnable whenDurable) {
+        news.forEach(this::checkSuccessor);
         configurationsChanged();
         news.forEach((slot, state) -> states[slot.index()] = state);
         storage.save(news, whenDurable);
         news.keySet().forEach(listener);
+    }
+
+    private void checkSuccessor(Slot slot, SlotState next) {
+        SlotState state = states[slot.index()];
+        int epoch = next.current().epoch();
+        if (state.transition().isAfter(epoch)) {
+            throw new InvariantError(slot.index(),
+                    "the epoch would fall from " + state.current().epoch() + " to " + epoch);
+        }
+        if (state.replica() == ReplicaState.SEALED && next.isActiveIn(state.replicaEpoch())) {
+            throw new InvariantError(slot.index(), "the sealed epoch " + state.replicaEpoch() + " would serve again");
+        }
+        // A new epoch and a retirement clear the promise.
+        if (state.current().epoch() == epoch && state.promised() != null && next.promised() != null
+                && next.promised().isBelow(state.promised())) {
+            throw new InvariantError(slot.index(),
+                    "the reconfiguration ballot would fall from " + state.promised() + " to " + next.promised());
+        }
     }
 
     /**

@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.DepartedRows.Departed;
 
 /**
@@ -83,13 +84,18 @@ public final class Row {
     /**
      * Promises a ballot, in memory. The caller must ensure that the promise ceiling covers it.
      *
-     * @throws IllegalStateException if the ballot is below the current promise
+     * @throws InvariantError if the ballot is below the current promise
      */
     public void promise(Ballot ballot) {
-        if (ballot.isBelow(promised)) {
-            throw new IllegalStateException("promise falls from " + promised + " to " + ballot);
-        }
+        checkPromise(ballot);
         promised = ballot;
+    }
+
+    /** The promise is never below the accepted ballot, so this check keeps both from decreasing. */
+    void checkPromise(Ballot ballot) {
+        if (ballot.isBelow(promised)) {
+            throw new InvariantError(slot.index(), "a row's ballot would fall from " + promised + " to " + ballot);
+        }
     }
 
     /** The uptime since which competing proposers wait for the latest promised round; empty if it has finished. */

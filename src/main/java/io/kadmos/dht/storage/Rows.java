@@ -131,8 +131,10 @@ public final class Rows {
      *
      * @throws IllegalStateException if the promise ceiling does not cover the record; if the row then became
      *     unreadable, the node would count less as promised than it has accepted
+     * @throws InvariantError if the row has promised or accepted a higher ballot
      */
     public void store(Row row, StoredRecord record, Runnable durable) {
+        row.checkPromise(record.accepted());
         UploadIndex.changedBy(row, record).ifPresent(uploadListener);
         write(row, record, record, durable);
     }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.kadmos.dht.runtime.InvariantError;
+
 /**
  * Halts the process after a {@link VirtualMachineError} on any thread. Any part of the node may then have stopped
  * halfway, and a process that continued would look alive without serving clients. The handler needs no JVM options,
@@ -17,11 +19,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The exit thread and its messages are allocated at startup. The failing thread only wakes the exit thread, which
  * needs no memory. Thread-safe.
+ *
+ * <p>An {@link InvariantError} halts the process too, with its stack trace and {@value #INVARIANT_EXIT_STATUS}.
  */
 public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler {
 
     /** The JVM's own exit status under {@code -XX:+ExitOnOutOfMemoryError}. */
     public static final int EXIT_STATUS = 3;
+    /** EX_SOFTWARE of sysexits.h. */
+    public static final int INVARIANT_EXIT_STATUS = 70;
 
     private static final Logger LOG = LoggerFactory.getLogger(FatalErrorHandler.class);
     /** Limits the search through causes, which may form a cycle. */
@@ -48,14 +54,20 @@ public final class FatalErrorHandler implements Thread.UncaughtExceptionHandler 
     }
 
     /**
-     * Halts the process, without returning, if the throwable or one of its causes is a {@link VirtualMachineError}. For
-     * top-level handlers that catch everything. Does nothing before {@link #install}.
+     * Halts the process, without returning, if the throwable or one of its causes is a {@link VirtualMachineError}, or
+     * if it is an {@link InvariantError}. For top-level handlers that catch everything. Does nothing before
+     * {@link #install}.
      */
     public static void check(@Nullable Throwable thrown) {
         if (Thread.getDefaultUncaughtExceptionHandler() instanceof FatalErrorHandler handler) {
             byte[] line = handler.lineOf(thrown);
             if (line != null) {
                 handler.endWith(line);
+            } else if (thrown instanceof InvariantError) {
+                // Not passed as the event's exception: logged exceptions are checked here again.
+                LOG.error("a safety invariant failed, exiting immediately; report this bug: {} at {}",
+                        thrown.getMessage(), List.of(thrown.getStackTrace()));
+                Runtime.getRuntime().halt(INVARIANT_EXIT_STATUS);
             }
         }
     }

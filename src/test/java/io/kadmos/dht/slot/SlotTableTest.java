@@ -1,6 +1,7 @@
 package io.kadmos.dht.slot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotSpace;
 import io.kadmos.dht.record.SlotState;
 import io.kadmos.dht.runtime.FakeLoop;
+import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.ManualDisk;
 import io.kadmos.dht.storage.NodeMetadata;
 import io.kadmos.dht.storage.PromiseCeiling;
@@ -280,6 +282,47 @@ class SlotTableTest {
             fresh.trust().contested("10.0.0.9:7400");
             assertThat(fresh.stillOpen(before).epochs()).isEmpty();
         });
+    }
+
+    @Test
+    void loweringTheEpochIsFatalAndChangesNothing() {
+        SlotState first = adopted();
+        table.learn(SLOT, transition(2, SELF));
+
+        assertThatThrownBy(() -> replace(first)).isInstanceOf(InvariantError.class)
+                .hasMessage("slot 7: the epoch would fall from 2 to 1");
+        disk.sync();
+        assertThat(reloaded().configuration(SLOT)).contains(transition(2, SELF).current());
+    }
+
+    @Test
+    void loweringTheReconfigurationPromiseIsFatal() {
+        SlotState first = adopted();
+        replace(first.promising(Ballot.ceiling(1, 2)));
+
+        assertThatThrownBy(() -> replace(first.promising(Ballot.ceiling(1, 1)))).isInstanceOf(InvariantError.class)
+                .hasMessageContaining("reconfiguration ballot would fall");
+    }
+
+    @Test
+    void writingToOrReopeningASealedReplicaIsFatal() {
+        SlotState first = adopted();
+        table.checkWritable(SLOT, 1);
+        replace(first.accepting(new Decree(Ballot.ceiling(1, 1), List.of(OTHER))));
+
+        assertThatThrownBy(() -> table.checkWritable(SLOT, 1)).isInstanceOf(InvariantError.class)
+                .hasMessageContaining("SEALED in epoch 1");
+        assertThatThrownBy(() -> replace(first)).isInstanceOf(InvariantError.class)
+                .hasMessageContaining("sealed epoch 1 would serve again");
+    }
+
+    private SlotState adopted() {
+        table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
+        return table.state(SLOT).orElseThrow();
+    }
+
+    private void replace(SlotState state) {
+        table.replace(Map.of(SLOT, state), () -> {});
     }
 
     private SlotTable reloaded() {

@@ -13,6 +13,7 @@ import io.kadmos.dht.record.OpId;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.WriteHistory;
+import io.kadmos.dht.runtime.InvariantError;
 
 class RowTest {
 
@@ -23,7 +24,7 @@ class RowTest {
     void aPromiseNeverFalls() {
         Row row = SampleRows.empty(SLOT, KEY);
         row.promise(ballot(2));
-        assertThatThrownBy(() -> row.promise(ballot(1))).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> row.promise(ballot(1))).isInstanceOf(InvariantError.class);
         row.promiseAtLeast(ballot(1));
         assertThat(row.promised(1)).isEqualTo(ballot(2));
     }

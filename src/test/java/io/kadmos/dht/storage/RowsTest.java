@@ -23,6 +23,7 @@ import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.HybridClock;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.runtime.FakeLoop;
+import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.SlotStates.Loaded;
 
 class RowsTest extends RowsFixture {
@@ -65,6 +66,17 @@ class RowsTest extends RowsFixture {
         rows.list(SLOT, pages.getFirst().last(), 100, page -> pages.add(page.orElseThrow()));
         assertThat(pages).extracting(page -> page.items().size()).containsExactly(2, 1);
         assertThat(pages).extracting(Listing::more).containsExactly(true, false);
+    }
+
+    @Test
+    void acceptingBelowTheAcceptedOrPromisedBallotIsFatalAndChangesNothing() {
+        store(record(2, "kept"));
+        assertThatThrownBy(() -> store(record(1, "older"))).isInstanceOf(InvariantError.class)
+                .hasMessageContaining("ballot would fall").hasMessageNotContaining(KEY.text());
+        row().promise(ballot(4));
+        assertThatThrownBy(() -> store(record(3, "preempted"))).isInstanceOf(InvariantError.class);
+
+        assertThat(row().record()).contains(record(2, "kept"));
     }
 
     @Test

@@ -155,6 +155,7 @@ public final class ReplicaServer {
                     reply.accept(
                             new Response.Preempted(Ballot.ceiling(record.accepted().epoch(), closedTimestamps.kept())));
                 case Verdict.Grant() -> {
+                    table.checkWritable(accept.where().slot(), record.accepted().epoch());
                     rows.store(row, record, accepted);
                     turns.end(row.key());
                 }
