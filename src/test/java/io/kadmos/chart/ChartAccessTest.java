@@ -28,7 +28,7 @@ final class ChartAccessTest {
     private static final Map<String, ?> WITHOUT_JOB = Map.of("secretsJob.enabled", false);
 
     @Test
-    void takesDatagramsFromOwnPodsOnly() throws IOException {
+    void admitsDatagramsOnlyFromItsOwnPods() throws IOException {
         RenderedChart chart = RenderedChart.of(DEFAULTS);
         List<V1NetworkPolicyIngressRule> rules = chart.one(V1NetworkPolicy.class, "kadmos").getSpec().getIngress();
         V1NetworkPolicyIngressRule peers = rule(rules, "peer");
@@ -39,7 +39,7 @@ final class ChartAccessTest {
     }
 
     @Test
-    void takesRequestsFromMarkedPodsOnlyIfToldSo() throws IOException {
+    void admitsOnlyLabelledClientsWhenConfigured() throws IOException {
         var rules = RenderedChart.ofFile("everything.yaml").one(V1NetworkPolicy.class, "store").getSpec().getIngress();
         assertThat(rule(rules, "http").getFrom()).singleElement().satisfies(from -> assertThat(
                 from.getPodSelector().getMatchLabels()).containsExactly(Map.entry("store-client", "true")));
@@ -105,7 +105,7 @@ final class ChartAccessTest {
     }
 
     @Test
-    void doesWithoutSecretsOnlyIfToldSo() throws IOException {
+    void omitsSecretsOnlyWhenConfigured() throws IOException {
         RenderedChart chart = RenderedChart.ofFile("bare.yaml");
         assertThat(chart.setting("KADMOS_PEER_INSECURE")).isEqualTo("true");
         assertThat(chart.hasSetting("KADMOS_HTTP_AUTH_MODE")).isFalse();

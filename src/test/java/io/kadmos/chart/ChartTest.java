@@ -51,7 +51,7 @@ final class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bare.yaml", "existing-secrets.yaml", "everything.yaml"})
-    void makesObjectsThatKubernetesKnows(String file) throws IOException {
+    void rendersValidKubernetesObjects(String file) throws IOException {
         RenderedChart chart = RenderedChart.ofFile(file);
         assertThat(chart.names()).doesNotHaveDuplicates().anyMatch(name -> name.startsWith("StatefulSet"));
         for (KubernetesObject object : chart.objects()) {
@@ -64,7 +64,7 @@ final class ChartTest {
     }
 
     @Test
-    void refusesAKubernetesThatWouldNotTakeIt() {
+    void rejectsAnUnsupportedKubernetesVersion() {
         assertThatThrownBy(() -> new Helm(RenderedChart.CHART).template().call())
                 .hasMessageContaining("requires kubeVersion: >=1.30.0-0").hasMessageContaining("v1.20.0");
     }
@@ -78,7 +78,7 @@ final class ChartTest {
     }
 
     @Test
-    void makesWhatTheReadmeLists() throws IOException {
+    void rendersTheObjectsThatTheReadmeLists() throws IOException {
         assertThat(RenderedChart.of(DEFAULTS).names()).containsExactlyInAnyOrder("StatefulSet kadmos",
                 "Service kadmos", "Service kadmos-headless", "ServiceAccount kadmos", "Role kadmos",
                 "RoleBinding kadmos", "PodDisruptionBudget kadmos", "NetworkPolicy kadmos");
@@ -86,12 +86,12 @@ final class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bare.yaml", "existing-secrets.yaml", "everything.yaml"})
-    void makesPodsThatTheRestrictedStandardLetsIn(String file) throws IOException {
+    void podsMeetTheRestrictedSecurityStandard(String file) throws IOException {
         expectRestricted(RenderedChart.ofFile(file).nodePod());
     }
 
     @Test
-    void testsAReleaseWithAPodThatTheRestrictedStandardLetsIn(@TempDir Path directory) throws IOException {
+    void theTestPodMeetsTheRestrictedSecurityStandard(@TempDir Path directory) throws IOException {
         V1Pod test = RenderedChart.withTestPod(directory).one(V1Pod.class, "kadmos-smoke-test");
         expectRestricted(test.getSpec());
         assertThat(test.getSpec().getContainers().getFirst().getArgs().getFirst())
@@ -141,12 +141,12 @@ final class ChartTest {
     }
 
     @Test
-    void formsAClusterOfAsManyPodsAsThereAre() throws IOException {
+    void bootstrapsWithAllPodsAsInitialMembers() throws IOException {
         assertThat(RenderedChart.ofFile("bare.yaml").setting("KADMOS_CLUSTER_INITIALMEMBERS")).isEqualTo("kadmos-0");
     }
 
     @Test
-    void asksThreeDifferentQuestions() throws IOException {
+    void usesThreeDistinctProbes() throws IOException {
         V1Container node = RenderedChart.of(DEFAULTS).node();
         assertThat(Stream.of(node.getStartupProbe(), node.getLivenessProbe(), node.getReadinessProbe())
                 .map(V1Probe::getHttpGet).map(V1HTTPGetAction::getPath)).containsExactly("/actuator/health/startup",
@@ -157,7 +157,7 @@ final class ChartTest {
     }
 
     @Test
-    void givesADrainAllTheTimeThatItMayTake() throws IOException {
+    void theGracePeriodCoversTheDrainTimeout() throws IOException {
         RenderedChart chart = RenderedChart.of(DEFAULTS);
         Duration drain = DurationStyle.detectAndParse(chart.setting("KADMOS_KUBERNETES_DRAINTIMEOUT"));
         assertThat(chart.node().getLifecycle().getPreStop().getSleep().getSeconds()).isBetween(1L, 15L);
@@ -267,7 +267,7 @@ final class ChartTest {
     }
 
     @Test
-    void passesOnWhatBrowsersMay() throws IOException {
+    void passesTheBrowserSettingsToTheNodes() throws IOException {
         RenderedChart everything = RenderedChart.ofFile("everything.yaml");
         assertThat(everything.setting("KADMOS_HTTP_ALLOWEDORIGINS"))
                 .isEqualTo("https://app.example,https://admin.example");

@@ -51,7 +51,7 @@ final class ChartValuesTest {
     }
 
     @Test
-    void knowsNoValueThatItsReadmeDoesNotName() throws IOException {
+    void theReadmeDocumentsEveryValue() throws IOException {
         String readme = Files.readString(RenderedChart.CHART.resolve("README.md"));
         List<String> values = keys("", new Yaml().load(Files.readString(RenderedChart.CHART.resolve("values.yaml"))));
         assertThat(values).hasSizeGreaterThan(80).allSatisfy(key -> assertThat(readme).contains("`" + key + "`"));

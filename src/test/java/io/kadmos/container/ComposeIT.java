@@ -66,7 +66,7 @@ final class ComposeIT {
     }
 
     @Test
-    void goesOnWhileANodeIsStopped() throws Exception {
+    void continuesWhileANodeIsStopped() throws Exception {
         assertThat(run("stop", "kadmos-3").succeeded()).isTrue();
         assertThat(run("ps", "--all", "--format", "{{.Service}} {{.ExitCode}}").output()).contains("kadmos-3 143");
         assertThat(put(4, "while-stopped", "written")).isIn(201, 204);

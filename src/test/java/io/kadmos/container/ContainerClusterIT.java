@@ -52,7 +52,7 @@ final class ContainerClusterIT {
     }
 
     @Test
-    void answersThroughEveryNodeWhatWasPutThroughAnother() throws Exception {
+    void everyNodeReturnsAValuePutThroughAnother() throws Exception {
         for (ContainerNode node : cluster.nodes()) {
             expectEverywhere(put(node));
         }
@@ -97,7 +97,7 @@ final class ContainerClusterIT {
     }
 
     @Test
-    void goesOnWithoutANodeThatIsCutOff() throws Exception {
+    void continuesWithoutANodeThatIsCutOff() throws Exception {
         ContainerNode carol = cluster.node("carol");
         carol.disconnect();
         String key = put(cluster.node("alice"));
@@ -108,7 +108,7 @@ final class ContainerClusterIT {
     }
 
     @Test
-    void goesOnWithoutANodeThatIsFrozen() throws Exception {
+    void continuesWithoutANodeThatIsFrozen() throws Exception {
         ContainerNode bob = cluster.node("bob");
         bob.pause();
         String key = put(cluster.node("alice"));
@@ -160,7 +160,7 @@ final class ContainerClusterIT {
     }
 
     @Test
-    void keepsOutWhoHasAnotherSecret() throws Exception {
+    void rejectsANodeWithAnotherSecret() throws Exception {
         String key = put(cluster.node("alice"));
         cluster.node("carol").stop();
         ContainerNode stranger = cluster.add("carol", "quite another secret");

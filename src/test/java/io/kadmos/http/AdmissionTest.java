@@ -11,7 +11,7 @@ import io.kadmos.http.problem.Problem;
 final class AdmissionTest {
 
     @Test
-    void letsInAsManyAsItMay() {
+    void admitsRequestsUpToTheLimit() {
         Admission admission = new Admission(2, 1 << 20);
         admission.enter();
         admission.enter();

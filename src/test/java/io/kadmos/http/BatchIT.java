@@ -54,7 +54,7 @@ final class BatchIT {
     }
 
     @Test
-    void answersLineByLine() {
+    void respondsLineByLine() {
         List<JsonNode> answers = batch("""
                 {"put":"one","text":"hello"}
                 {"get":"one"}
@@ -76,7 +76,7 @@ final class BatchIT {
     }
 
     @Test
-    void aTextComesAsATextIfItIsOne() {
+    void returnsValidTextAsText() {
         String text = "\"\\\n\u0001é😀".repeat(5_000);
         gateway.put("/kv/text", text, "Content-Type: text/plain");
         List<JsonNode> answers = batch("""
@@ -120,7 +120,7 @@ final class BatchIT {
     }
 
     @Test
-    void doesAsManyAsItMayAndSaysWhereItEnded() {
+    void stopsAtTheOperationLimitAndReportsWhere() {
         List<JsonNode> answers = batch("{\"get\":\"none\"}\n".repeat(1002));
         assertThat(answers).hasSize(1001);
         assertThat(answers.get(999).get("status").asInt()).isEqualTo(404);
@@ -175,7 +175,7 @@ final class BatchIT {
     }
 
     @Test
-    void refusesWhatIsNoBatch() {
+    void rejectsAnInvalidBatch() {
         assertThat(gateway.send("POST", "/kv/", "{\"get\":\"a\"}").statusCode()).isEqualTo(415);
         assertThat(gateway.send("POST", "/kv/", "x", TYPE, "Content-Encoding: gzip").statusCode()).isEqualTo(415);
         assertThat(gateway.send("POST", "/kv/?ttl=1s", "{\"get\":\"a\"}", TYPE).statusCode()).isEqualTo(400);
@@ -184,7 +184,7 @@ final class BatchIT {
     }
 
     @Test
-    void answersWhileTheClientGoesOnSending() throws IOException {
+    void respondsWhileTheClientContinuesSending() throws IOException {
         try (Socket socket = connect("Transfer-Encoding: chunked")) {
             BufferedReader answers = new BufferedReader(
                     new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));

@@ -64,7 +64,7 @@ final class ConnectionIT {
 
     /** A client that sends or reads a few bytes per second is never idle, and could hold its connection for hours. */
     @Test
-    void endOfClientsThatDribble() throws Exception {
+    void closesConnectionsOfSlowSenders() throws Exception {
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<String> said = clients.submit(ConnectionIT::slowBody);
             List<Future<Duration>> heads = Stream.of(CLIENTS, MANAGEMENT)
@@ -125,7 +125,7 @@ final class ConnectionIT {
     /** A rejected client sees the connection close, and leaks no file descriptor in the node. */
     @ParameterizedTest
     @ValueSource(strings = {CLIENTS, MANAGEMENT})
-    void endBehindARefusal(String port) throws IOException {
+    void closesTheConnectionAfterARejection(String port) throws IOException {
         Heard reply = new Heard("", false);
         for (int round = 0; round < ROUNDS && reply.text().isEmpty(); round++) {
             reply = oneMoreThanMay(port);
@@ -189,7 +189,7 @@ final class ConnectionIT {
 
     /** A page that is reloaded repeatedly abandons its streams without notice. */
     @Test
-    void endOfFollowersThatLeft() throws Exception {
+    void closesConnectionsOfDepartedSubscribers() throws Exception {
         for (int i = 0; i < EventFeed.MAX_FOLLOWERS / 2; i++) {
             try (Socket page = connect(CLIENTS)) {
                 page.getOutputStream().write("GET /cluster/events HTTP/1.1\r\nHost: x\r\n\r\n"
@@ -205,7 +205,7 @@ final class ConnectionIT {
     }
 
     @Test
-    void endBehindEveryAnswerOnceTheNodeIsEnding() throws IOException {
+    void closesTheConnectionAfterEachResponseDuringShutdown() throws IOException {
         try (RunningGateway ending = RunningGateway.start()) {
             byte[] info = "GET /actuator/info HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII);
             byte[] key = "GET /kv/absent HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII);
@@ -218,7 +218,7 @@ final class ConnectionIT {
 
     /** Large responses use different buffers than small ones, while pipelined requests wait in the input buffers. */
     @Test
-    void longAndShortAnswersToRequestsThatCameTogetherAreWhole() throws IOException {
+    void longAndShortResponsesToRequestsThatCameTogetherAreWhole() throws IOException {
         StringBuilder requests = new StringBuilder();
         List<String> values = Stream.of(1, 1_023, 5_000, 3, 20_000).map(length -> "<" + "v".repeat(length) + ">")
                 .toList();

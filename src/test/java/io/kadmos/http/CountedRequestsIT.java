@@ -53,7 +53,7 @@ final class CountedRequestsIT {
     }
 
     @Test
-    void countsWhatTheEdgeRefuses() throws InterruptedException {
+    void countsRequestsRejectedByValves() throws InterruptedException {
         ask("GET", "/kv/a", KEY, 401);
         ask("PUT", "/kv/a", KEY, 401);
         ask("BREW", "/kv/a", UNKNOWN + " " + KEY, 401);
@@ -67,7 +67,7 @@ final class CountedRequestsIT {
     }
 
     @Test
-    void countsWhatComesTooOften() throws InterruptedException {
+    void countsRateLimitedRequests() throws InterruptedException {
         String client = newClient();
         askTooOften("GET", "/kv/absent", KEY, TokenFile.ADMIN, client);
         askTooOften("PUT", "/kv/absent", KEY, TokenFile.ADMIN, client);
@@ -88,7 +88,7 @@ final class CountedRequestsIT {
     }
 
     @Test
-    void countsWhatFindsNoRoom() throws Exception {
+    void countsRequestsRejectedForOverload() throws Exception {
         gateway.admission().enter();
         try {
             ask("GET", "/kv/a", KEY, 503, TokenFile.ADMIN);

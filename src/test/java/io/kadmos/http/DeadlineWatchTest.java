@@ -22,21 +22,21 @@ final class DeadlineWatchTest {
     }
 
     @Test
-    void givesTheAnswerThatComes() throws Exception {
+    void returnsATimelyResult() throws Exception {
         CompletableFuture<String> reply = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> reply.complete("now"));
         assertThat(waits.await(reply, LONG)).isEqualTo("now");
     }
 
     @Test
-    void givesTheFailureThatComes() {
+    void propagatesATimelyFailure() {
         CompletableFuture<String> reply = CompletableFuture.failedFuture(new IllegalStateException("broken"));
         assertThatThrownBy(() -> waits.await(reply, LONG)).isInstanceOf(ExecutionException.class)
                 .hasRootCauseMessage("broken");
     }
 
     @Test
-    void endsAtTheLimitAndLeavesTheAnswerAlone() {
+    void timesOutWithoutCompletingTheFuture() {
         CompletableFuture<String> reply = new CompletableFuture<>();
         Duration limit = Duration.ofMillis(300);
         long beganNanos = System.nanoTime();

@@ -19,7 +19,7 @@ final class DrainIT {
             + " nodes stopped now: 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, …\"}";
 
     @Test
-    void beginsWhenAskedAndTellsHowFarItHasCome() {
+    void startsOnRequestAndReportsProgress() {
         try (RunningGateway gateway = RunningGateway.start()) {
             assertThat(gateway.get("/cluster/drain").body()).isEqualTo(NOT_ASKED);
             gateway.put("/kv/kept", "x");

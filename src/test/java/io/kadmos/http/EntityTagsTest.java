@@ -47,7 +47,7 @@ final class EntityTagsTest {
     @ValueSource(strings = {"", " ", ",", "abc", "\"abc", "abc\"", "\"a\" \"b\"", "\"a\"b", "w/\"a\"", "*, \"a\"",
             "\"a\", *",
             "\"a b\"", "\"a\\\"b\"", "W/ \"a\"", "\"a\"; x"})
-    void refusesEverythingElse(String list) {
+    void rejectsMalformedTags(String list) {
         assertThat(EntityTags.parse(list, false)).isEmpty();
     }
 }

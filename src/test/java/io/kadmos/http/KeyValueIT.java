@@ -53,7 +53,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void tellsTheContentTypeAsItWasStored() {
+    void reportsTheContentTypeAsItWasStored() {
         gateway.put("/kv/type", "x", "Content-Type: text/plain; charset=\"utf-8\"; a=b");
         assertThat(header(gateway.get("/kv/type"), "Content-Type")).isEqualTo("text/plain; charset=\"utf-8\"; a=b");
         gateway.put("/kv/type", "a=b", "Content-Type: application/x-www-form-urlencoded");
@@ -61,7 +61,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void tellsTheContentEncodingAsItWasStored() {
+    void reportsTheContentEncodingAsItWasStored() {
         String first = header(gateway.put("/kv/encoded", "x", "Content-Encoding: gzip"), "ETag");
         HttpResponse<String> read = gateway.get("/kv/encoded");
         assertThat(header(read, "Content-Encoding")).isEqualTo("gzip");
@@ -81,7 +81,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void answersHeadAsGetWithoutABody() {
+    void headIsGetWithoutABody() {
         gateway.put("/kv/head", "12345");
         HttpResponse<String> head = gateway.send("HEAD", "/kv/head", "");
         assertThat(head.statusCode()).isEqualTo(200);
@@ -99,7 +99,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void storesNothingAndTheLargest() {
+    void storesEmptyAndMaximumSizeValues() {
         assertThat(gateway.put("/kv/empty", "").statusCode()).isEqualTo(201);
         assertThat(gateway.get("/kv/empty").body()).isEmpty();
         String largest = "x".repeat(1 << 20);
@@ -108,7 +108,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void refusesMoreThanTheLargest() {
+    void rejectsValuesAboveTheSizeLimit() {
         HttpResponse<String> refused = gateway.put("/kv/too-large", "x".repeat((1 << 20) + 1));
         assertProblem(refused, 413, "value-too-large");
         assertThat(refused.body()).contains("\"limit\":1048576", "\"size\":1048577", "\"outcome\":\"not-applied\"",
@@ -199,7 +199,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void forgetsAfterTheTimeToLive() {
+    void expiresAValueAfterItsTtl() {
         HttpResponse<String> put = gateway.put("/kv/expiring?ttl=150ms", "x");
         assertThat(Instant.parse(header(put, "Kadmos-Expires-At"))).isAfter(Instant.now().minusSeconds(5));
         long deadline = System.nanoTime() + 10_000_000_000L;
@@ -305,7 +305,7 @@ final class KeyValueIT {
     }
 
     @Test
-    void numbersEventsAndSaysWhenToComeAgain() {
+    void eventsHaveIdsAndARetryInterval() {
         HttpResponse<Stream<String>> events = gateway.lines("/cluster/events");
         assertThat(events.headers().firstValue("X-Accel-Buffering")).contains("no");
         try (Stream<String> lines = events.body()) {

@@ -36,7 +36,7 @@ final class LineReaderTest {
     }
 
     @Test
-    void goesOnBehindALineThatIsTooLong() {
+    void continuesAfterALineThatIsTooLong() {
         LineReader lines = reader(stream("x".repeat(3 * LONGEST) + "\nnext"));
         assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("a line must not be longer than"
                 + " 20000 bytes");
@@ -46,7 +46,7 @@ final class LineReaderTest {
     }
 
     @Test
-    void goesOnBehindALineForWhichThereIsNoRoom() {
+    void continuesAfterALineForWhichThereIsNoSpace() {
         LineReader lines = reader(stream("x".repeat(LONGEST) + "\nnext"));
         admission.reserve(3 * LONGEST);
         assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessageContaining("memory");

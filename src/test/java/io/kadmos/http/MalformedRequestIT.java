@@ -96,7 +96,7 @@ final class MalformedRequestIT {
             "PUT /kv/a HTTP/1.0||hello ~ 411 ~ must have a Content-Length header",
             "PUT /kv/a HTTP/1.0|Connection: keep-alive||hello ~ 411 ~ must have a Content-Length header",
             "POST /cluster/import HTTP/1.0||hello ~ 411 ~ must have a Content-Length header"})
-    void saysWhatToChangeAndCloses(String request, int status, String detail) throws IOException {
+    void reportsWhatToChangeAndCloses(String request, int status, String detail) throws IOException {
         for (int i = 0; i < 2; i++) { // the second request detects any state left over from the first
             long began = System.nanoTime();
             String reply = gateway.raw(bytes(request + "||"), Duration.ofSeconds(20));
@@ -117,7 +117,7 @@ final class MalformedRequestIT {
     }
 
     @Test
-    void namesTheLimitsOfAHead() throws IOException {
+    void namesTheLimitsOfRequestHeaders() throws IOException {
         String many = "h: x|".repeat(150);
         for (String head : List.of("Host: x|Long: " + "x".repeat(16 << 10) + "|", "Host: x|" + many,
                 "Host: x|" + ("Long: " + "x".repeat(1_000) + "|").repeat(16))) {

@@ -163,7 +163,7 @@ final class OpenApiIT {
     }
 
     @Test
-    void whatItDescribesHappensAndNothingElse(@TempDir Path directory) throws InterruptedException {
+    void responsesMatchTheDocument(@TempDir Path directory) throws InterruptedException {
         askOneThatWorks();
         askOneThatWantsTokens();
         askOneThatIsAskedTooOften();

@@ -25,7 +25,7 @@ final class RateLimitIT {
     }
 
     @Test
-    void tellsAWriterThatNothingWasDoneAndWhenToComeAgain() {
+    void aLimitedWriteIsNotAppliedAndGetsRetryAfter() {
         HttpResponse<String> reply = limited(() -> gateway.put("/kv/a", "value"));
         assertThat(reply.headers().firstValue("Retry-After")).contains("1");
         assertThat(reply.headers().firstValue("Content-Type")).contains("application/problem+json");
@@ -34,7 +34,7 @@ final class RateLimitIT {
     }
 
     @Test
-    void tellsAReaderNothingAboutWrites() {
+    void aLimitedReadReportsNoWriteOutcome() {
         HttpResponse<String> reply = limited(() -> gateway.get("/kv/a"));
         assertThat(reply.headers().firstValue("Retry-After")).contains("1");
         assertThat(reply.body()).contains("\"type\":\"/problems/rate-limited\"").doesNotContain("outcome");

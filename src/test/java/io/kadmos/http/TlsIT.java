@@ -56,14 +56,14 @@ final class TlsIT {
     }
 
     @Test
-    void servesWhoShowsACertificateOfTheAuthority() throws Exception {
+    void servesClientsWithATrustedCertificate() throws Exception {
         HttpResponse<String> reply = get(authority.client(authority.sign("client")));
         assertThat(reply.statusCode()).isEqualTo(404);
         assertThat(reply.body()).contains("/problems/not-found");
     }
 
     @Test
-    void tellsFollowersWhatHappens() throws Exception {
+    void streamsEventsOverTls() throws Exception {
         try (HttpClient client = HttpClient.newBuilder().sslContext(authority.client(authority.sign("follower")))
                 .build()) {
             HttpResponse<Stream<String>> events = client.send(request("/kv/?follow").build(), BodyHandlers.ofLines());
@@ -76,7 +76,7 @@ final class TlsIT {
     }
 
     @Test
-    void refusesWhoShowsNone() throws Exception {
+    void rejectsClientsWithoutACertificate() throws Exception {
         SSLContext anonymous = authority.client();
         assertThatThrownBy(() -> get(anonymous)).isInstanceOf(IOException.class);
     }

@@ -82,14 +82,14 @@ final class ApiServerIT {
             "403 | {} | needs the get permission",
             "500 | {} | returned 500", "200 | {} | invalid response: not a StatefulSet",
             "200 | <html> | invalid response: not JSON", "302 | {} | returned 302"})
-    void doesNotKnowWhatIsNotSaid(int status, String body, String reason) {
+    void anUnusableResponseGivesAnUnknownResult(int status, String body, String reason) {
         server.reply(status, body);
         assertThat(fate()).isInstanceOf(PodTerminationKind.Unknown.class);
         assertThat(fate().reason()).contains(reason);
     }
 
     @Test
-    void asksOnceMore() {
+    void retriesAFailedRequest() {
         server.reply(exchange -> {
             server.replicas(3);
             exchange.close();
@@ -127,7 +127,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void doesNotWaitForLong() throws Exception {
+    void timesOutOnASilentServer() throws Exception {
         server.reply(exchange -> {
             exchange.sendResponseHeaders(200, 1_000);
             exchange.getResponseBody().write('{');
@@ -137,7 +137,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void doesNotReadWithoutEnd() throws Exception {
+    void limitsTheResponseSize() throws Exception {
         server.reply(exchange -> {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(new byte[4 << 20]);
@@ -172,7 +172,7 @@ final class ApiServerIT {
     }
 
     @Test
-    void waitsForASlowAnswerIfThereIsTime() {
+    void waitsForASlowResponseIfThereIsTime() {
         server.reply(exchange -> {
             new CompletableFuture<Boolean>().completeOnTimeout(true, 6, TimeUnit.SECONDS).join();
             exchange.sendResponseHeaders(404, -1);

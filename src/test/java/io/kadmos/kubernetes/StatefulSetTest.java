@@ -26,7 +26,7 @@ final class StatefulSetTest {
     @ParameterizedTest
     @CsvSource({"3, 0, 3, GONE", "3, 0, 2, KEPT", "3, 0, 0, KEPT", "3, 5, 4, GONE", "3, 5, 5, KEPT", "3, 5, 7, KEPT",
             "3, 5, 8, GONE", "0, 0, 0, KEPT", "2147483647, 2147483647, 999999999, GONE", "1, 0, 1, GONE"})
-    void goesForGoodIfItsOrdinalIsNotWanted(int replicas, int start, int ordinal, String expected) {
+    void aPodIsRemovedPermanentlyIfItsOrdinalIsScaledAway(int replicas, int start, int ordinal, String expected) {
         PodTerminationKind fate = set(replicas, start, false).terminationKindOf(new Pod("kadmos", ordinal));
         assertThat(fate.getClass().getSimpleName()).isEqualToIgnoringCase(expected);
     }
@@ -56,7 +56,7 @@ final class StatefulSetTest {
             "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": -1}}",
             "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": 3.5}}",
             "{\"kind\": \"StatefulSet\", \"spec\": {\"replicas\": 3, \"ordinals\": {\"start\": 99999999999}}}"})
-    void refusesWhatIsNoStatefulSet(String json) {
+    void rejectsAnInvalidStatefulSet(String json) {
         assertThatThrownBy(() -> StatefulSet.parse(json)).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -33,7 +33,7 @@ final class CollectorWatchTest {
     }
 
     @Test
-    void saysOnceThatSpansAreLostAndOnceThatTheyArriveAgain() {
+    void reportsOnceThatSpansAreLostAndOnceThatTheyArriveAgain() {
         export();
         assertThat(log.list).isEmpty();
         collector.breakDown();

@@ -47,7 +47,7 @@ final class TracingTest {
     }
 
     @Test
-    void hasEveryQuestionBelongToItsRequestAndGoWithAContextOfItsOwn() {
+    void eachRpcHasItsOwnSpanUnderItsRequest() {
         RequestSpan request = tracing(1).begin("PUT", null);
         TraceContext asked = ask(request, OTHER, "prepare", CallEnd.ANSWERED);
         ask(request, OTHER, "accept", CallEnd.TIMED_OUT);
@@ -70,7 +70,7 @@ final class TracingTest {
     }
 
     @Test
-    void passesOnWhatAClientSaysThatWantsNoTrace() {
+    void propagatesAnUnsampledContext() {
         Tracing tracing = tracing(1);
         RequestSpan request = tracing.begin("GET", UNWANTED);
         assertThat(request.trace()).isEqualTo(new RequestTrace.Passing(UNWANTED));
@@ -81,7 +81,7 @@ final class TracingTest {
     }
 
     @Test
-    void followsNothingThatChanceDoesNotPick() {
+    void doesNotTraceUnsampledRequests() {
         RequestSpan request = tracing(0).begin("GET", null);
         assertThat(request.trace()).isNull();
         request.responded(200);
@@ -90,7 +90,7 @@ final class TracingTest {
     }
 
     @Test
-    void tellsWhatThisNodeAnsweredToAnother() {
+    void recordsSpansForServedRpcs() {
         tracing(0).accept(new NodeEvent.TracedRequestServed(WANTED, OTHER, "accept", "accepted", Duration.ofMillis(7)));
 
         SpanData served = kept.named("accept");

@@ -32,7 +32,7 @@ final class DamagedRecordIT {
     private Path directory;
 
     @Test
-    void theKeyIsRefusedAndNamedUntilAnOperatorGivesItUp() throws Exception {
+    void rejectsAndListsTheKeyUntilAnOperatorDiscardsIt() throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("damaged"), FreePorts.draw(),
                 List.of("--kadmos.peer.bind-host=127.0.0.1"));
         try (AutoCloseable _ = node::kill) {
@@ -43,7 +43,7 @@ final class DamagedRecordIT {
             }
             assertThat(node.put("color", "turquoise")).isEqualTo(201);
             node.terminate();
-            StoredRows.corruption(directory.resolve("damaged/data/db"), "turquoise");
+            StoredRows.corrupt(directory.resolve("damaged/data/db"), "turquoise");
             node.start();
             node.awaitReady();
 

@@ -23,7 +23,7 @@ final class DrainBesideDeadNodeIT {
     private Path directory;
 
     @Test
-    void theDrainEndsAndTheNodeThatWasGivenUpIsNotBelieved() throws Exception {
+    void theDrainEndsAndTheNodeThatWasForceRemovedIsNotTrusted() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol", "dave"),
                 "--kadmos.replication.replace-after=24h")) {
             cluster.form();

@@ -21,7 +21,7 @@ final class HangingDiskIT {
     private Path directory;
 
     @Test
-    void saysThatItsDiskHangsAndGoesOnWithIt() throws Exception {
+    void reportsAHangingDiskAndRecoversWithIt() throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("hung"), FreePorts.draw(),
                 List.of("--kadmos.peer.bind-host=127.0.0.1"));
         try (TestVolume volume = TestVolume.ofFile(Files.createDirectories(directory.resolve("hung/data")),

@@ -66,7 +66,7 @@ final class JarIT {
             "-kadmos.node.data-dir=x | invalid argument \"-kadmos.node.data-dir=x\": it must be written as --kadmos.",
             "--server.prot=8081      | unknown setting server.prot; did you mean server.port?",
             "--server.port=99999 | invalid value \"99999\" for server.port: must be between -1 and 65535"})
-    void refusesWhatItDoesNotUnderstandBeforeItMakesAnything(String argument, String line) throws Exception {
+    void rejectsInvalidArgumentsBeforeItMakesAnything(String argument, String line) throws Exception {
         Run run = run(argument);
 
         assertThat(run.code()).isEqualTo(1);

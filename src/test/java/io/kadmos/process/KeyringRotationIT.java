@@ -27,7 +27,7 @@ final class KeyringRotationIT {
     private Path directory;
 
     @Test
-    void failsNoRequestInThreeSteps() throws Exception {
+    void aThreeStepRotationFailsNoRequest() throws Exception {
         MountedSecret keys = new MountedSecret(directory.resolve("keys"));
         keys.mount(Map.of("old.key", OLD, "primary", "old"));
         try (ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"))) {

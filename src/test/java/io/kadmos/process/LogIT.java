@@ -43,7 +43,7 @@ final class LogIT {
     private Path directory;
 
     @Test
-    void isJsonByOneSettingAndTellsEveryStateOnce() throws Exception {
+    void isJsonByOneSettingAndReportsEveryStateOnce() throws Exception {
         ProcessNode alone = new ProcessNode(directory.resolve("alone"), FreePorts.draw(),
                 List.of("--logging.structured.format.console=logstash"));
         try {

@@ -161,7 +161,7 @@ final class NginxIT {
     }
 
     @Test
-    void compressionWeakensTheEtagAndTheRejectionSaysSo() throws Exception {
+    void compressionWeakensTheEtagAndTheRejectionReportsIt() throws Exception {
         String url = nginx.documentedUrl() + "/kv/compressed";
         gateway.put("/kv/compressed", "text ".repeat(100), "Content-Type: text/plain");
         assertThat(run("curl -f --compressed " + url)).startsWith("text text");

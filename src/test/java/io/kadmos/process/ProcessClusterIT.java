@@ -74,7 +74,7 @@ final class ProcessClusterIT {
     }
 
     @Test
-    void saysThatASecretIsWrongAndAnswersNoClient() throws Exception {
+    void reportsAWrongSecretAndServesNoClient() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
             ProcessNode alice = cluster.addInitialMember("alice", ProcessCluster.SECRET);
             ProcessNode bob = cluster.addInitialMember("bob", ProcessCluster.SECRET);

@@ -81,7 +81,7 @@ final class PrometheusIT {
     private Path directory;
 
     @Test
-    void scrapesEveryPromisedMetricAnswersTheDashboardAndFollowsALoss() throws Exception {
+    void scrapesAllMetricsServesTheDashboardAndDetectsALoss() throws Exception {
         Tool.named("prometheus");
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
             cluster.form();

@@ -45,7 +45,7 @@ final class StrangeRequestIT {
 
     @Test
     @SuppressWarnings("checkstyle:ConsoleOutput") // the counts are the purpose of a run with many requests
-    void areAnsweredWithoutAFailureOrALine() throws Exception {
+    void unusualRequestsCauseNoServerErrorOrLogLine() throws Exception {
         ProcessNode node = new ProcessNode(directory.resolve("strange"), FreePorts.draw(),
                 List.of("--kadmos.peer.bind-host=127.0.0.1"));
         try {

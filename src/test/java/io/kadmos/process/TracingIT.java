@@ -36,7 +36,7 @@ final class TracingIT {
     private Path directory;
 
     @Test
-    void tellsOneTraceOfAllNodesThatTakePart() throws Exception {
+    void reportsOneTraceOfAllNodesThatAreActive() throws Exception {
         try (SpanCollector collector = new SpanCollector();
                 ProcessCluster cluster = new ProcessCluster(directory, List.of("alice", "bob", "carol"),
                         "--kadmos.tracing.endpoint=" + collector.endpoint(), "--kadmos.tracing.sample=0")) {

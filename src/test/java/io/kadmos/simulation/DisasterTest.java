@@ -67,7 +67,7 @@ class DisasterTest {
     }
 
     @Test
-    void anyMachinesButOneAreLost() {
+    void recoversFromLosingAllMachinesButOne() {
         for (Machine lost : some(cluster.present(), random.nextInt(1, cluster.present().size()))) {
             lost.crash();
             lost.depart();
@@ -80,11 +80,11 @@ class DisasterTest {
     }
 
     @Test
-    void anyCopiesOfARowAreDamaged() {
+    void recoversFromCorruptionOfAnyCopiesOfARow() {
         Key key = Key.of(KEYS.getFirst());
         some(cluster.present(), 1 + random.nextInt(cluster.present().size())).stream()
                 .filter(machine -> cluster.durable(machine, key).isPresent())
-                .forEach(machine -> machine.disk().corruption(new RowName(DurableRows.nameOf(slot(key), key))));
+                .forEach(machine -> machine.disk().corrupt(new RowName(DurableRows.nameOf(slot(key), key))));
         List<String> left = calmDown();
 
         recover();
@@ -100,7 +100,7 @@ class DisasterTest {
      * bootstrap a new cluster.
      */
     @Test
-    void anyMachinesButOneStartWithDamagedFacts() {
+    void survivesCorruptMetadataOnAllMachinesButOne() {
         List<Machine> others = cluster.present().stream().filter(machine -> machine.index() > 0).toList();
         for (Machine corrupted : some(others, 1 + random.nextInt(others.size()))) {
             corrupted.spoilDisk(cluster.newDisk());

@@ -11,21 +11,21 @@ final class ClientLimitsTest {
     private static final OpenFiles MANY_FILES = new OpenFiles(1 << 20);
 
     @Test
-    void fiveGibibytesAreEnoughForTenThousandFollowers() {
+    void fiveGibibytesAreEnoughForTenThousandSubscribers() {
         assertThat(places(10_000, 5_120, MANY_FILES).streams()).isEqualTo(10_000);
         assertThat(HeapShares.of(1_024 * MIB).followers(true)).isBetween(1_200, 1_250);
         assertThat(HeapShares.of(HeapShares.LEAST_BYTES).followers(false)).isGreaterThan(60);
     }
 
     @Test
-    void whateverIsScarceBoundsThem() {
+    void theScarcestResourceSetsTheLimits() {
         assertThat(places(10_000, 1_024, MANY_FILES)).isEqualTo(new ClientLimits(4_232, 5_290, 2_204, 2_116));
         assertThat(places(10_000, 1_024, new OpenFiles(1_024))).isEqualTo(new ClientLimits(96, 5_290, 320, 48));
         assertThat(places(1, 1_024, MANY_FILES)).isEqualTo(new ClientLimits(4_232, 5_290, 1, 1));
     }
 
     @Test
-    void followersLeaveConnectionsForOtherRequests() {
+    void subscribersLeaveConnectionsForOtherRequests() {
         for (int heapMib : new int[]{60, 128, 1_024, 65_536}) {
             ClientLimits places = places(1_000_000, heapMib, MANY_FILES);
             assertThat(places.streams() + places.waits()).isLessThan(places.withStreams() * 19 / 20);

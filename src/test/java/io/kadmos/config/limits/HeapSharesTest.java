@@ -15,7 +15,7 @@ final class HeapSharesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {60, 64, 128, 256, 512, 4_096, 65_536, 1 << 20})
-    void togetherTakeLessThanTheHeapEvenIfEveryValueTakesTwiceItsLength(long heapMib) {
+    void sharesFitTheHeapEvenIfValuesTakeTwiceTheirLength(long heapMib) {
         HeapShares shares = HeapShares.of(heapMib * MIB);
         long values = shares.clientBytes() + (long) shares.valuesUnderWay() * Body.MAX_VALUE_BYTES
                 + shares.diskQueueBytes() + shares.rowCacheBytes();

@@ -28,7 +28,7 @@ final class AddressesTest {
             LONELY + ", 0.0.0.0, , 0.0.0.0, 127.0.0.1:7400", "'', 0.0.0.0, , 0.0.0.0, 127.0.0.1:7400",
             IPV4 + ", 0.0.0.0, fd00::9, ::, [fd00::9]:7400", ONLY_IPV6 + ", 0.0.0.0, 10.0.0.9, ::, 10.0.0.9:7400",
             IPV4 + ", 10.0.0.5, , 10.0.0.5, 10.0.0.5:7400", IPV4 + ", ::1, , ::1, [::1]:7400"})
-    void bindsWhatOthersCanReach(String machine, String bindHost, @Nullable String advertisedHost, String bind,
+    void bindsAReachableAddress(String machine, String bindHost, @Nullable String advertisedHost, String bind,
             String advertised) {
         var peer = new KadmosSettings.Peer(7400, bindHost, advertisedHost, List.of(), "auto", false);
         List<InetAddress> addresses = Arrays.stream(machine.split(" ")).filter(each -> !each.isEmpty())

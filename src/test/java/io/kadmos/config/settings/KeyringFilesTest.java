@@ -20,7 +20,7 @@ final class KeyringFilesTest {
     private Path directory;
 
     @Test
-    void sealsWithTheKeyThatPrimaryNames() throws IOException {
+    void encryptsWithThePrimaryKey() throws IOException {
         write("old.key", OLD + "\n");
         write("new.key", NEW);
         write("primary", "old\n");
@@ -41,7 +41,7 @@ final class KeyringFilesTest {
     }
 
     @Test
-    void refusesWhatIsNoRing() throws IOException {
+    void rejectsAnInvalidKeyring() throws IOException {
         refuses("primary cannot be read");
         write("primary", "old");
         refuses("primary must name one of []");

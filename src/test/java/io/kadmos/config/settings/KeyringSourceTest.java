@@ -12,19 +12,19 @@ final class KeyringSourceTest {
     private int drawn;
 
     @Test
-    void aNodeThatIsAloneDrawsASecret() {
+    void aNodeThatIsAloneGeneratesASecret() {
         keys(null, false);
         assertThat(drawn).isEqualTo(1);
     }
 
     @Test
-    void aSecretThatIsConfiguredCountsBeforeTheOwnOne() {
+    void aConfiguredSecretOverridesTheGeneratedOne() {
         keys("sixteen characters", false);
         assertThat(drawn).isZero();
     }
 
     @Test
-    void whereNoneIsWantedNoneIsDrawn() {
+    void generatesNoSecretInInsecureMode() {
         keys(null, true);
         assertThat(drawn).isZero();
     }

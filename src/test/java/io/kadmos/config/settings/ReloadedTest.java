@@ -14,7 +14,7 @@ final class ReloadedTest {
     private final List<Integer> changes = new ArrayList<>();
 
     @Test
-    void tellsWhatHasChangedAndNothingElse() {
+    void reportsWhatHasChangedAndNothingElse() {
         Reloaded<String, Integer> number = read();
         assertThat(number.first()).isEqualTo(1);
         lookTwice(number);

@@ -22,7 +22,7 @@ final class CommandLineTest {
             "--kadmos.peer.insecure    | argument --kadmos.peer.insecure has no value",
             "--verison                 | unknown argument \"--verison\"; did you mean --version?",
             "-help                     | unknown argument \"-help\"; did you mean --help?"})
-    void refusesWhatIsNoSettingWithAValue(String argument, String line) {
+    void rejectsMalformedArguments(String argument, String line) {
         assertThat(refusal(argument)).startsWith(line).doesNotContain("\n");
     }
 
@@ -86,7 +86,7 @@ final class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--help", "-h"})
-    void printsEverySettingWithItsDefaultAndWhatItIs(String word) {
+    void printsEverySettingWithDefaultAndDescription(String word) {
         assertThat(CommandLine.read(List.of("--kadmos.node.nme=x", word)))
                 .isInstanceOfSatisfying(CommandLine.Print.class, print -> {
                     assertThat(print.text()).contains("--kadmos.node.data-dir=./data\n", "--server.port=8080\n",

@@ -30,7 +30,7 @@ final class SettingNamesTest {
             "kadmos.node.datadir2, kadmos.node.data-dir", "kadmos.peers.seed, kadmos.peer.seeds",
             "logging.file, logging.file.name", "spring.config.locaton, spring.config.location",
             "kadmos.http.max-inflight-requests, ''", "server, ''", "data-dir, ''", "kadmos, ''", "x, ''"})
-    void tellsWhatAMisspeltOneMeans(String name, String meant) {
+    void suggestsTheSettingForAMisspeltName(String name, String meant) {
         assertThat(names.knows(name)).isFalse();
         assertThat(names.meantBy(name).orElse("")).isEqualTo(meant);
     }
@@ -54,7 +54,7 @@ final class SettingNamesTest {
     }
 
     @Test
-    void tellsWhichVariableIsMeant() {
+    void suggestsTheVariableForAMisspeltName() {
         assertThat(names.variableMeantBy("KADMOS_NODE_DATADR")).contains("KADMOS_NODE_DATADIR");
         assertThat(names.variableMeantBy("KADMOSNODE_DATADIR")).contains("KADMOS_NODE_DATADIR");
         assertThat(names.variableMeantBy("SERVER_PROT")).contains("SERVER_PORT");

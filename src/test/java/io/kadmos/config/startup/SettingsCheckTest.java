@@ -67,7 +67,7 @@ final class SettingsCheckTest {
             "management.server.port=65536 | invalid value \"65536\" for management.server.port: must be between",
             "server.ssl.bundle=web | invalid value \"web\" for server.ssl.bundle: must be the name of a bundle",
             "management.server.ssl.bundle=web | invalid value \"web\" for management.server.ssl.bundle: must be"})
-    void refusesAddressesThatCannotBe(String setting, String line) {
+    void rejectsInvalidAddresses(String setting, String line) {
         assertThatThrownBy(() -> ListeningAddresses.check(with(setting))).isInstanceOf(SettingException.class)
                 .hasMessageStartingWith(line);
     }

@@ -91,7 +91,7 @@ final class StartFailuresTest {
     }
 
     @Test
-    void takesOneSourceOfKeys() {
+    void allowsOnlyOneSourceOfKeys() {
         assertThat(line(Objects.requireNonNull(catchThrowable(() -> start("kadmos.cluster.keyring-dir=/keys",
                 "kadmos.cluster.secret=0123456789abcdef")))))
                 .startsWith("invalid value \"/keys\" for kadmos.cluster.keyring-dir")
@@ -99,7 +99,7 @@ final class StartFailuresTest {
     }
 
     @Test
-    void neverTellsASecret() {
+    void neverPrintsASecret() {
         assertThat(lineFor("kadmos.cluster.secret=hush")).contains("kadmos.cluster.secret is too short")
                 .doesNotContain("hush");
     }
@@ -113,19 +113,19 @@ final class StartFailuresTest {
             "kadmos.tracing.endpoint=https://collector/v1/traces", "kadmos.limits.max-value-bytes=100",
             "server.servlet.context-path=/", "server.servlet.context-path=", "server.tomcat.threads.max=10",
             "management.endpoints.web.base-path=/actuator"})
-    void takesWhatIsAllowed(String argument) {
+    void acceptsValidSettings(String argument) {
         assertThat(catchThrowable(() -> start(argument))).isNull();
     }
 
     @Test
-    void takesSeedsWithASecretOrTheWordThatNoneIsWanted() {
+    void acceptsSeedsWithASecretOrInInsecureMode() {
         start("kadmos.peer.seeds=alice:7400,bob:7400", "kadmos.cluster.secret=0123456789abcdef");
         start("kadmos.peer.seeds=alice:7400", "kadmos.cluster.keyring-dir=/keys");
         start("kadmos.peer.seeds=alice:7400", "kadmos.peer.insecure=true");
     }
 
     @Test
-    void describesWhatTheMachineRefuses() {
+    void describesOperatingSystemErrors() {
         assertThat(line(new PortInUseException(8080))).contains("TCP port 8080");
         assertThat(line(new IllegalStateException(new FileNotFoundException("web.pem (No such file or directory)"))))
                 .isEqualTo("cannot read web.pem (No such file or directory)");

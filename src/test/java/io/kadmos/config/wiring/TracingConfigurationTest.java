@@ -14,7 +14,7 @@ final class TracingConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kadmos.tracing.sample=1", "kadmos.tracing.endpoint=", "kadmos.tracing.endpoint= "})
-    void makesNothingWhereNoCollectorIsNamed(String setting) {
+    void createsNoTracingWithoutACollector(String setting) {
         new ApplicationContextRunner().withUserConfiguration(TracingConfiguration.class).withPropertyValues(setting)
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(TracingConfiguration.class)
                         .doesNotHaveBean(Tracing.class).doesNotHaveBean(RequestTracing.class));

@@ -14,13 +14,13 @@ class AddressProofsTest {
     private final AddressProofs proofs = new AddressProofs();
 
     @Test
-    void whereNothingCameFromNothingIsBounded() {
+    void doesNotLimitAnAddressThatSentNothing() {
         assertThat(proofs.allow(PEER, 1_000_000)).isTrue();
         assertThat(proofs.isUnverified(PEER)).isFalse();
     }
 
     @Test
-    void aStrangerGetsThreeTimesWhatCameFromItAndNoMore() {
+    void anUnprovenAddressGetsAtMostThreeTimesItsBytes() {
         assertThat(proofs.received(OUTSIDER, 100)).isFalse();
         assertThat(proofs.isUnverified(OUTSIDER)).isTrue();
         assertThat(proofs.allow(OUTSIDER, 200)).isTrue();
@@ -39,7 +39,7 @@ class AddressProofsTest {
     }
 
     @Test
-    void noNumberOfStrangersDisplacesAPeer() {
+    void unprovenAddressesNeverEvictAPeer() {
         proofs.prove(PEER);
         for (int i = 0; i < 2 * AddressProofs.MAX_ADDRESSES; i++) {
             proofs.received(address(3, i + 1), 100);

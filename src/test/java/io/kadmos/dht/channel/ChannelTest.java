@@ -40,7 +40,7 @@ class ChannelTest {
     }
 
     @Test
-    void fillsDatagramsToTheBrimAndNoFurther() {
+    void fillsDatagramsUpToTheirSizeLimit() {
         for (int i = 0; i < 30; i++) {
             alice.channel().send(bob.contact(), message(100).array());
         }
@@ -105,7 +105,7 @@ class ChannelTest {
     }
 
     @Test
-    void givesATransferToASilentPeerUp() {
+    void abandonsATransferToASilentPeer() {
         stage.wire(bob.contact().endpoint()).cut(true);
         Sending sending = alice.channel().send(bob.contact(), message(10_000).array());
         stage.run(Duration.ofSeconds(5));
@@ -127,7 +127,7 @@ class ChannelTest {
     }
 
     @Test
-    void boundsWhatWaitsForOnePeerAndForAll() {
+    void limitsQueuedBytesPerPeerAndInTotal() {
         int perPeer = (ChannelSettings.DEFAULT.sendingBytes() >> 20) / OutboundMessages.PEERS_AT_LEAST;
         for (int peer = 2; peer < 2 + OutboundMessages.PEERS_AT_LEAST; peer++) {
             assertThat(acceptedMebibytes(new Station(stage, peer).contact())).isEqualTo(perPeer);
@@ -136,7 +136,7 @@ class ChannelTest {
     }
 
     @Test
-    void sendsNothingLargeUnaddressed() {
+    void sendsNoLargeMessageWithoutARecipientId() {
         Contact unnamed = new Contact(Id.ZERO, bob.contact().endpoint());
         assertThat(alice.channel().send(unnamed, message(2_000).array()).state()).isEqualTo(Sending.State.FAILED);
         assertThat(alice.channel().send(unnamed, message(20).array()).state()).isEqualTo(Sending.State.SENT);
@@ -145,7 +145,7 @@ class ChannelTest {
     }
 
     @Test
-    void dropsWhatItCannotTrustAndAnswersNothing() {
+    void dropsUntrustedDatagramsWithoutResponding() {
         Station outsider = new Station(stage, 3, ChannelSettings.DEFAULT, Station.CLUSTER,
                 Keyring.of("not the secret of the others"));
         Station foreigner = new Station(stage, 4, ChannelSettings.DEFAULT, "foreign", Station.KEYRING);
@@ -187,7 +187,7 @@ class ChannelTest {
     }
 
     @Test
-    void hearsPeersWhileAStrangerMakesUpInstances() {
+    void receivesFromPeersDuringAFloodOfForgedInstances() {
         alice.channel().send(bob.contact(), message(10).array());
         stage.run(SECOND);
         byte[] junk = stage.sent().getFirst().clone();
@@ -215,7 +215,7 @@ class ChannelTest {
     }
 
     @Test
-    void dropsTheRestOfADatagramBehindAnUnknownFrame() {
+    void dropsTheRestOfADatagramAfterAnUnknownFrame() {
         arriveFromAlice(frames -> frames.put((byte) Frame.MESSAGE_TYPE).putShort((short) 1).put((byte) 9)
                 .put((byte) 0x7f).put((byte) Frame.MESSAGE_TYPE).putShort((short) 1).put((byte) 9));
         assertThat(bob.messages()).hasSize(1);
@@ -235,7 +235,7 @@ class ChannelTest {
     }
 
     @Test
-    void boundsUnfinishedMessagesPerPeer() {
+    void limitsUnfinishedMessagesPerPeer() {
         for (int message = 0; message < InboundMessages.MAX_PER_PEER + 1; message++) {
             arriveFromAlice(firstPart(message, 10_000));
         }
@@ -246,7 +246,7 @@ class ChannelTest {
     }
 
     @Test
-    void boundsTheBytesOfUnfinishedMessages() {
+    void limitsTheBytesOfUnfinishedMessages() {
         int most = Channel.MAX_MESSAGE_BYTES;
         Station small = new Station(stage, 3,
                 new ChannelSettings(1_200, most, most, Duration.ofSeconds(10), WireVersions.CURRENT), Station.CLUSTER,
@@ -270,7 +270,7 @@ class ChannelTest {
     }
 
     @Test
-    void sendsWhatWaitsWhenItIsClosedAndThenIsSilent() {
+    void flushesOnCloseAndThenSendsNothing() {
         Sending sending = alice.channel().send(bob.contact(), message(100_000).array());
         alice.channel().send(bob.contact(), message(10).array());
         alice.close();

@@ -74,7 +74,7 @@ class CongestionTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void leavesRoomForSmallMessages(long seed) {
+    void leavesSpaceForSmallMessages(long seed) {
         FakeNetwork stage = narrow(seed);
         Station receiver = new Station(stage, 1);
         Station sender = new Station(stage, 2);

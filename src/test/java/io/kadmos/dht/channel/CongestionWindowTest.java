@@ -28,7 +28,7 @@ class CongestionWindowTest {
     }
 
     @Test
-    void neverCloses() {
+    void neverShrinksToZero() {
         for (int loss = 0; loss < 10; loss++) {
             window.halve();
         }

@@ -34,7 +34,7 @@ class DatagramCipherTest {
     private final DatagramCipher bob = seal(CLUSTER, BOB, KEYRING);
 
     @Test
-    void opensWhatWasSealedForIt() {
+    void decryptsADatagramAddressedToIt() {
         byte[] datagram = sealedForBob();
         assertThat(datagram).hasSize(DatagramCipher.OVERHEAD_BYTES + FRAMES.length);
         assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(DecryptionResult.Decrypted.class, opened -> {
@@ -55,7 +55,7 @@ class DatagramCipherTest {
     }
 
     @Test
-    void sealsTheGoldenBytes() throws IOException {
+    void encryptsToTheGoldenBytes() throws IOException {
         RandomGenerator fixed = () -> 0x0102030405060708L;
         DatagramCipher sealing = new DatagramCipher(new Credentials("golden", Id.ofNode("golden", "alice"), KEYRING),
                 WireVersions.CURRENT, fixed);
@@ -68,14 +68,14 @@ class DatagramCipherTest {
     }
 
     @Test
-    void opensWhatIsUnaddressed() {
+    void decryptsAnUnaddressedDatagram() {
         byte[] datagram = alice.seal(Id.ZERO, ByteBuffer.wrap(FRAMES), Duration.ZERO);
         assertThat(bob.open(HERE, datagram)).isInstanceOfSatisfying(DecryptionResult.Decrypted.class,
                 opened -> assertThat(opened.addressing()).isEqualTo(Addressing.UNADDRESSED));
     }
 
     @Test
-    void refusesWhatWasSealedForAnother() {
+    void rejectsADatagramForAnotherNode() {
         byte[] datagram = alice.seal(ALICE, ByteBuffer.wrap(FRAMES), Duration.ZERO);
         assertThat(reason(bob, datagram)).isEqualTo(DropReason.NOT_AUTHENTIC);
     }
@@ -95,13 +95,13 @@ class DatagramCipherTest {
     }
 
     @Test
-    void opensWithADecryptOnlyKey() {
+    void decryptsWithADecryptOnlyKey() {
         DatagramCipher rotated = seal(CLUSTER, BOB, Keyring.of("the next secret!", List.of("sixteen letters!")));
         assertThat(rotated.open(HERE, sealedForBob())).isInstanceOf(DecryptionResult.Decrypted.class);
     }
 
     @Test
-    void changesItsKeysInThreeSteps() {
+    void rotatesKeysInThreeSteps() {
         Keyring both = Keyring.of("sixteen letters!", List.of("the next secret!"));
         Keyring next = Keyring.of("the next secret!", List.of("sixteen letters!"));
         assertThat(bob.open(HERE, sealedForBob())).isInstanceOf(DecryptionResult.Decrypted.class);
@@ -115,7 +115,7 @@ class DatagramCipherTest {
     }
 
     @Test
-    void takesANewInstanceForANewPrimaryKeyOnly() {
+    void startsANewInstanceOnlyForANewPrimaryKey() {
         long first = instance(sealedForBob());
         alice.replace(Keyring.of("sixteen letters!", List.of("the next secret!")));
         assertThat(instance(sealedForBob())).isEqualTo(first);
@@ -124,7 +124,7 @@ class DatagramCipherTest {
     }
 
     @Test
-    void opensNothingUnderAKeyThatWasRemoved() {
+    void rejectsARemovedKey() {
         byte[] first = sealedForBob();
         byte[] second = sealedForBob();
         assertThat(bob.open(HERE, first)).isInstanceOf(DecryptionResult.Decrypted.class);
@@ -134,7 +134,7 @@ class DatagramCipherTest {
     }
 
     @Test
-    void opensNothingUnderAnotherSecretOfTheSameId() {
+    void rejectsAnotherSecretWithTheSameKeyId() {
         byte[] first = sealedForBob();
         byte[] second = sealedForBob();
         assertThat(bob.open(HERE, first)).isInstanceOf(DecryptionResult.Decrypted.class);
@@ -188,7 +188,7 @@ class DatagramCipherTest {
     }
 
     @Test
-    void takesANewInstanceAfterADay() {
+    void startsANewInstanceAfterADay() {
         long first = instance(alice.seal(BOB, ByteBuffer.wrap(FRAMES), Duration.ZERO));
         long same = instance(alice.seal(BOB, ByteBuffer.wrap(FRAMES), DatagramCipher.MAX_AGE.minusNanos(1)));
         byte[] next = alice.seal(BOB, ByteBuffer.wrap(FRAMES), DatagramCipher.MAX_AGE);
@@ -208,7 +208,7 @@ class DatagramCipherTest {
     }
 
     @Test
-    void noNumberOfInstancesOfStrangersDisplacesThatOfAPeer() {
+    void forgedInstancesNeverEvictAPeersInstance() {
         byte[] first = sealedForBob();
         assertThat(bob.open(HERE, first)).isInstanceOf(DecryptionResult.Decrypted.class);
         bob.admit(ALICE, first);

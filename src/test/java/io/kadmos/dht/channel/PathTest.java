@@ -21,7 +21,7 @@ class PathTest {
     }
 
     @Test
-    void halvesTheWindowOnceForWhatWasUnderWayTogether() {
+    void halvesTheWindowOnceForLossesInOneFlight() {
         widen(40);
         long first = path.send();
         long second = path.send();
@@ -33,7 +33,7 @@ class PathTest {
     }
 
     @Test
-    void isMorePatientAboutWhatNothingHasOvertaken() {
+    void waitsLongerForPartsThatWereNotOvertaken() {
         long first = path.send();
         long second = path.send();
         long third = path.send();

@@ -26,7 +26,7 @@ class ReplayWindowTest {
     }
 
     @Test
-    void refusesWhatLiesBehindTheWindow() {
+    void rejectsNumbersOlderThanTheWindow() {
         assertThat(window.accept(ReplayWindow.SIZE)).isTrue();
         assertThat(window.accept(0)).isFalse();
         assertThat(window.accept(1)).isTrue();

@@ -53,7 +53,7 @@ class RoundTripEstimatorTest {
     }
 
     @Test
-    void expectsWhatAnotherMeasuredUntilItMeasures() {
+    void usesAnotherEstimateUntilItsFirstSample() {
         estimator.sample(millis(100));
         RoundTripEstimator other = RoundTripEstimator.expecting(estimator);
         assertThat(other.smoothedNanos()).isEqualTo(millis(100));

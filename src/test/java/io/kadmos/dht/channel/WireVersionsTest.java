@@ -30,7 +30,7 @@ final class WireVersionsTest {
     /** The version bytes of datagrams, which must never change. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1, 0x01", "1, 2, 1, 0x11", "1, 2, 2, 0x02", "2, 3, 2, 0x12", "2, 3, 3, 0x03"})
-    void showsWhatItSpeaksInOneByte(int oldest, int newest, int written, int expected) {
+    void encodesItsVersionsInOneByte(int oldest, int newest, int written, int expected) {
         assertThat(new WireVersions(oldest, newest).versionByte(written)).isEqualTo(expected);
     }
 
@@ -57,7 +57,7 @@ final class WireVersionsTest {
     }
 
     @Test
-    void movesUpWhenItHasHeardThatTheOtherCan() {
+    void upgradesWhenThePeerSupportsIt() {
         DatagramCipher alice = seal(ALICE, SECOND);
         DatagramCipher bob = seal(BOB, SECOND);
         byte[] first = send(alice, BOB);
@@ -85,7 +85,7 @@ final class WireVersionsTest {
     }
 
     @Test
-    void goesBackWithANodeThatGoesBack() {
+    void downgradesWhenThePeerDowngrades() {
         DatagramCipher alice = seal(ALICE, SECOND);
         assertOpens(alice, send(seal(BOB, SECOND), ALICE));
         assertThat(send(alice, BOB)[1]).isEqualTo((byte) 0x02);
@@ -104,7 +104,7 @@ final class WireVersionsTest {
     }
 
     @Test
-    void believesNoOtherNodeAboutWhatAPeerSpeaks() {
+    void ignoresThirdPartyClaimsAboutAPeersVersion() {
         DatagramCipher alice = seal(ALICE, SECOND);
         byte[] forged = send(seal(BOB, SECOND), ALICE);
         forged[1] = 0x01;

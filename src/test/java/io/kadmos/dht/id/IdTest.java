@@ -69,7 +69,7 @@ class IdTest {
     }
 
     @Test
-    void drawsRandomIdsThatShareAPrefixAndNoMore() {
+    void generatesRandomIdsThatShareAPrefixAndNoMore() {
         for (int bits = 0; bits <= Id.BITS; bits++) {
             Id id = random();
             assertThat(id.commonPrefixBits(id.randomWithPrefix(bits, random))).isGreaterThanOrEqualTo(bits);

@@ -26,7 +26,7 @@ class KeyTest {
     }
 
     @Test
-    void ofAReceiptLiesWhereItIsWanted() {
+    void anIdempotencyRecordKeyLiesInTheRequestedSlot() {
         Key idempotencyRecord = Key.idempotencyRecord("b", id -> id.high() >>> 52 == 5);
         assertThat(idempotencyRecord.id().high() >>> 52).isEqualTo(5);
         assertThat(idempotencyRecord).isEqualTo(Key.idempotencyRecord("b", id -> id.high() >>> 52 == 5))
@@ -37,7 +37,7 @@ class KeyTest {
 
     /** Older versions place every key by its SHA-1 hash, and do not serve a key that is placed elsewhere. */
     @Test
-    void ofAReceiptIsPlacedLikeAnyOther() throws NoSuchAlgorithmException {
+    void anIdempotencyRecordKeyIsPlacedLikeAnyOther() throws NoSuchAlgorithmException {
         Key idempotencyRecord = Key.idempotencyRecord("b", id -> id.bit(0));
         assertThat(idempotencyRecord.id().toBytes())
                 .isEqualTo(MessageDigest.getInstance("SHA-1").digest(idempotencyRecord.text().getBytes(StandardCharsets.UTF_8)));

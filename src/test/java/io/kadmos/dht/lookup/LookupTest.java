@@ -33,7 +33,7 @@ class LookupTest {
     }
 
     @Test
-    void endsWhenTheKClosestHaveAnswered() {
+    void endsWhenTheKClosestHaveResponded() {
         Lookup lookup = lookup(2, 1, List.of(node(5), node(9)));
         assertThat(lookup.next()).isEqualTo(ask(5, 1));
         lookup.responded(node(5).id(), List.of(node(1), node(7)));
@@ -65,7 +65,7 @@ class LookupTest {
     }
 
     @Test
-    void aContactGivenUpHoldsUpNoRequest() {
+    void anAbandonedContactBlocksNoRequest() {
         Lookup lookup = lookup(2, 2, List.of(node(1), node(2), node(3)));
         askAll(lookup);
         lookup.responded(node(2).id(), List.of());
@@ -78,7 +78,7 @@ class LookupTest {
     }
 
     @Test
-    void anAnswerOfAContactGivenUpStillCounts() {
+    void aResponseOfAnAbandonedContactStillCounts() {
         Lookup lookup = lookup(2, 2, List.of(node(1), node(2), node(3)));
         askAll(lookup);
         forceRemove(lookup, 1);
@@ -88,7 +88,7 @@ class LookupTest {
     }
 
     @Test
-    void waitsForThoseGivenUpAsLongAsMostAreSilent() {
+    void waitsForAbandonedContactsWhileMostAreSilent() {
         Lookup lookup = lookup(3, 3, List.of(node(1), node(2), node(3)));
         askAll(lookup);
         forceRemove(lookup, 1);
@@ -124,7 +124,7 @@ class LookupTest {
     }
 
     @Test
-    void ignoresAnswersToNoRequest() {
+    void ignoresUnsolicitedResponses() {
         Lookup lookup = lookup(2, 1, List.of(node(1)));
         lookup.next();
         lookup.responded(node(7).id(), List.of(node(8)));
@@ -135,7 +135,7 @@ class LookupTest {
     }
 
     @Test
-    void takesNoMoreContactsFromOneAnswerThanOneMayName() {
+    void takesNoMoreContactsFromOneResponseThanOneMayName() {
         Lookup lookup = lookup(30, 30, List.of(node(1)));
         lookup.next();
         lookup.responded(node(1).id(), IntStream.range(2, 100).mapToObj(LookupTest::node).toList());
@@ -143,7 +143,7 @@ class LookupTest {
     }
 
     @Test
-    void givesUpAfterItsLastRequestWhenNothingButSilenceComes() {
+    void failsAfterTheLastRequestTimesOut() {
         Lookup lookup = lookup(2, 1, IntStream.range(1, 20).mapToObj(LookupTest::node).toList());
         int asked = 0;
         while (lookup.next() instanceof LookupStep.Ask(Contact contact, int _, Id _)) {

@@ -29,13 +29,13 @@ class WideningTest {
     private final List<LookupStep.Ask> asked = new ArrayList<>();
 
     @Test
-    void asksForNothingButTheTargetWhereAllAnswer() {
+    void queriesOnlyTheTargetWhenAllRespond() {
         assertThat(distancesFound(Set.of(), node(99))).isEqualTo(range(1, 20));
         assertThat(asked).allMatch(request -> request.point().equals(TARGET));
     }
 
     @Test
-    void findsThoseBehindTheDead() {
+    void findsLiveNodesBeyondDeadOnes() {
         assertThat(distancesFound(Set.of(3, 5), node(99)))
                 .containsExactlyElementsOf(without(range(1, 22), Set.of(3, 5)));
         assertThat(asked).filteredOn(request -> !request.point().equals(TARGET)).hasSize(ALPHA);
@@ -54,7 +54,7 @@ class WideningTest {
     }
 
     @Test
-    void waitsForNoneWhoIsOverdue() {
+    void doesNotWaitForOverdueContacts() {
         Lookup lookup = new Lookup(SELF, TARGET, NODES.subList(0, K), K, ALPHA);
         List<LookupStep.Ask> around = new ArrayList<>();
         while (lookup.next() instanceof LookupStep.Ask request) {

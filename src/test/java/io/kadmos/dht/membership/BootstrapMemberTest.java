@@ -49,7 +49,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void saysThatItIsBlankOnlyWhenTheInitiatorIsDurable() {
+    void reportsBlankOnlyAfterPersistingTheCoordinator() {
         List<Response> responses = call(propose(OLD_DISK, NAMES));
         member.crash();
         town.loop.run(SOON);
@@ -61,7 +61,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void remembersTheInitiatorOverACrash() {
+    void remembersTheCoordinatorOverACrash() {
         assertThat(ask(propose(OLD_DISK, NAMES))).isEqualTo(new Response.Blank(member.local().disk(), FeatureSet.NONE));
         member.crash();
         member.start();
@@ -70,7 +70,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void refusesAnOfferOfAnyButTheInitiatorFollowedLast() {
+    void refusesAnOfferOfAnyButTheCoordinatorFollowedLast() {
         ask(propose(OLD_DISK, NAMES));
         loseTheDisk();
         assertThat(ask(offer(OLD_DISK))).isInstanceOf(Response.Disagrees.class);
@@ -79,7 +79,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void followsAnotherDiskOnlyWhenTheInitiatorSaysThatItHasIt() {
+    void followsAnotherDiskOnlyWhenTheCoordinatorSaysThatItHasIt() {
         ask(propose(OLD_DISK, NAMES));
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
@@ -87,7 +87,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void aStragglerOfTheOldDiskIsNoNews() {
+    void ignoresALateMessageFromTheOldDisk() {
         ask(propose(OLD_DISK, NAMES));
         loseTheDisk();
         assertThat(ask(propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
@@ -95,7 +95,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void aStragglerOfADiskNeverHeardOfIsNoNewsEither() {
+    void ignoresALateMessageFromAnUnknownDisk() {
         present = NEW_DISK;
         assertThat(ask(propose(NEW_DISK, NAMES))).isInstanceOf(Response.Blank.class);
         assertThat(ask(propose(OLD_DISK, NAMES))).isInstanceOf(Response.Disagrees.class);
@@ -104,7 +104,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void doesNotWaverBetweenTwoLivingNodesOfTheSameName() {
+    void keepsItsCoordinatorWhenTwoLiveNodesShareAName() {
         ask(propose(OLD_DISK, NAMES));
         loseTheDisk();
         present = OLD_DISK;
@@ -114,7 +114,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void followsTheNewDiskWhenTheInitiatorWasSilentAtFirst() {
+    void followsTheNewDiskWhenTheCoordinatorWasSilentAtFirst() {
         ask(propose(OLD_DISK, NAMES));
         coordinator.pull();
         call(propose(NEW_DISK, NAMES));
@@ -141,7 +141,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void doesNotGoAlongWithAnotherListOrAnotherInitiator() {
+    void rejectsAnotherMemberListOrCoordinator() {
         assertThat(ask(propose(OLD_DISK, List.of("ada", "bob", "cyd")))).isInstanceOf(Response.Disagrees.class);
         assertThat(member.membership().status().disagreement()).isPresent();
         LossyNetwork.Plug outsider = town.network.plug(new Contact(nodeId("zoe"), MembershipFixture.endpoint(9)));
@@ -150,7 +150,7 @@ class BootstrapMemberTest {
     }
 
     @Test
-    void onceFormedAnswersEverythingWithItsFormation() {
+    void returnsItsRecordToEveryRequestAfterBootstrap() {
         ask(propose(OLD_DISK, NAMES));
         ask(offer(OLD_DISK));
         Response bootstrapped = new Response.AlreadyBootstrapped(bootstrapRecord(OLD_DISK));

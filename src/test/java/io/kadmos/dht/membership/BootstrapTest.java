@@ -23,7 +23,7 @@ class BootstrapTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     @Test
-    void aNodeAloneFormsWithoutANetwork() {
+    void aSingleNodeBootstrapsWithoutANetwork() {
         MembershipFixture town = new MembershipFixture(1);
         Resident ada = town.settle("ada", 0, List.of("ada"), List.of());
         ada.start();
@@ -34,7 +34,7 @@ class BootstrapTest {
     }
 
     @Test
-    void allMembersFormOneClusterInAnyOrderAndUnderLoss() {
+    void allMembersBootstrapOneClusterInAnyOrderAndUnderLoss() {
         for (long seed = 0; seed < RUNS; seed++) {
             MembershipFixture town = new MembershipFixture(seed);
             town.network.lose(town.random.nextDouble(0.3));
@@ -46,7 +46,7 @@ class BootstrapTest {
     }
 
     @Test
-    void anInitiatorThatLosesItsDiskNeverLeavesTwoFormations() {
+    void aCoordinatorThatLosesItsDiskNeverLeavesTwoBootstrapRecords() {
         for (long seed = 0; seed < 5 * RUNS; seed++) {
             MembershipFixture town = new MembershipFixture(seed);
             town.network.lose(town.random.nextDouble(0.4));
@@ -67,7 +67,7 @@ class BootstrapTest {
     }
 
     @Test
-    void crashesWhileFormingNeverLeaveTwoFormations() {
+    void crashesDuringBootstrapNeverLeaveTwoRecords() {
         for (long seed = 0; seed < RUNS; seed++) {
             MembershipFixture town = new MembershipFixture(seed);
             town.network.lose(town.random.nextDouble(0.3));
@@ -85,7 +85,7 @@ class BootstrapTest {
     }
 
     @Test
-    void anInitiatorWhoseFormationIsConfirmedStartsAgainAlone() {
+    void aCoordinatorWithAConfirmedRecordRestartsAlone() {
         MembershipFixture town = new MembershipFixture(5);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);
@@ -134,7 +134,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aNewcomerLearnsTheClusterButIsNoMember() {
+    void aJoinerLearnsTheClusterButIsNoMember() {
         MembershipFixture town = new MembershipFixture(4);
         List<Resident> residents = residents(town);
         residents.forEach(Resident::start);

@@ -57,7 +57,7 @@ class MembershipTest {
     }
 
     @Test
-    void suspectsWhoFallsSilentAndWelcomesItBack() {
+    void suspectsASilentPeerUntilItResponds() {
         List<Resident> residents = startedResidents(5);
         Resident silent = residents.get(3);
         Membership observer = residents.get(1).membership();
@@ -73,7 +73,7 @@ class MembershipTest {
     }
 
     @Test
-    void aNodeBehindANarrowLinkKnowsItAndTheOthersKnowWhichPathItIs() {
+    void allNodesIdentifyAPathWithASmallMtu() {
         List<Resident> residents = startedResidents(5);
         Resident behind = residents.get(3);
         town.network.narrow(behind.local().contact().endpoint(), true);
@@ -90,7 +90,7 @@ class MembershipTest {
     }
 
     @Test
-    void whoIsSilentIsNotTakenForOneBehindANarrowLink() {
+    void silenceIsNotMistakenForASmallMtu() {
         List<Resident> residents = startedResidents(3);
         residents.get(1).crash();
         residents.get(2).crash();
@@ -135,7 +135,7 @@ class MembershipTest {
     }
 
     @Test
-    void aSecondNodeOfALivingNameStaysOut() {
+    void rejectsASecondNodeWithALiveNodesName() {
         List<Resident> residents = startedResidents(4);
         Resident first = residents.get(2);
         Resident second = town.settle(first.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
@@ -148,7 +148,7 @@ class MembershipTest {
     }
 
     @Test
-    void aCopyOfALivingNodesDiskStaysOutAndTheOriginalHearsOfIt() {
+    void rejectsACopiedDiskAndNotifiesTheOriginal() {
         List<Resident> residents = startedResidents(4);
         Resident original = residents.get(2);
         assertThatACopyStaysOut(original);
@@ -204,7 +204,7 @@ class MembershipTest {
     }
 
     @Test
-    void aCopyDoesNotTakeThePlaceOfANewStartThatAnswersAtTheKnownAddress() {
+    void aCopyDoesNotTakeThePlaceOfANewStartThatRespondsAtTheKnownAddress() {
         Resident original = startedResidents(2).getLast();
         original.crash();
         Endpoint home = original.local().contact().endpoint();
@@ -218,7 +218,7 @@ class MembershipTest {
     /** Responses to pings at the old address say nothing about the intermediate process, which holds the identity. */
     @ParameterizedTest
     @ValueSource(ints = {4, 5, 6, 7, 8})
-    void aNodeComesBackHomeAfterAStartElsewhereThatNeverAnswered(int secondsElsewhere) {
+    void aNodeComesBackHomeAfterAStartElsewhereThatNeverResponded(int secondsElsewhere) {
         List<Resident> residents = startedResidents(2);
         Resident node = residents.getLast();
         node.crash();
@@ -271,7 +271,7 @@ class MembershipTest {
 
     /** The writes made since the conflict are only on the winner's disk. */
     @Test
-    void whoLostItsPlaceToACopyDoesNotComeBackWhenTheCopyIsSilent() {
+    void aDisplacedNodeStaysOutWhenItsCopyIsSilent() {
         List<Resident> residents = startedResidents(4);
         Resident original = residents.get(2);
         Resident copy = town.settle(original.name, 88, List.of(), List.of(MembershipFixture.endpoint(0)));
@@ -303,7 +303,7 @@ class MembershipTest {
     }
 
     @Test
-    void tellsEveryNodeItsState() {
+    void announcesItsStateToEveryNode() {
         List<Resident> residents = startedResidents(4);
         Resident active = residents.get(1);
         active.membership().enter(NodeState.ACTIVE);
@@ -313,7 +313,7 @@ class MembershipTest {
     }
 
     @Test
-    void whoLeftForGoodIsGoneHoweverSilentUntilItComesBack() {
+    void aDepartedNodeStaysGoneUntilItReturns() {
         List<Resident> residents = startedResidents(5);
         Resident departing = residents.get(3);
         List<Resident> others = residents.stream().filter(resident -> resident != departing).toList();
@@ -337,7 +337,7 @@ class MembershipTest {
     }
 
     @Test
-    void aLookupShowsEveryQuestion() {
+    void aLookupShowsEveryRequest() {
         List<Resident> residents = startedResidents(30);
         residents.get(9).crash();
         List<Asked> trace = new ArrayList<>();

@@ -59,7 +59,7 @@ class BoundsTest {
 
     @ParameterizedTest
     @MethodSource({"impossible", "endless"})
-    void areMalformed(Message message) {
+    void valuesBeyondTheirLimitsAreMalformed(Message message) {
         assertThat(decoded(message)).isInstanceOf(Decoded.Malformed.class);
     }
 
@@ -70,7 +70,7 @@ class BoundsTest {
 
     @ParameterizedTest
     @MethodSource("possible")
-    void othersAreRead(Message message) {
+    void valuesWithinTheirLimitsAreDecoded(Message message) {
         assertThat(decoded(message)).isInstanceOf(Decoded.Valid.class);
     }
 

@@ -60,7 +60,7 @@ class MessageCodecTest {
 
     /** An older version skips the cause that follows the reason, and decodes a message without a cause. */
     @Test
-    void writesTheCauseOfADisagreementBehindWhatAnOlderVersionReads() throws IOException {
+    void writesTheCauseOfADisagreementAfterWhatAnOlderVersionReads() throws IOException {
         Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L,
                 new Response.Disagrees(Cause.NAME_TAKEN, "another list of initial members"));
         assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("Disagrees-name-taken")))
@@ -70,7 +70,7 @@ class MessageCodecTest {
 
     /** An older version skips the agreed time, and uses the sender's wall-clock time. */
     @Test
-    void writesTheTimeThatIsAgreedOnBehindWhatAnOlderVersionReads() throws IOException {
+    void writesTheTimeThatIsAgreedOnAfterWhatAnOlderVersionReads() throws IOException {
         Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L,
                 new Response.Pong(1_700_000_000_000L, 1_600_000_000_000L));
         assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("Pong-stepped"))).startsWith(hex(golden("Pong")));
@@ -79,7 +79,7 @@ class MessageCodecTest {
 
     /** An older version skips the closed timestamp, and still transfers the rows. */
     @Test
-    void writesTheCutoffOfAPageBehindWhatAnOlderVersionReads() throws IOException {
+    void writesTheClosedTimestampOfAPageAfterWhatAnOlderVersionReads() throws IOException {
         Response.StateTransferPage plain = Examples.all().stream().filter(Response.StateTransferPage.class::isInstance)
                 .map(Response.StateTransferPage.class::cast).findFirst().orElseThrow();
         Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L, new Response.StateTransferPage(
@@ -102,7 +102,7 @@ class MessageCodecTest {
 
     /** An older version skips the start number and the conflicting endpoint, and decodes a plain {@code Hello}. */
     @Test
-    void writesTheStartAndTheRivalOfAGreetingBehindWhatAnOlderVersionReads() throws IOException {
+    void writesTheStartAndTheCompetitorOfAHandshakeAfterWhatAnOlderVersionReads() throws IOException {
         Request.Hello plain = Examples.all().stream().filter(Request.Hello.class::isInstance)
                 .map(Request.Hello.class::cast).findFirst().orElseThrow();
         Envelope envelope = new Envelope(0x1020304050607080L, 1_500, 0x0190_0000_0000_0002L, new Request.Hello(
@@ -113,7 +113,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void takesACauseOfANewerVersionForNoneThatItCouldActOn() throws IOException {
+    void treatsAnUnknownCauseAsUnspecified() throws IOException {
         byte[] bytes = golden("Disagrees-name-taken");
         bytes[bytes.length - 1] = (byte) OptionalFields.CAUSES.size();
         assertThat(decode(bytes)).isEqualTo(decode(golden("Disagrees")));
@@ -213,13 +213,13 @@ class MessageCodecTest {
     }
 
     @Test
-    void refusesAnAnswerWithAnUnknownMandatoryField() {
+    void refusesAResponseWithAnUnknownMandatoryField() {
         byte[] bytes = withField(codec.encode(new Envelope(5, 0, 6, new Response.Pong(7))), 0x80);
         assertThat(decode(bytes)).isInstanceOf(Decoded.Malformed.class);
     }
 
     @Test
-    void tellsAnUnknownRequestFromAnUnknownAnswer() {
+    void distinguishesUnknownRequestsFromUnknownResponses() {
         byte[] bytes = codec.encode(new Envelope(5, 0, 6, new Response.Accepted()));
         bytes[0] = 0x7e;
         assertThat(decode(bytes)).isEqualTo(new Decoded.UnknownRequest(5));
@@ -228,7 +228,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void remindsOfARequestWithoutItsFields() {
+    void aReminderOmitsTheRequestFields() {
         Envelope envelope = new Envelope(5, 100, 6, Examples.all().getFirst());
         byte[] bytes = codec.encodeReminder(envelope);
         assertThat(bytes).hasSize(HEADER_BYTES);

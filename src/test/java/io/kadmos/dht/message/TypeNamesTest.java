@@ -25,7 +25,7 @@ final class TypeNamesTest {
     }
 
     @Test
-    void keepsTheByteAndTheNameOfEveryAnswer() {
+    void keepsTheByteAndTheNameOfEveryResponse() {
         assertThat(Arrays.stream(ResponseType.values()).map(type -> line(type.code(), type.typeName())))
                 .containsExactly("81 welcome", "82 pong", "83 nodes", "84 slot-found", "85 blank",
                         "86 already-formed", "87 disagrees", "88 current", "89 promised", "8a accepted",

@@ -26,7 +26,7 @@ class ReadinessRuleTest {
     }
 
     @Test
-    void aNodeThatMetAnotherClusterOfItsNameSaysSoAndGoesOnServing() {
+    void aNodeThatMetAnotherClusterOfItsNameReportsItAndContinuesServing() {
         MembershipStatus met = new MembershipStatus(true, List.of(), Optional.empty(), Optional.empty(),
                 Optional.of("node x belongs to another cluster"), FINE, false, NarrowPaths.NONE);
         assertThat(judge(met).isReady()).isTrue();
@@ -47,7 +47,7 @@ class ReadinessRuleTest {
     }
 
     @Test
-    void aDisagreementIsMoreTellingThanWhoIsMissing() {
+    void aDisagreementTakesPrecedenceOverMissingMembers() {
         assertThat(judge(blank(List.of("b"), Optional.of("b was told other members"))).message())
                 .isEqualTo("b was told other members");
     }
@@ -68,7 +68,7 @@ class ReadinessRuleTest {
     }
 
     @Test
-    void aNodeThatLeavesSaysHowFarItIs() {
+    void aDrainingNodeReportsItsProgress() {
         assertThat(ReadinessRule.judge(bootstrapped(FINE), true, MOST, Optional.of("1 of 2 slots"), false))
                 .isEqualTo(new Readiness(Reason.DRAINING, "1 of 2 slots"));
     }
@@ -101,14 +101,14 @@ class ReadinessRuleTest {
     }
 
     @Test
-    void aNodeWithOneNarrowPathOfManySaysSoAndIsReady() {
+    void aNodeWithOneNarrowPathOfManyReportsItAndIsReady() {
         Readiness readiness = judge(bootstrapped(new NarrowPaths(List.of("b"), false)));
         assertThat(readiness.isReady()).isTrue();
         assertThat(readiness.message()).contains("serving, but datagrams", "to or from b");
     }
 
     @Test
-    void aNameThatIsTakenOutweighsEverything() {
+    void aNameConflictTakesPrecedenceOverOtherReasons() {
         MembershipStatus taken = new MembershipStatus(false, List.of("b"), Optional.empty(), Optional.of("taken"),
                 Optional.empty(), FINE, false, NarrowPaths.NONE);
         assertThat(judge(taken)).isEqualTo(new Readiness(Reason.DUPLICATE_NAME, "taken"));

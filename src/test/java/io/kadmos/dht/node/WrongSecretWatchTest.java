@@ -28,7 +28,7 @@ final class WrongSecretWatchTest {
     }
 
     @Test
-    void junkIsNoNodeHoweverMuchOfItComesFromOnePlace() {
+    void junkFromOneAddressIsNeverReportedAsANode() {
         RandomGenerator random = new SplittableRandom(1);
         for (int i = 0; i < 200_000; i++) {
             watch.rejected(new WrongKey(NODE, random.nextInt(1 << 16), random.nextLong(), random.nextLong(1L << 36)));

@@ -32,13 +32,13 @@ class FanoutTest {
             (member, result) -> responded.add(member), () -> overdue++);
 
     @Test
-    void asksAsManyAsHaveToAnswerFirst() {
+    void firstAsksOnlyAsManyMembersAsNeeded() {
         fanout.start(2, loop, DELAY);
         assertThat(asked.keySet()).containsExactly(C, A);
     }
 
     @Test
-    void asksTheRestWhenAnAnswerIsOverdue() {
+    void asksTheRestWhenAResponseIsOverdue() {
         fanout.start(2, loop, DELAY);
         end(C);
         loop.fireTimers();
@@ -60,7 +60,7 @@ class FanoutTest {
     }
 
     @Test
-    void neitherAsksNorTellsOnceItIsCancelled() {
+    void sendsAndReportsNothingAfterCancellation() {
         fanout.start(2, loop, DELAY);
         fanout.cancel();
         end(A);

@@ -35,7 +35,7 @@ class GatherTest {
     }
 
     @Test
-    void tellsEachResultAsItComesAndTheEndOnce() {
+    void reportsEachResultAsItComesAndTheEndOnce() {
         gather.start();
         end(C, "yes");
         end(B, "no");
@@ -55,7 +55,7 @@ class GatherTest {
     }
 
     @Test
-    void doesNotTellTheEndIfTheLastResultHadItCancelled() {
+    void doesNotReportTheEndIfTheLastResultHadItCancelled() {
         List<Member> heard = new ArrayList<>();
         List<Gather<String>> own = new ArrayList<>();
         own.add(new Gather<>(List.of(A), (member, done) -> asked.put(member, done), (member, _) -> {
@@ -69,7 +69,7 @@ class GatherTest {
     }
 
     @Test
-    void aGatherWithoutMembersWouldNeverEnd() {
+    void rejectsAnEmptyMemberList() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Gather<String>(List.of(), (member, done) -> asked.put(member, done), (_, _) -> {},
                         () -> {}));

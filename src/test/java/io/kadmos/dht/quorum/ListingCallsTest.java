@@ -43,7 +43,7 @@ class ListingCallsTest {
     }
 
     @Test
-    void asksOneByOneWhatFoundNoRoomInTheAnswer() {
+    void retriesIndividuallyWhatDidNotFitTheResponse() {
         Response first = new Response.SlotsListed(List.of(new Response.Rows(List.of(), false)));
         askThrough(request -> request instanceof ListSlots ? new CallResult.Responded(first, Duration.ZERO) : ROWS);
         assertThat(asked).containsExactly(new ListSlots(List.copyOf(REQUESTS)), REQUESTS.get(1), REQUESTS.get(2));
@@ -51,14 +51,14 @@ class ListingCallsTest {
     }
 
     @Test
-    void asksANodeOfTheReleaseBeforeOneByOne() {
+    void asksANodeOfAnOlderReleaseOneByOne() {
         askThrough(request -> request instanceof ListSlots ? CallResult.UNSUPPORTED : ROWS);
         assertThat(asked).hasSize(4).endsWith(REQUESTS.toArray(Request[]::new));
         assertThat(results).containsExactly(ROWS, ROWS, ROWS);
     }
 
     @Test
-    void silenceAnswersAllOfThem() {
+    void aTimeoutFailsAllCombinedRequests() {
         CallResult silence = new CallResult.TimedOut();
         askThrough(_ -> silence);
         assertThat(asked).hasSize(1);
@@ -66,7 +66,7 @@ class ListingCallsTest {
     }
 
     @Test
-    void asksInAsManyMessagesAsTheQuestionsNeed() {
+    void asksInAsManyMessagesAsTheRequestsNeed() {
         List<ListRows> full = requests(ListSlots.MAX_REQUESTS);
         MemberCalls calls = calls(_ -> ROWS);
         ask(calls, full);

@@ -38,7 +38,7 @@ class RollCallTest {
             RollCallTest::contact);
 
     @Test
-    void tellsAllAnswersWhenTheLastHasCome() {
+    void reportsAllResponsesWhenTheLastHasCome() {
         RollCall.ask(calls, List.of(A, B), RPC_METHOD, Duration.ofSeconds(1), heard::add);
         end(B, YES);
         assertThat(heard).isEmpty();

@@ -86,7 +86,7 @@ class VotesTest {
     }
 
     @Test
-    void tellsWhoGrantedInTheOrderOfTheMembers() {
+    void reportsWhoGrantedInTheOrderOfTheMembers() {
         votes.grant(C);
         votes.grant(A);
         assertThat(votes.granting()).containsExactly(A, C);
@@ -114,7 +114,7 @@ class VotesTest {
             "4, ny, PENDING", "4, nyn, PENDING", "4, nyny, WON", "4, yny, PENDING", "4, ynyn, LOST",
             "3, ny, PENDING", "3, nyn, LOST"
     })
-    void aboutTheNextMembersOneHalfDecidesIfTheSeniorIsInIt(int members, String said, Outcome outcome) {
+    void halfDecidesAReconfigurationIfItIncludesTheTieBreaker(int members, String said, Outcome outcome) {
         Configuration before = new Configuration(0, MEMBERS.subList(1, members));
         Votes deciding = Votes.deciding(new ConfigurationTransition(before, configuration(members)));
         for (int i = 0; i < said.length(); i++) {
@@ -134,7 +134,7 @@ class VotesTest {
     }
 
     @Test
-    void aNarrowerQuestionTurnsVotesButNoneIntoAYes() {
+    void narrowingNeverTurnsAVoteIntoAGrant() {
         votes.grant(A);
         votes.deny(B);
         Votes narrower = votes.narrowed(member -> !member.equals(A));
@@ -145,7 +145,7 @@ class VotesTest {
     }
 
     @Test
-    void moreMembersThanBitsAreABug() {
+    void rejectsMoreMembersThanBits() {
         List<Member> many = IntStream.range(0, Long.SIZE).mapToObj(number -> member("many", number)).toList();
         assertThatIllegalArgumentException().isThrownBy(() -> Votes.of(many, 1));
         assertThat(Votes.of(many.subList(1, Long.SIZE), 1).grant(many.getLast())).isTrue();

@@ -37,7 +37,7 @@ class ConfigurationTransitionTest {
     }
 
     @Test
-    void aRecoveryOutbidsEveryChange() {
+    void aRecoveryPreemptsEveryReconfiguration() {
         Ballot change = Decree.ballot(Long.MAX_VALUE, 9);
         Ballot recovery = Decree.recoveryBallot(1, 1);
         assertThat(recovery).isGreaterThan(change);
@@ -46,7 +46,7 @@ class ConfigurationTransitionTest {
     }
 
     @Test
-    void whereAllMembersAreNewTheFirstIsTheSenior() {
+    void whereAllMembersAreNewTheFirstIsTheTieBreaker() {
         Configuration next = new Configuration(2, List.of(new Member(new Id(2, 0, 0), new DiskId(2, 2)),
                 new Member(new Id(3, 0, 0), new DiskId(3, 3))));
         assertThat(new ConfigurationTransition(in(1).current(), next).tieBreaker()).isEqualTo(next.members().getFirst());

@@ -23,7 +23,7 @@ class HybridClockTest {
     }
 
     @Test
-    void neverGivesTheSameReadingTwiceNorFallsWhenTheWallClockDoes() {
+    void increasesStrictlyEvenWhenTheWallClockFalls() {
         long first = clock.tick(NOW);
         long second = clock.tick(NOW);
         long third = clock.tick(NOW.minus(Duration.ofHours(1)));
@@ -32,7 +32,7 @@ class HybridClockTest {
     }
 
     @Test
-    void goesOnAboveWhatItHasSeen() {
+    void continuesAboveWhatItHasSeen() {
         clock.tick(NOW);
         long ahead = HybridClock.at(NOW.plusSeconds(5));
         clock.observe(ahead);
@@ -49,7 +49,7 @@ class HybridClockTest {
     }
 
     @Test
-    void refusesAReadingTooFarAheadOfTheTime() {
+    void refusesATimestampTooFarAheadOfTheTime() {
         clock.tick(NOW);
         long furthest = HybridClock.at(NOW.plus(HybridClock.MAX_LEAD));
         assertThat(clock.observe(furthest)).isTrue();
@@ -58,7 +58,7 @@ class HybridClockTest {
     }
 
     @Test
-    void manySmallLeapsLeadNoFurtherThanOne() {
+    void smallLeapsDoNotAccumulateBeyondTheLimit() {
         clock.tick(NOW);
         for (int leap = 1; leap <= 10; leap++) {
             clock.observe(HybridClock.at(NOW.plus(HybridClock.MAX_LEAD.multipliedBy(leap))));
@@ -69,7 +69,7 @@ class HybridClockTest {
 
     @ParameterizedTest
     @ValueSource(longs = {Long.MIN_VALUE, Long.MIN_VALUE + 1, -1, 1L << 61, 1L << 62, Long.MAX_VALUE})
-    void refusesWhatIsNoReadingOrOfNoClock(long reading) {
+    void rejectsInvalidTimestamps(long reading) {
         clock.tick(NOW);
         assertThat(clock.observe(reading)).isFalse();
         assertThat(clock.reaches(reading)).isFalse();
@@ -77,7 +77,7 @@ class HybridClockTest {
     }
 
     @Test
-    void takesAReadingThatMostOfTheOthersHaveComeTo() {
+    void acceptsATimestampThatMostPeersHaveReached() {
         long far = HybridClock.at(NOW.plus(Duration.ofDays(3_650)));
         clock.heed(new Evidence(Optional.of(NOW), far));
         assertThat(clock.observe(far)).isTrue();
@@ -85,7 +85,7 @@ class HybridClockTest {
     }
 
     @Test
-    void takesWhatTheOthersHaveComeToAndAsFarAheadOfItAsOfTheTime() {
+    void allowsTheSameLeadOverPeersAsOverTheWallClock() {
         long far = HybridClock.at(NOW.plus(Duration.ofDays(3_650)));
         clock.heed(new Evidence(Optional.of(NOW), far));
         long furthest = far + HybridClock.span(HybridClock.MAX_LEAD);
@@ -100,7 +100,7 @@ class HybridClockTest {
     }
 
     @Test
-    void goesOnWhereItWasHoweverFarAheadThatIs() {
+    void continuesWhereItWasHoweverFarAheadThatIs() {
         clock.tick(NOW);
         long own = HybridClock.at(NOW.plus(HybridClock.MAX_LEAD.multipliedBy(2)));
         clock.resume(own);
@@ -109,7 +109,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aNodeThatCannotTellTheTimeCountsOn() {
+    void keepsCountingWithoutATrustedTime() {
         long floor = HybridClock.at(NOW);
         HybridClock started = new HybridClock(floor);
         started.heed(new Evidence(Optional.empty(), 0));
@@ -127,13 +127,13 @@ class HybridClockTest {
     }
 
     @Test
-    void anInstantBeyondAllClocksIsTheNearestReading() {
+    void anInstantBeyondAllClocksIsTheNearestTimestamp() {
         assertThat(HybridClock.at(Instant.MIN)).isZero();
         assertThat(HybridClock.at(Instant.MAX)).isEqualTo(HybridClock.MAX_ADOPTED);
     }
 
     @Test
-    void aReadingHasSixtyTwoBits() {
+    void aTimestampHasSixtyTwoBits() {
         assertThat(List.of(0L, (1L << 62) - 1)).allMatch(HybridClock::isReading);
         assertThat(List.of(-1L, 1L << 62)).noneMatch(HybridClock::isReading);
     }

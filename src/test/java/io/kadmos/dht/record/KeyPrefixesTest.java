@@ -27,7 +27,7 @@ class KeyPrefixesTest {
     }
 
     @Test
-    void asManyAsThereMayBeStayAsTheyAreToo() {
+    void keepsTheMaximumNumberOfPrefixesUnchanged() {
         List<String> most = IntStream.range(0, KeyPrefixes.MOST).mapToObj(i -> "locks/%02d".formatted(i)).toList();
         assertThat(covering(most.stream()).prefixes()).containsExactlyElementsOf(
                 most.stream().map(KeyPrefixesTest::bytes).toList());

@@ -24,7 +24,7 @@ class KeyRangesTest {
     }
 
     @Test
-    void aRangeGoesOnBehindAllKeysOfAFolder() {
+    void aRangeContinuesAfterAllKeysOfAFolder() {
         KeyRange rest = USERS.after("users/4/");
         assertThat(Stream.of("users/4", "users/4/", "users/4/name", "users/40", "users/5/a")
                 .filter(key -> isIn(rest, key))).containsExactly("users/40", "users/5/a");
@@ -32,7 +32,7 @@ class KeyRangesTest {
     }
 
     @Test
-    void aFolderEndsWithTheFirstDelimiterBehindThePrefix() {
+    void aFolderEndsWithTheFirstDelimiterAfterThePrefix() {
         assertThat(USERS.folder(Key.of("users/4/address/city"))).isEqualTo(bytes("users/4/"));
         assertThat(USERS.folder(Key.of("users/4"))).isNull();
         assertThat(KeyRange.of("a", "--").folder(Key.of("a-b--c"))).isEqualTo(bytes("a-b--"));

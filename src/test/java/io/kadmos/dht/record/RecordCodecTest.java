@@ -19,7 +19,7 @@ class RecordCodecTest {
             .push(new AppliedOp(new OpId(1, 2), VERSION, true));
 
     @Test
-    void readsARecordOfExactlyTheSizeItTold() {
+    void readsARecordOfExactlyItsDeclaredSize() {
         RecordHeader header = new RecordHeader(BALLOT, VERSION, false, 9, WRITE_HISTORY);
         StoredRecord stored = new StoredRecord(header, new Body("a/b", Bytes.wrap(new byte[]{1, 2, 3})));
         assertThat(RecordCodec.readRecord(written(stored))).isEqualTo(stored);
@@ -38,14 +38,14 @@ class RecordCodecTest {
 
     /** Data directories and nodes of older versions use these bytes. */
     @Test
-    void writesABodyWithoutAContentEncodingAsTheReleaseBefore() {
+    void writesABodyWithoutAContentEncodingAsAnOlderRelease() {
         assertThat(HexFormat.of().formatHex(written(new Body("a/b", Bytes.wrap(new byte[]{1, 2})))))
                 .isEqualTo("03612f62" + "00000002" + "0102");
     }
 
     /** Older versions read n ≤ 127 US-ASCII characters and preserve them without interpreting them. */
     @Test
-    void letsTheReleaseBeforeKeepAContentEncoding() {
+    void anOlderReleasePreservesAContentEncoding() {
         byte[] written = written(new Body("a/b", "gzip", Bytes.wrap(new byte[]{1, 2})));
         assertThat(HexFormat.of().formatHex(written)).isEqualTo("08612f621f677a6970" + "00000002" + "0102");
         ByteBuffer bytes = ByteBuffer.wrap(written);
@@ -64,7 +64,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void readsConfigurationsAndFormationsOfExactlyTheSizeTheyTold() {
+    void readsConfigurationsAndBootstrapRecordsOfExactlyTheSizeTheyReported() {
         List<Member> members = List.of(new Member(new Id(1, 2, 3), new DiskId(4, 5)));
         Configuration configuration = new Configuration(6, members);
         ByteBuffer buffer = ByteBuffer.allocate(ConfigurationCodec.size(configuration));
@@ -98,7 +98,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void refusesLengthsThatLie() {
+    void rejectsIncorrectLengths() {
         assertThatThrownBy(() -> RecordCodec.readBody(ByteBuffer.wrap(new byte[]{0, 0x7f, -1, -1, -1})))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RecordCodec.readBody(ByteBuffer.wrap(new byte[]{0, 0, 0, 0, 2, 1})))

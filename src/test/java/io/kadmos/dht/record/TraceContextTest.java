@@ -46,7 +46,7 @@ final class TraceContextTest {
             "00-4BF92F3577B34DA6A3CE929D0E0E4736-00f067aa0ba902b7-01",
             "00-00000000000000000000000000000000-00f067aa0ba902b7-01",
             "00-4bf92f3577b34da6a3ce929d0e0e4736-0000000000000000-01"})
-    void takesWhatIsMalformedForAbsent(String header) {
+    void treatsAMalformedHeaderAsAbsent(String header) {
         assertThat(TraceContext.parse(header)).isEmpty();
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VersionTest {
 
     @Test
-    void tellsAnExpiryFromADeletion() {
+    void distinguishesExpiryFromDeletion() {
         assertThat(Version.ofExpiry(5).isOfExpiry()).isTrue();
         assertThat(new Version(5, 1).isOfExpiry()).isFalse();
     }
@@ -22,7 +22,7 @@ class VersionTest {
     }
 
     @Test
-    void isOrderedByItsReadingAndThenByItsUnsignedWriter() {
+    void isOrderedByItsTimestampAndThenByItsUnsignedWriter() {
         assertThat(new Version(1, -1)).isGreaterThan(new Version(1, 1)).isLessThan(new Version(2, 0));
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class WriteHistoryTest {
 
     @Test
-    void aFenceRisesWithEveryWriteAndNeverFallsWhenAChainBeginsAnew() {
+    void aFenceRisesWithEveryWriteAndNeverFallsWhenAChainBeginsAgain() {
         WriteHistory earlier = WriteHistory.beginningIn(2);
         WriteHistory later = WriteHistory.beginningIn(3);
         assertThat(earlier.fence(1)).isPositive().isLessThan(earlier.fence(2));

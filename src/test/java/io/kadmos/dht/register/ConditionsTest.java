@@ -25,20 +25,20 @@ class ConditionsTest {
     }
 
     @Test
-    void ifMatchWantsWhatItNames() {
+    void ifMatchRequiresAListedVersion() {
         assertThat(new Conditions(THIS, null).hold(PRESENT)).isTrue();
         assertThat(new Conditions(OTHER, null).hold(PRESENT)).isFalse();
         assertThat(new Conditions(THIS, null).hold(ABSENT)).isFalse();
     }
 
     @Test
-    void ifMatchAnyWantsSomethingToBeThere() {
+    void ifMatchAnyRequiresAValue() {
         assertThat(new Conditions(ANY, null).hold(PRESENT)).isTrue();
         assertThat(new Conditions(ANY, null).hold(ABSENT)).isFalse();
     }
 
     @Test
-    void ifNoneMatchAnyWantsNothingToBeThere() {
+    void ifNoneMatchAnyRequiresAbsence() {
         assertThat(new Conditions(null, ANY).hold(ABSENT)).isTrue();
         assertThat(new Conditions(null, ANY).hold(PRESENT)).isFalse();
     }

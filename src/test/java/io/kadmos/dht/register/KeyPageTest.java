@@ -15,7 +15,7 @@ class KeyPageTest {
     private static final List<Key> RANGE = Stream.of(Key.of("a"), Key.of("b"), IDEMPOTENCY_RECORD).sorted(Key.BY_ID).toList();
 
     @Test
-    void hasTheKeysOfClientsAndTheDamageOfAll() {
+    void listsClientKeysAndAllCorruptKeys() {
         Key elsewhere = Key.of("elsewhere");
         KeyPage page = KeyPage.of(RANGE, Set.of(IDEMPOTENCY_RECORD, elsewhere), false);
         assertThat(page.keys()).containsExactlyInAnyOrder(Key.of("a"), Key.of("b"));

@@ -23,7 +23,7 @@ class RangePageTest {
     }
 
     @Test
-    void aKeyIsListedWithItsEndIfItHasOne() {
+    void listsAKeyWithItsExpiry() {
         assertThat(endingAt(9).expiresAt()).isEqualTo(Instant.ofEpochMilli(9));
         assertThat(endingAt(RecordHeader.NEVER).expiresAt()).isNull();
     }

@@ -15,7 +15,7 @@ class RegisterSettingsTest {
     }
 
     @Test
-    void needsRoomForRowsAndForValues() {
+    void needsSpaceForRowsAndForValues() {
         assertThatIllegalArgumentException().isThrownBy(() -> RegisterSettings.DEFAULT.within(0, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> RegisterSettings.DEFAULT.within(1, 0));
     }

@@ -114,7 +114,7 @@ public final class ReplicaFixture implements HandlerRegistry {
     /** Stores this member's first row so that it is corrupt on disk and not cached in memory. */
     public void holdCorrupt(Key key, StoredRecord record) {
         store(new Rows(disk, replica.ceiling(), 1 << 20, _ -> {}), key, record);
-        disk.corruption('r');
+        disk.corrupt('r');
     }
 
     /** The record of a key. Fails if the row is corrupt. */

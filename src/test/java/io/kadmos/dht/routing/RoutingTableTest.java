@@ -76,7 +76,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void keepsTheOldContactWhenItAnswersThePing() {
+    void keepsTheOldContactWhenItRespondsToThePing() {
         Contact oldest = far(1);
         fillFarBucket();
         assertThat(table.responded(far(3))).isEqualTo(new Insertion.Full(oldest));
@@ -119,7 +119,7 @@ class RoutingTableTest {
     }
 
     @Test
-    void knowsWhetherThereIsRoom() {
+    void knowsWhetherThereIsSpace() {
         fillFarBucket();
         assertThat(table.hasCapacityFor(far(3).id())).isFalse();
         assertThat(table.hasCapacityFor(far(1).id())).isFalse();

@@ -28,7 +28,7 @@ class ClockReadingTest {
     private final Asker bob = new Asker(stage, 2);
 
     @Test
-    void theMessageIsAnsweredAndItsReadingCounted() {
+    void theMessageIsAnsweredAndItsTimestampCounted() {
         bob.rpc().on(Request.Ping.class, (ping, caller, reply) -> reply.accept(new Response.Pong(0)));
         alice.clock().resume(FAR);
         List<CallResult> results = alice.ask(bob, new Request.Ping(0), SECOND);
@@ -39,7 +39,7 @@ class ClockReadingTest {
     }
 
     @Test
-    void aQuestionIsNotCarriedOutAtABallotTooFarAhead() {
+    void doesNotExecuteARequestWithABallotTooFarAhead() {
         bob.rpc().on(Request.Prepare.class, (prepare, caller, reply) -> {
             throw new AssertionError("carried out: " + prepare);
         });
@@ -50,7 +50,7 @@ class ClockReadingTest {
     }
 
     @Test
-    void anAnswerCountsForNothingAtABallotTooFarAhead() {
+    void aResponseCountsForNothingAtABallotTooFarAhead() {
         bob.rpc().on(Request.Prepare.class,
                 (prepare, caller, reply) -> reply.accept(new Response.Preempted(new Ballot(1, FAR, 1))));
         List<CallResult> results = prepare(new Ballot(1, 1, 1));

@@ -39,7 +39,7 @@ class LargeCallTest {
     private final Asker bob = new Asker(stage, 2);
 
     @Test
-    void movesLargeRequestsAndAnswersOverALossyNetwork() {
+    void movesLargeRequestsAndResponsesOverALossyNetwork() {
         FakeNetwork rough = new FakeNetwork(5).lossRate(0.2).latency(Duration.ofMillis(1), Duration.ofMillis(3));
         Asker asker = new Asker(rough, 1);
         Asker asked = new Asker(rough, 2);

@@ -20,7 +20,7 @@ class ListedSlotsTest {
     private final List<Response> reported = new ArrayList<>();
 
     @Test
-    void answersOnceWhenAllAreThereInTheOrderOfTheQuestions() {
+    void respondsOnceWithAllResultsInRequestOrder() {
         ListedSlots slots = new ListedSlots(2, reported::add);
         slots.responded(1, new Response.Busy());
         slots.responded(1, new Response.NotActive());

@@ -32,7 +32,7 @@ class PeerTimingsTest {
     }
 
     @Test
-    void expectsOfAPeerNotMeasuredWhatTheOthersNeed() {
+    void estimatesAnUnmeasuredPeerFromTheOthers() {
         assertThat(peers.hedgeDelay(id(1))).isEqualTo(Duration.ofMillis(250));
         peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
         Duration overdue = Duration.ofMillis(40 + 4 * 20);
@@ -42,7 +42,7 @@ class PeerTimingsTest {
     }
 
     @Test
-    void expectsOfAPeerMeasuredWhatItNeedsItself() {
+    void estimatesAMeasuredPeerFromItsOwnSamples() {
         peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
         peers.responded(peers.of(id(2)), Duration.ofMillis(4).toNanos());
         assertThat(peers.hedgeDelay(id(2))).isEqualTo(Duration.ofMillis(4 + 4 * 2));
@@ -50,13 +50,13 @@ class PeerTimingsTest {
     }
 
     @Test
-    void losesPatienceOnceASecondCopyIsOverdueToo() {
+    void abandonsACallWhenItsRetransmissionIsOverdue() {
         peers.responded(peers.of(id(1)), Duration.ofMillis(40).toNanos());
         assertThat(peers.waitLimit(id(1))).isEqualTo(new RpcTimeouts(Duration.ofMillis(120), Duration.ofMillis(240)));
     }
 
     @Test
-    void isPatientWithANeighbourUntilTheSecondCopyIsSent() {
+    void waitsForANearbyPeerUntilTheRetransmission() {
         peers.responded(peers.of(id(1)), Duration.ofMillis(1).toNanos());
         assertThat(peers.waitLimit(id(1))).isEqualTo(new RpcTimeouts(Duration.ofMillis(4), Duration.ofMillis(24)));
     }

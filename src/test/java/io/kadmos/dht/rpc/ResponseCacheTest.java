@@ -39,7 +39,7 @@ class ResponseCacheTest {
     }
 
     @Test
-    void forgetsTheOldWhenSomethingNewComes() {
+    void evictsExpiredResponsesOnInsertion() {
         responses.remember(new ExchangeId(PEER, 1), bytes(5), sent, 0);
         long later = Duration.ofSeconds(11).toNanos();
         assertThat(responses.find(new ExchangeId(PEER, 1), later)).isInstanceOf(ResponseCache.Found.Unknown.class);

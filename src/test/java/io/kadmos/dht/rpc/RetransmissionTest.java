@@ -46,7 +46,7 @@ class RetransmissionTest {
     }
 
     @Test
-    void sendsNothingBehindTheDeadline() {
+    void sendsNothingAfterTheDeadline() {
         stage.wire(bob.contact().endpoint()).cut(true);
         List<CallResult> results = alice.ask(bob, PING, Duration.ofMillis(100));
         stage.run(SECOND);
@@ -69,7 +69,7 @@ class RetransmissionTest {
     }
 
     @Test
-    void aPeerIsOverdueFromTheSecondCopyUntilItAnswers() {
+    void aPeerIsOverdueFromTheSecondCopyUntilItResponds() {
         stage.wire(bob.contact().endpoint()).cut(true);
         alice.ask(bob, PING, TIMEOUT);
         stage.run(Duration.ofMillis(249));

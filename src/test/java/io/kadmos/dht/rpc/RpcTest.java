@@ -42,7 +42,7 @@ class RpcTest {
     private final List<Request> served = new ArrayList<>();
 
     @Test
-    void asksAndIsAnswered() {
+    void aRequestGetsItsResponse() {
         respondToPings();
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         assertThat(results).isEmpty();
@@ -56,7 +56,7 @@ class RpcTest {
     }
 
     @Test
-    void takesNoAnswerOfAProcessThatLostItsPlace() {
+    void ignoresResponsesOfADisplacedProcess() {
         respondToPings();
         alice.rpc().onContest(bob.contact()::equals, _ -> {});
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
@@ -65,7 +65,7 @@ class RpcTest {
     }
 
     @Test
-    void tellsWhoFollowsARequestOfItsQuestionsAndTheOtherNodeWhatTheyArePartOf() {
+    void reportsCallsToTheTraceAndPropagatesItsContext() {
         respondToPings();
         TracedRequest request = new TracedRequest();
         List<CallResult> results = new ArrayList<>();
@@ -86,7 +86,7 @@ class RpcTest {
     }
 
     @Test
-    void tellsNothingOfATraceWhereThereIsNone() {
+    void sendsNoContextWithoutATrace() {
         respondToPings();
         alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
@@ -133,7 +133,7 @@ class RpcTest {
     }
 
     @Test
-    void answersARepeatedRequestWithoutRunningItAgain() {
+    void respondsToARepeatedRequestWithoutRunningItAgain() {
         respondToPings();
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, PING));
         alice.channel().send(bob.contact(), request);
@@ -162,7 +162,7 @@ class RpcTest {
     }
 
     @Test
-    void forgetsAnswersAfterTenSeconds() {
+    void forgetsResponsesAfterTenSeconds() {
         respondToPings();
         byte[] request = new MessageCodec().encode(new Envelope(77, 1_000, 0, PING));
         alice.channel().send(bob.contact(), request);
@@ -197,7 +197,7 @@ class RpcTest {
     }
 
     @Test
-    void refusesTheCallBeyondTheBoundOfOnePeer() {
+    void rejectsCallsBeyondTheLimitPerPeer() {
         stage.wire(bob.contact().endpoint()).cut(true);
         for (int i = 0; i < RpcClient.MAX_IN_FLIGHT_PER_PEER; i++) {
             alice.ask(bob, PING, TIMEOUT);
@@ -215,7 +215,7 @@ class RpcTest {
     }
 
     @Test
-    void saysBusyWithTooMuchToDo() {
+    void returnsBusyWhenOverloaded() {
         List<Consumer<Response>> responses = new ArrayList<>();
         bob.rpc().on(Request.Ping.class, (_, _, reply) -> responses.add(reply));
         MessageCodec codec = new MessageCodec();
@@ -236,14 +236,14 @@ class RpcTest {
     }
 
     @Test
-    void saysUnsupportedToAQuestionWithoutHandler() {
+    void returnsUnsupportedToARequestWithoutHandler() {
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         stage.run(SECOND);
         assertThat(results).containsExactly(CallResult.UNSUPPORTED);
     }
 
     @Test
-    void saysUnsupportedToAQuestionOfALaterVersion() {
+    void returnsUnsupportedToARequestOfALaterVersion() {
         byte[] unknown = new MessageCodec().encode(new Envelope(9, 1_000, 0, PING));
         unknown[0] = 0x7e;
         alice.channel().send(bob.contact(), unknown);
@@ -252,7 +252,7 @@ class RpcTest {
     }
 
     @Test
-    void reportsAHandlerThatThrowsAndSaysBusy() {
+    void reportsAHandlerThatThrowsAndReturnsBusy() {
         bob.rpc().on(Request.Ping.class, (_, _, _) -> {
             throw new IllegalStateException("as the test wants it");
         });
@@ -281,7 +281,7 @@ class RpcTest {
     }
 
     @Test
-    void believesOnlyTheNodeThatWasAsked() {
+    void trustsOnlyTheNodeThatWasAsked() {
         Asker carol = new Asker(stage, 3);
         List<Long> asked = new ArrayList<>();
         bob.channel().start((_, message, _) -> asked.add(message.getLong(2)));
@@ -298,7 +298,7 @@ class RpcTest {
     }
 
     @Test
-    void greetsANodeWhoseNameItDoesNotKnowAndAsksItNothingElse() {
+    void sendsOnlyHandshakesToAnUnidentifiedNode() {
         Introduction who = new Introduction("node-1", new DiskId(1, 2), 1, alice.contact().endpoint(), null,
                 NodeState.JOINING, 0, "test", 7, false, Announcement.NONE);
         bob.rpc().on(Request.Hello.class, (_, _, reply) -> reply.accept(new Response.Welcome(who)));
@@ -329,7 +329,7 @@ class RpcTest {
     }
 
     @Test
-    void timesOutACallToItselfThatIsNeverAnswered() {
+    void timesOutACallToItselfWithoutAResponse() {
         alice.rpc().on(Request.Ping.class, (_, _, _) -> {});
         List<CallResult> results = alice.ask(alice, PING, SECOND);
         stage.run(TIMEOUT);
@@ -350,7 +350,7 @@ class RpcTest {
     }
 
     @Test
-    void dropsAnAuthenticMessageThatIsNone() {
+    void dropsAnAuthenticButMalformedMessage() {
         alice.channel().send(bob.contact(), new byte[10]);
         stage.run(SECOND);
         assertThat(bob.events()).contains(new NodeEvent.DatagramDropped(DropReason.MALFORMED));

@@ -59,7 +59,7 @@ class ConfigurationGossipTest {
     }
 
     @Test
-    void theAnswerHasOnlyTheMovedSlotsOfGroupsThatDiffer() {
+    void theResponseHasOnlyTheMovedSlotsOfGroupsThatDiffer() {
         move(asker, 32, 48);
         move(other, 31, 48);
         compare();

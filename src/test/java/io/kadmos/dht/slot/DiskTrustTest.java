@@ -28,7 +28,7 @@ class DiskTrustTest {
     }
 
     @Test
-    void aNodeIsNotBelievedToBeAloneBeforeOthersWereAsked() {
+    void aSoleReplicaIsNotTrustedBeforePeersWereAsked() {
         Configuration alone = new Configuration(1, List.of(SELF));
         assertThat(trust.covers(alone)).isFalse();
         trust.trustAsSoleReplica();
@@ -39,14 +39,14 @@ class DiskTrustTest {
     }
 
     @Test
-    void whoIsNoMemberOrHasAnotherDiskConfirmsNothing() {
+    void nonMembersAndOtherDisksConfirmNothing() {
         trust.seen(member("stranger", 4), 0);
         trust.seen(member("one", 5), 0);
         assertThat(trust.covers(THREE)).isFalse();
     }
 
     @Test
-    void oneThatSawMoreOutweighsAllOthersForEver() {
+    void oneHigherWatermarkRevokesTrustPermanently() {
         trust.seen(ONE, 0);
         trust.seen(TWO, 8);
         trust.seen(TWO, 0);
@@ -55,7 +55,7 @@ class DiskTrustTest {
     }
 
     @Test
-    void aNewcomerAmongTwoNeedNotConfirmButMayContradict() {
+    void aJoinerAmongTwoNeedNotConfirmButMayContradict() {
         Configuration pair = new Configuration(1, List.of(SELF, ONE));
         trust.excuse(ONE);
         assertThat(trust.covers(pair)).isTrue();
@@ -65,7 +65,7 @@ class DiskTrustTest {
     }
 
     @Test
-    void isNotBelievedAnyMoreWhenAnotherProcessHasTheDisk() {
+    void isNotTrustedAnyMoreWhenAnotherProcessHasTheDisk() {
         trust.seen(ONE, 7);
         trust.contested("10.0.0.1:7400");
         assertThat(trust.covers(THREE)).isFalse();

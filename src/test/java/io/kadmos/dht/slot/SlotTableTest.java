@@ -48,7 +48,7 @@ class SlotTableTest {
     private final SlotTable table = tableOn(disk);
 
     @Test
-    void servesNothingBeforeTheClusterHasFormed() {
+    void servesNothingBeforeTheClusterHasBootstrapped() {
         assertThat(table.served()).isEmpty();
         assertThat(table.configuration(SLOT)).isEmpty();
         assertThat(table.refusal(new SlotEpoch(SLOT, 1))).contains(new Response.NotActive());
@@ -87,7 +87,7 @@ class SlotTableTest {
     }
 
     @Test
-    void noSlotStaysOpenWhenTheDiskProvesToBePutBack() {
+    void noSlotStaysOpenWhenTheDiskProvesToBeRolledBack() {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         OpenSlots before = table.open();
         table.trust().seen(OTHER, 1);
@@ -111,7 +111,7 @@ class SlotTableTest {
     }
 
     @Test
-    void refusesOlderEpochsWithWhatItKnowsAndNewerOnesWithout() {
+    void rejectsOtherEpochsAndReturnsItsTransitionForOlderOnes() {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition third = transition(3, OTHER);
         table.learn(SLOT, third);
@@ -138,7 +138,7 @@ class SlotTableTest {
     }
 
     @Test
-    void anEpochThatNamesItIsServedOnlyOnceItsRowsAreCompleteAndThatIsDurable() {
+    void servesANewEpochOnlyWhenItsRowsAreCompleteAndDurable() {
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
         ConfigurationTransition second = transition(2, SELF);
         table.learn(SLOT, second);
@@ -206,7 +206,7 @@ class SlotTableTest {
     }
 
     @Test
-    void tellsWhichSlotsChange() {
+    void reportsWhichSlotsChange() {
         List<Slot> changed = new ArrayList<>();
         table.onChange(changed::add);
         table.adopt(new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT));
@@ -235,7 +235,7 @@ class SlotTableTest {
     }
 
     @Test
-    void doesNotTakeItselfForAloneBeforeTheClusterHasFormed() {
+    void doesNotTakeItselfForAloneBeforeTheClusterHasBootstrapped() {
         assertThat(table.otherMembers()).isEmpty();
         table.adopt(new BootstrapRecord(List.of(SELF), 1, new SlotSpace(3)));
         assertThat(table.otherMembers()).hasValue(0);

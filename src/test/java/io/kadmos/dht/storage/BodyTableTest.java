@@ -74,7 +74,7 @@ final class BodyTableTest extends RowsFixture {
     @Test
     void listingAndErasingDoNotReadTheValue() {
         store(sized(1, 100));
-        disk.corruption('b');
+        disk.corrupt('b');
         startWithLargeValues();
 
         assertThat(list().items()).containsExactly(new Listing.Item(KEY, sized(1, 100).header()));
@@ -110,7 +110,7 @@ final class BodyTableTest extends RowsFixture {
     @Test
     void aCorruptValueMakesTheRowCorruptAndIsRemovedWithIt() {
         store(sized(1, 100));
-        disk.corruption('b');
+        disk.corrupt('b');
         startWithLargeValues();
 
         assertThat(row().isCorrupt()).isTrue();

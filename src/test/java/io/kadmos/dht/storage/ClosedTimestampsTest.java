@@ -31,7 +31,7 @@ class ClosedTimestampsTest {
     private ClosedTimestamps closedTimestamps = start();
 
     @Test
-    void knowsWhatComesTooLate() {
+    void identifiesRecordsBelowTheClosedTimestamp() {
         closedTimestamps.keep(NOW, () -> {});
         closedTimestamps.keep(NOW - 1, () -> {});
         assertThat(closedTimestamps.kept()).isEqualTo(NOW);
@@ -48,7 +48,7 @@ class ClosedTimestampsTest {
     }
 
     @Test
-    void aTakeoverGoesOnWhenTheInheritedCutoffIsDurable() {
+    void aStateTransferContinuesWhenTheInheritedClosedTimestampIsDurable() {
         closedTimestamps.takeOver(new ClosedTimestamp(NOW, 0), () -> durable.add("cutoff"));
         loop.run(Duration.ZERO);
         assertThat(durable).isEmpty();
@@ -59,7 +59,7 @@ class ClosedTimestampsTest {
     }
 
     @Test
-    void aCutoffBeyondTheClockIsBrokenAndStopsNoWrite() {
+    void aClosedTimestampBeyondTheClockIsBrokenAndStopsNoWrite() {
         closedTimestamps.takeOver(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
         assertThat(closedTimestamps.isTooLate(record(NOW))).isFalse();
         assertThat(closedTimestamps.handOver()).isEqualTo(new ClosedTimestamp(NOW, FAR_AHEAD));
@@ -75,7 +75,7 @@ class ClosedTimestampsTest {
     }
 
     @Test
-    void aBrokenCutoffIsInheritedAndOutlastsAStart() {
+    void aBrokenClosedTimestampIsInheritedAndOutlastsAStart() {
         closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         closedTimestamps.takeOver(new ClosedTimestamp(0, NOW), () -> {});
         loop.run(FORGET_AFTER);
@@ -88,7 +88,7 @@ class ClosedTimestampsTest {
      * HLC timestamps that are ahead of all wall clocks barely advance, so such a position may look recent for years.
      */
     @Test
-    void inTheLongRunOnlyPositionsNearABrokenCutoffCountAsBroken() {
+    void inTheLongRunOnlyPositionsNearABrokenClosedTimestampCountAsBroken() {
         closedTimestamps.takeOver(new ClosedTimestamp(FAR_AHEAD, 0), () -> {});
         clock.resume(FAR_AHEAD);
         loop.run(FORGET_AFTER.minusMillis(1));
@@ -99,7 +99,7 @@ class ClosedTimestampsTest {
     }
 
     @Test
-    void aCutoffThatBreaksIsNewsAndOneThatComesBackIsNot() {
+    void aClosedTimestampThatBreaksIsNewsAndOneThatComesBackIsNot() {
         loop.run(FORGET_AFTER);
         closedTimestamps.takeOver(new ClosedTimestamp(0, FAR_AHEAD), () -> {});
         assertThat(closedTimestamps.isBrokenAt(NOW)).isTrue();

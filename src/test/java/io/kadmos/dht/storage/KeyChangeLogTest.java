@@ -34,7 +34,7 @@ class KeyChangeLogTest {
     private final List<String> heard = new ArrayList<>();
 
     @Test
-    void tellsTheLatestChangeOfEachKeyBehindAPoint() {
+    void reportsTheLatestChangeOfEachKeyAfterAPoint() {
         open();
         store("a", "b", "a", "c");
         Page first = log.behind(new ChangePoint(7, 0), ALL).orElseThrow();
@@ -48,7 +48,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void tellsNothingBeforeItIsDurable() {
+    void reportsNothingBeforeItIsDurable() {
         open();
         long before = clock.latest();
         Runnable durable = log.storing(Key.of("a"), record(clock.latest()), () -> {});
@@ -61,7 +61,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void aWriteThatBeganBeforeAnybodyFollowedIsToldToo() {
+    void reportsAWriteThatBeganBeforeAnyWatch() {
         Runnable durable = log.storing(Key.of("a"), record(clock.latest()), () -> {});
         open();
         assertThat(log.complete()).as("it is not known what is under way").isZero();
@@ -71,7 +71,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void forgetsTheOldestChangesAndSaysSo() {
+    void forgetsTheOldestChangesAndReportsIt() {
         open();
         int most = KeyChangeLog.MAX_BYTES / 350;
         IntStream.range(0, most + 10).forEach(i -> store("key-" + i));
@@ -83,7 +83,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void knowsWhatIsUnderWayWhenItIsClosedAndOpenedMeanwhile() {
+    void knowsWhatIsInProgressWhenItIsClosedAndOpenedMeanwhile() {
         open();
         long before = clock.latest();
         Runnable durable = log.storing(Key.of("a"), record(before), () -> {});
@@ -99,7 +99,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void aKeyThatChangesOftenTakesNoMoreRoomThanAnother() {
+    void aKeyThatChangesOftenTakesNoMoreSpaceThanAnother() {
         open();
         store("a");
         IntStream.range(0, KeyChangeLog.MAX_BYTES / 350).forEach(i -> store("b"));
@@ -107,7 +107,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void aLogThatWasClosedBeginsAnew() {
+    void aLogThatWasClosedBeginsAgain() {
         open();
         IntStream.range(0, KeyChangeLog.MAX_BYTES / 400).forEach(i -> store("key-" + i));
         Runnable begunBefore = log.storing(Key.of("before"), record(clock.latest()), () -> {});
@@ -125,7 +125,7 @@ class KeyChangeLogTest {
     }
 
     @Test
-    void tellsMuchInSeveralParts() {
+    void reportsMuchInSeveralParts() {
         open();
         IntStream.range(0, 500).forEach(i -> store("key-" + i + "x".repeat(400)));
         List<Page> parts = new ArrayList<>(List.of(log.behind(new ChangePoint(7, 0), ALL).orElseThrow()));
@@ -146,7 +146,7 @@ class KeyChangeLogTest {
 
     /** Since the round began, the node's clock may have adopted a timestamp far ahead from another node. */
     @Test
-    void isToldOfAllThatIsAcceptedHoweverOldItsBallotIs() {
+    void logsEveryAcceptanceHoweverOldItsBallot() {
         ManualDisk disk = new ManualDisk();
         FakeLoop loop = new FakeLoop();
         Rows rows = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});

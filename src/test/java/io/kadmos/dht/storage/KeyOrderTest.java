@@ -66,7 +66,7 @@ class KeyOrderTest {
     }
 
     @Test
-    void theRestOfAFolderIsLeftOutBehindItsFirstValue() {
+    void theRestOfAFolderIsLeftOutAfterItsFirstValue() {
         delete("users/1/a", 1);
         IntStream.range(0, 500).forEach(i -> store("users/1/b" + i, 1, "value"));
         store("users/2", 1, "value");
@@ -101,7 +101,7 @@ class KeyOrderTest {
     @Test
     void aRowThatCannotBeReadIsNeitherPresentNorAbsent() {
         store("key", 1, "one");
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         List<Key> corrupt = new ArrayList<>();
         rows.onCorruption(corrupt::add);
@@ -112,9 +112,9 @@ class KeyOrderTest {
     }
 
     @Test
-    void aRowInMemoryTellsWhatADamagedDiskCannot() {
+    void aCachedRowIsListedDespiteACorruptDisk() {
         store("key", 1, "one");
-        disk.corruption('r');
+        disk.corrupt('r');
         assertThat(summary(list(ALL, 10).rows().getFirst()).header().accepted()).isEqualTo(ballot(1));
     }
 
@@ -128,7 +128,7 @@ class KeyOrderTest {
 
     /** A long scan must not keep the node from doing other work. */
     @Test
-    void aSearchAmongKeysThatAreNotWantedEndsAfterAWhileAndCanGoOn() {
+    void aSearchAmongKeysThatAreNotWantedEndsAfterAWhileAndCanContinue() {
         List<Edit> index = IntStream.range(0, 10_000)
                 .mapToObj(i -> new Edit(Layout.indexed("key-%04d".formatted(i).getBytes(UTF_8)), new byte[0])).toList();
         disk.write(index, () -> {});
@@ -170,7 +170,7 @@ class KeyOrderTest {
     }
 
     @Test
-    void aStartBehindAnOlderReleaseMakesTheIndexAnew() {
+    void rebuildsTheIndexAfterAnOlderReleaseRan() {
         store("stays", 1, "value");
         store("deleted", 1, "x".repeat(KeyIndex.SMALL_BYTES + 1));
         restartWithoutIndex();
@@ -181,7 +181,7 @@ class KeyOrderTest {
     }
 
     @Test
-    void aStartBehindAnotherTakesTheIndexAsItIs() {
+    void keepsTheIndexAcrossARestart() {
         store("key", 1, "value");
         assertThat(start(1 << 20).keyOrder().built()).isEqualTo(1);
         disk.write(List.of(new Edit(Layout.indexMark(), Checksum.append(new byte[1]))), () -> {});
@@ -228,7 +228,7 @@ class KeyOrderTest {
     }
 
     @Test
-    void aBuildThatCannotReadGoesOnLater() {
+    void aBuildThatCannotReadContinuesLater() {
         store("key", 1, "value");
         restartWithoutIndex();
         rows = start(1 << 20);

@@ -125,7 +125,7 @@ public final class ManualDisk implements Disk {
     }
 
     /** Flips one bit in every value whose key has the given first byte. */
-    public void corruption(char table) {
+    public void corrupt(char table) {
         for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
             if (entry.getKey()[0] == table) {
                 entry.getValue()[entry.getValue().length / 2] ^= 1;

@@ -71,9 +71,9 @@ class NodeMetadataTest {
     }
 
     @Test
-    void aDamagedFactStopsTheStartAndSaysWhatToDo() {
+    void corruptMetadataPreventsTheStartAndNamesTheRemedy() {
         load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
-        disk.corruption('n');
+        disk.corrupt('n');
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
         new NodeMetadata(disk).load(problem::set);
         assertThat(problem.get()).get().extracting(StorageException::getMessage).asString()
@@ -81,7 +81,7 @@ class NodeMetadataTest {
     }
 
     @Test
-    void aDamagedHintIsForgotten() {
+    void aCorruptHintIsForgotten() {
         load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
         for (byte[] hint : List.of(Layout.fact("peers"), Layout.indexMark())) {
             disk.write(List.of(new Edit(hint, new byte[20])), () -> {});
@@ -91,7 +91,7 @@ class NodeMetadataTest {
     }
 
     @Test
-    void aFormationIsConfirmedOnlyWhenItIsToldAndStaysSo() {
+    void aBootstrapConfirmationIsExplicitAndDurable() {
         load().rememberBootstrapRecord(BOOTSTRAP_RECORD, () -> {});
         assertThat(load().isBootstrapConfirmed()).isFalse();
         load().rememberBootstrapConfirmed();
@@ -99,7 +99,7 @@ class NodeMetadataTest {
     }
 
     @Test
-    void aFactOfAnotherFormatStopsTheStartAndIsNamed() {
+    void metadataOfAnotherFormatPreventsTheStart() {
         disk.write(List.of(new Edit(DurableRows.nameOfPromiseCeiling(), Checksum.append(new byte[1]))), () -> {});
         AtomicReference<Optional<StorageException>> problem = new AtomicReference<>(Optional.empty());
         new NodeMetadata(disk).load(problem::set);

@@ -43,7 +43,7 @@ class PeerWriteWatermarksTest {
     }
 
     @Test
-    void writesNothingThatIsNoNews() {
+    void doesNotWriteUnchangedWatermarks() {
         PeerWriteWatermarks watermarks = load();
         watermarks.seen(ONE, 9);
         loop.fireTimers();
@@ -73,17 +73,17 @@ class PeerWriteWatermarksTest {
     }
 
     @Test
-    void aDamagedMarkStopsTheStart() {
+    void aCorruptWatermarkStopsTheStart() {
         load().seen(ONE, 9);
         loop.fireTimers();
-        disk.corruption('m');
+        disk.corrupt('m');
         List<StorageException> problems = new ArrayList<>();
         new PeerWriteWatermarks(disk, loop).load(problem -> problem.ifPresent(problems::add));
         assertThat(problems).singleElement().satisfies(problem -> assertThat(problem).hasMessageContaining("marks"));
     }
 
     @Test
-    void aDiskThatIsGivenUpStaysSoAndItsMarkIsCountedLikeAnyOther() {
+    void aDiskThatIsForceRemovedStaysSoAndItsWatermarkIsCountedLikeAnyOther() {
         PeerWriteWatermarks watermarks = load();
         watermarks.forceRemove(List.of(ONE), () -> {});
         disk.sync();

@@ -26,9 +26,9 @@ import io.kadmos.dht.runtime.Disk;
 class RowCorruptionTest extends RowsFixture {
 
     @Test
-    void aPromiseOfADamagedRowOutlivesItsTimeInMemoryToo() {
+    void aPromiseOfACorruptRowOutlivesItsTimeInMemoryToo() {
         store(record(1, "value"));
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1);
         Ballot above = ballot((int) HybridClock.span(PromiseCeiling.LEAD.multipliedBy(2)));
         rows.load(SLOT, KEY, row -> row.promiseAtLeast(above));
@@ -55,7 +55,7 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aReadThatFailedIsTriedAgainThoughTheMemoryHasRoom() {
+    void aReadThatFailedIsTriedAgainThoughTheMemoryHasSpace() {
         rows = restart(1 << 20);
         disk.unreadable(true);
         assertThat(row().isCorrupt()).isTrue();
@@ -64,9 +64,9 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aDamagedRecordIsReportedAndIsNeitherPresentNorAbsent() {
+    void aCorruptRecordIsReportedAndIsNeitherPresentNorAbsent() {
         store(record(1, "value"));
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         List<Key> corrupt = new ArrayList<>();
         rows.onCorruption(corrupt::add);
@@ -78,10 +78,10 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aDamagedRowIsMendedByTheNextRecordAndItsSlotCountedAfresh() {
+    void aCorruptRowIsRepairedByTheNextRecordAndItsSlotCountedAgain() {
         store(record(1, "value"));
         long expected = digestOf(record(2, "mended"));
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         row();
         store(record(2, "mended"));
@@ -91,7 +91,7 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aSlotIsCountedAfreshHoweverManyRowsItHasAndWhateverChangesMeanwhile() {
+    void aSlotIsCountedAgainHoweverManyRowsItHasAndWhateverChangesMeanwhile() {
         List<Key> keys = keys(600).stream().sorted(Key.BY_ID).toList();
         keys.subList(1, 600).forEach(key -> store(SLOT, key, record(1, "value")));
         store(record(1, "value"));
@@ -111,7 +111,7 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aRowOfAnotherFormatCountsAsDamaged() {
+    void aRowOfAnotherFormatCountsAsCorrupt() {
         byte[] row = RowFormat.write(record(1, "value"));
         byte[] longer = Arrays.copyOf(row, row.length + 1);
         row[0]++;
@@ -124,10 +124,10 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aDamagedRowThatIsErasedDoesNotCountAnyMore() {
+    void aCorruptRowThatIsErasedDoesNotCountAnyMore() {
         Key other = Key.of("another key");
         store(SLOT, other, record(1, "value"));
-        disk.corruption('r');
+        disk.corrupt('r');
         store(record(1, "value"));
         rows = restart(1 << 20);
         rows.loadAll(SLOT, Set.of(other), loaded -> rows.replaceState(SLOT, STATE, loaded, () -> {}));
@@ -135,9 +135,9 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aTombstoneThatMendsADamagedRowIsCountedOnce() {
+    void aTombstoneThatRepairsACorruptRowIsCountedOnce() {
         store(tombstone(1));
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         row();
         store(tombstone(2));
@@ -163,9 +163,9 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aListingMendsTheDiskFromACopyInMemory() {
+    void aListingRepairsTheDiskFromACopyInMemory() {
         store(record(1, "value"));
-        disk.corruption('r');
+        disk.corrupt('r');
         assertThat(list().items()).containsExactly(new Listing.Item(KEY, record(1, "value").header()));
         assertThat(events).containsExactly(new NodeEvent.CorruptionFound(SLOT.index()));
         rows = restart(1 << 20);
@@ -173,9 +173,9 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aListingReportsDamageThatItCannotMend() {
+    void aListingReportsCorruptionThatItCannotRepair() {
         store(record(1, "value"));
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         List<Key> reported = new ArrayList<>();
         rows.onCorruption(reported::add);
@@ -198,12 +198,12 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void theExpiryOfADamagedRowStaysUntilASoundRowContradictsIt() {
+    void theExpiryOfACorruptRowStaysUntilAnIntactRowContradictsIt() {
         Expiries.Expiry expiry = new Expiries.Expiry(SLOT, KEY, 1_000);
         List<Boolean> confirmed = new ArrayList<>();
         store(record(1, "short-lived", 1_000));
         rows.expiries().confirm(expiry, confirmed::add);
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         rows.expiries().confirm(expiry, confirmed::add);
         assertThat(disk.count('e')).isEqualTo(1);
@@ -227,7 +227,7 @@ class RowCorruptionTest extends RowsFixture {
     }
 
     @Test
-    void aPromiseAtTheClockReadingOfTheRecordAndTheCeilingOutlivesAFailedRead() {
+    void aPromiseAtTheClockTimestampOfTheRecordAndTheCeilingOutlivesAFailedRead() {
         PromiseCeiling ceiling = ceiling();
         rows = new Rows(disk, ceiling, 1, events::add);
         store(record(1, "value"));

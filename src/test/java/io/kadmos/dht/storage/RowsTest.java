@@ -46,7 +46,7 @@ class RowsTest extends RowsFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1 << 20})
-    void aRecordIsVisibleAtOnceButItsDurabilityIsToldLater(int cacheBytes) {
+    void aRecordIsVisibleAtOnceButItsDurabilityIsReportedLater(int cacheBytes) {
         store(record(1, "earlier"));
         rows = restart(cacheBytes);
         List<String> reported = new ArrayList<>();
@@ -87,7 +87,7 @@ class RowsTest extends RowsFixture {
         rows.store(row(), record(most, "value"), () -> {});
         assertThatThrownBy(() -> rows.store(row(), record(most + 1, "value"), () -> {}))
                 .hasMessageContaining("ceiling");
-        disk.corruption('r');
+        disk.corrupt('r');
         rows = restart(1 << 20);
         assertThat(row().isCorrupt()).isTrue();
         assertThat(row().promised(1)).as("what it accepted, it still counts as promised")
@@ -95,7 +95,7 @@ class RowsTest extends RowsFixture {
     }
 
     @Test
-    void aPromiseThatLeftTheMemoryWithItsRowStillHolds() {
+    void aPromiseSurvivesTheEvictionOfItsRow() {
         rows = restart(1);
         rows.load(SLOT, KEY, row -> row.promise(ballot(7)));
         assertThat(rows.usedBytes()).isZero();
@@ -190,7 +190,7 @@ class RowsTest extends RowsFixture {
     }
 
     @Test
-    void endedValuesAreFoundInTheOrderOfTheirEnds() {
+    void findsExpiredValuesInExpiryOrder() {
         store(Key.of("late"), record(1, "late", 2_000));
         store(Key.of("early"), record(1, "early", 1_000));
         store(Key.of("future"), record(1, "future", 9_000));

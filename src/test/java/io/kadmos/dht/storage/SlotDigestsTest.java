@@ -25,7 +25,7 @@ class SlotDigestsTest {
 
     /** These sums are stored on disk and compared between releases. With a different hash, they would never match. */
     @Test
-    void aRowCountsInADigestAsInTheReleaseBefore() {
+    void aRowCountsInADigestAsInAnOlderRelease() {
         assertThat(SlotDigests.hash(Key.of("a key"), tombstone(1).at(new Ballot(3, 5, 7)).header()))
                 .isEqualTo(0x0e3b19cdc0ea51c3L);
     }

@@ -48,9 +48,9 @@ class SlotStatesTest {
 
     /** Restoring an earlier copy of the directory does not help, because other nodes have seen a later state. */
     @Test
-    void aDamagedStateStopsTheStartAndSaysWhatToDo() {
+    void aCorruptStateStopsTheStartAndSaysWhatToDo() {
         states.save(Map.of(SLOT, STATE), () -> {});
-        disk.corruption((char) Layout.slotState(SLOT)[0]);
+        disk.corrupt((char) Layout.slotState(SLOT)[0]);
         assertThat(load()).isInstanceOfSatisfying(Loaded.Corrupt.class, corrupt -> assertThat(corrupt.problem())
                 .hasMessageContaining("slot 7").hasMessageContaining("empty the directory")
                 .hasMessageNotContaining("restore"));

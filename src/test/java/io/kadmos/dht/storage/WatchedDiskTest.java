@@ -28,7 +28,7 @@ class WatchedDiskTest {
     }
 
     @Test
-    void aWriteThatIsNotFinishedInTimeIsToldOnceAndSoIsItsEnd() {
+    void aWriteThatIsNotFinishedInTimeIsReportedOnceAndSoIsItsEnd() {
         watched.write(List.of(), () -> {});
         pass(3);
         assertThat(watched.health()).isEqualTo(Health.HEALTHY);
@@ -42,7 +42,7 @@ class WatchedDiskTest {
     }
 
     @Test
-    void aDiskThatFinishesWhatItIsAskedForDoesNotHangHoweverMuchItHasToDo() {
+    void aBusyDiskThatMakesProgressDoesNotHang() {
         for (int second = 0; second < 20; second++) {
             watched.write(List.of(), () -> {});
             disk.sync();
@@ -53,7 +53,7 @@ class WatchedDiskTest {
     }
 
     @Test
-    void whatItIsAskedForIsDoneAndAnsweredAndNotWaitedForAnyLonger() {
+    void forwardsOperationsAndStopsTrackingCompletedOnes() {
         byte[] key = {1};
         List<Object> responses = new ArrayList<>();
         watched.write(List.of(new Edit(key, new byte[]{7})), () -> responses.add("durable"));
@@ -80,7 +80,7 @@ class WatchedDiskTest {
     }
 
     @Test
-    void aRangeThatStaysUnreadableWearsTheDiskOut() {
+    void aRangeThatStaysUnreadableFailsTheDisk() {
         disk.unreadable(true);
         scan();
         pass(599);
@@ -90,7 +90,7 @@ class WatchedDiskTest {
     }
 
     @Test
-    void aFailureThatPassesDoesNot() {
+    void aTransientReadErrorDoesNotFailTheDisk() {
         for (int minute = 0; minute < 30; minute++) {
             disk.unreadable(true);
             scan();

@@ -118,7 +118,7 @@ final class BrowserIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"evil.example", "evil.example:HERE", "localhost.evil.example:HERE", "10.0.0.7:HERE"})
-    void answersToNoNameThatWasPointedHere(String host) throws IOException {
+    void rejectsReboundHostNames(String host) throws IOException {
         for (String line : new String[]{"GET /kv/a", "PUT /kv/a", "GET /cluster", "GET /console/",
                 "POST /cluster/drain"}) {
             assertThat(send(line, host, "Origin: http://" + host + "|Sec-Fetch-Site: same-origin|Content-Length: 0"))
@@ -128,12 +128,12 @@ final class BrowserIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "LOCALHOST:HERE", "127.0.0.1:1", "[::1]:8080"})
-    void answersToLoopbackNames(String host) throws IOException {
+    void respondsToLoopbackNames(String host) throws IOException {
         assertThat(send("GET /cluster", host, "Accept: */*")).startsWith("HTTP/1.1 200");
     }
 
     @Test
-    void answersToClientsThatNameNoHost() throws IOException {
+    void respondsToClientsThatNameNoHost() throws IOException {
         assertThat(gateway.raw("GET /cluster HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII), PATIENCE))
                 .startsWith("HTTP/1.1 200");
     }
@@ -152,7 +152,7 @@ final class BrowserIT {
 
     /** The configured timeout is longer than the default of 10 seconds. */
     @Test
-    void givesAHeadTheTimeThatSpringsSettingSays() throws IOException {
+    void usesSpringsTimeoutForRequestHeaders() throws IOException {
         long began = System.nanoTime();
         gateway.raw("GET /kv/none HTTP/1.1\r\nHost: loc".getBytes(StandardCharsets.US_ASCII), PATIENCE);
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(11));

@@ -20,7 +20,7 @@ final class BrowserRulesTest {
     @ValueSource(strings = {"localhost", "localhost:8080", "LOCALHOST.:8080", "node.localhost", "127.0.0.1",
             "127.1.2.3:1",
             "[::1]", "[::1]:8080", "[0:0:0:0:0:0:0:1]"})
-    void aNodeOnLoopbackAnswersToLoopbackNames(String host) {
+    void aNodeOnLoopbackRespondsToLoopbackNames(String host) {
         assertThat(NOTHING_SET.allowsHost(host, true)).isTrue();
         assertThat(SET.allowsHost(host, true)).isTrue();
     }
@@ -29,7 +29,7 @@ final class BrowserRulesTest {
     @ValueSource(strings = {"evil.example", "evil.example:8080", "localhost.evil.example", "127.0.0.1.evil.example",
             "notlocalhost", "10.0.0.7", "[2001:db8::1]:80", "", "*", "a b", "[::1", "localhost:99999",
             "user@localhost", "localhost/x"})
-    void aNodeOnLoopbackAnswersToNoOtherName(String host) {
+    void aNodeOnLoopbackRespondsToNoOtherName(String host) {
         assertThat(NOTHING_SET.allowsHost(host, true)).isFalse();
         assertThat(NOTHING_SET.allowsHost(host, false)).as("elsewhere").isTrue();
         assertThat(new BrowserRules(List.of(), List.of("*"), Authentication.NONE).allowsHost(host, true)).as("any")
@@ -41,14 +41,14 @@ final class BrowserRulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"kadmos.example", "Kadmos.Example:443", "a.internal.example", "a.b.internal.example:1",
             "ported.example:8080", "10.0.0.7:9080", "[2001:db8::1]"})
-    void namedHostsAndAddressesAreAnsweredTo(String host) {
+    void namedHostsAndAddressesAreAccepted(String host) {
         assertThat(SET.allowsHost(host, false)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"evil.example", "x.kadmos.example", "internal.example", "evilinternal.example",
             "ported.example", "ported.example:81", "kadmos.example.evil.example"})
-    void otherHostsAreNot(String host) {
+    void rejectsOtherHosts(String host) {
         assertThat(SET.allowsHost(host, false)).isFalse();
     }
 
@@ -64,12 +64,12 @@ final class BrowserRulesTest {
     @ValueSource(strings = {"http://app.example.com", "https://app.example.com:444",
             "https://app.example.com.evil.example",
             "https://evil.example", "http://other.example", "null", "", "app.example.com", "https://app.example.com/x"})
-    void otherOriginsAreNot(String origin) {
+    void rejectsOtherOrigins(String origin) {
         assertThat(SET.allowsOrigin(origin)).isFalse();
     }
 
     @Test
-    void anyOriginIsAllowedWithoutWhatTheBrowserKnows() {
+    void theWildcardOriginAllowsNoCredentials() {
         BrowserRules any = new BrowserRules(List.of("*"), List.of(), Authentication.TOKENS);
         assertThat(any.allowsOrigin("https://evil.example")).isTrue();
         assertThat(any.isNamed("https://evil.example")).isFalse();

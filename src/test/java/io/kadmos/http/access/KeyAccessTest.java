@@ -28,7 +28,7 @@ final class KeyAccessTest {
     private final MockHttpServletRequest request = new MockHttpServletRequest();
 
     @Test
-    void aTokenIsGoodForWhatItAllowsAndNoLongerThanItIsInForce() {
+    void aTokenGrantsItsPermissionsUntilItIsRevoked() {
         request.addHeader("Authorization", "Bearer token");
         KeyAccess.Client client = new KeyAccess(new RateLimit(0), authorization).of(request);
         client.require("PUT", KEY);

@@ -19,7 +19,7 @@ final class RateLimiterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 7, 10, 1_000, 999_999})
-    void letsInASecondsWorthAtOnceAndNoMore(int requestsPerSecond) {
+    void admitsASecondsWorthAtOnceAndNoMore(int requestsPerSecond) {
         RateLimiter limiter = limiter(requestsPerSecond);
 
         int admitted = admitted(limiter, 2 * requestsPerSecond);

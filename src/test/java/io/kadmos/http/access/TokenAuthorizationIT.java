@@ -68,7 +68,7 @@ final class TokenAuthorizationIT {
     @ParameterizedTest
     @ValueSource(strings = {"Authorization: Bearer another", "Authorization: Bearer", "Authorization: Basic eDp5",
             "Authorization: Bearer the-token-of-ops x", "Authorization: the-token-of-ops", "Cookie: the-token-of-ops"})
-    void refusesWhatIsNoTokenOfIts(String header) {
+    void rejectsUnknownTokens(String header) {
         assertThat(gateway.get("/kv/a", header).statusCode()).isEqualTo(401);
         assertThat(gateway.get("/kv/a", OPS, header).statusCode())
                 .isEqualTo(header.startsWith("Authorization") ? 401 : 404);
@@ -85,7 +85,7 @@ final class TokenAuthorizationIT {
     }
 
     @Test
-    void tellsAWriterTheTagButNotTheValue() {
+    void aWriterGetsTheTagButNotTheValue() {
         assertThat(gateway.put("/kv/log/1", "secret", WRITER).statusCode()).isEqualTo(201);
         HttpResponse<String> failed = gateway.put("/kv/log/1", "x", WRITER, "If-None-Match: *");
         assertThat(failed.statusCode()).isEqualTo(412);
@@ -129,7 +129,7 @@ final class TokenAuthorizationIT {
     }
 
     @Test
-    void leavesOpenWhatIsTheSameEverywhere() {
+    void staticResourcesNeedNoToken() {
         assertThat(gateway.get("/console/nothing-here").statusCode()).isEqualTo(404);
         assertThat(gateway.get("/console/../cluster").statusCode()).isEqualTo(400);
         assertThat(gateway.get("/console/..;/cluster").statusCode()).isEqualTo(400);
@@ -137,7 +137,7 @@ final class TokenAuthorizationIT {
     }
 
     @Test
-    void answersBeforeItReadsABody() throws IOException {
+    void respondsBeforeItReadsABody() throws IOException {
         String head = "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n";
         assertThat(gateway.raw(head.getBytes(StandardCharsets.US_ASCII), Duration.ofSeconds(1)))
                 .startsWith("HTTP/1.1 401");

@@ -77,7 +77,7 @@ final class TokensFormatTest {
             "read, write      | admin       | line 5, token shop: the permission admin applies to the whole cluster",
             "read, write      | READ        | line 6, token shop: allow must contain only read, write, delete,",
             "[delete]         | delete      | line 8, token shop: allow must be a list"})
-    void refusesEverythingElse(String part, String replacement, String message) {
+    void rejectsInvalidFiles(String part, String replacement, String message) {
         assertThat(FILE).contains(part);
         int at = FILE.indexOf(part);
         String file = FILE.substring(0, at) + replacement + FILE.substring(at + part.length());
@@ -92,7 +92,7 @@ final class TokensFormatTest {
     }
 
     @Test
-    void saysThatAFileIsEmpty() {
+    void reportsThatAFileIsEmpty() {
         assertThatThrownBy(() -> AccessTokens.parse("\n# nothing\n")).hasMessageStartingWith("the file is empty");
     }
 
@@ -130,7 +130,7 @@ final class TokensFormatTest {
     }
 
     @Test
-    void refusesMoreThanItHasRoomFor() {
+    void rejectsFilesBeyondTheLimits() {
         StringBuilder many = new StringBuilder("tokens:\n");
         for (int i = 0; i <= AccessTokens.MAX_TOKENS; i++) {
             many.append("  - {name: t%d, sha256: \"%064x\", rules: []}%n".formatted(i, i));

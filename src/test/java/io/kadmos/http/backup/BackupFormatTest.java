@@ -96,7 +96,7 @@ final class BackupFormatTest {
             "{\"key\":\"k\",\"contentType\":\"a/b\",\"contentEncoding\":\"a b\",\"value\":\"\"}",
             "{\"key\":\"k\",\"contentType\":\"a/b\",\"contentEncoding\":7,\"value\":\"\"}",
             "{\"key\":\"k\",\"contentType\":\"a/b\",\"value\":\"\",\"expiresAt\":5}"})
-    void refusesEverythingElse(String line) {
+    void rejectsInvalidLines(String line) {
         assertThatThrownBy(() -> parse(line.getBytes(UTF_8))).isInstanceOf(Problem.class);
     }
 
@@ -108,7 +108,7 @@ final class BackupFormatTest {
     }
 
     @Test
-    void aReaderTellsWhichLineIsWrongAndDoesNotReadItToItsEndIfItIsTooLong() {
+    void aReaderReportsWhichLineIsWrongAndDoesNotReadItToItsEndIfItIsTooLong() {
         BackupReader reader = reader("{\"keys\":1}\r\n\n  \n{\"keys\":2}\n{");
         assertThat(reader.next()).isEqualTo(new End(1));
         assertThat(reader.next()).isEqualTo(new End(2));
@@ -119,14 +119,14 @@ final class BackupFormatTest {
     }
 
     @Test
-    void aReaderDoesNotSkipEmptyLinesForEver() {
+    void aReaderDoesNotSkipEmptyLinesForever() {
         assertThat(reader("\n".repeat(LineReader.MAX_EMPTY_LINES) + "{\"keys\":1}").next()).isEqualTo(new End(1));
         assertThatThrownBy(reader("\n".repeat(LineReader.MAX_EMPTY_LINES + 1) + "{\"keys\":1}")::next)
                 .hasMessage("line 1001: the body must not have more than 1000 empty lines in a row");
     }
 
     @Test
-    void aReaderDoesNotWaitForEverForALineThatDribbles() {
+    void aReaderDoesNotWaitForeverForALineThatDribbles() {
         AtomicLong now = new AtomicLong();
         InputStream dribble = new InputStream() {
 

@@ -70,7 +70,7 @@ final class ExportTest {
     }
 
     @Test
-    void namesInTheLastLineWhatIsDamaged() throws IOException {
+    void namesInTheLastLineWhatIsCorrupt() throws IOException {
         Shelf shelf = new Shelf() {
             @Override
             public KeyPage list(Slot slot, @Nullable Key after) {

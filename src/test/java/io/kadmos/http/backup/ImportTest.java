@@ -47,7 +47,7 @@ final class ImportTest {
     private final Map<String, Mutation> written = new ConcurrentHashMap<>();
 
     @Test
-    void writesWhatStandsThereAndKeepsWhenItEnds() throws IOException {
+    void importsValuesWithTheirExpiry() throws IOException {
         Import running = running(this::write, Duration.ZERO);
         running.read(lines(HEADER + entry("a", "") + entry("b", ",\"expiresAt\":\"2026-01-02T00:00:01.5Z\"")
                 + entry("over", ",\"expiresAt\":\"2026-01-02T00:00:00Z\"") + "{\"keys\":3}\n"), _ -> {});
@@ -69,7 +69,7 @@ final class ImportTest {
     }
 
     @Test
-    void takesTheLongestLifeOfAWriteAndSkipsWhatEndedLongAgo() throws IOException {
+    void acceptsTheLongestTtlAndSkipsExpiredValues() throws IOException {
         Import running = running(this::write, Duration.ZERO);
         running.read(lines(HEADER + entry("a", ",\"expiresAt\":\"2036-01-02T00:00:00Z\"")
                 + entry("b", ",\"expiresAt\":\"-1000000000-01-01T00:00:00Z\"") + "{\"keys\":2}\n"), _ -> {});
@@ -77,7 +77,7 @@ final class ImportTest {
     }
 
     @Test
-    void theNameOfAWriteIsMadeOfTheNameOfTheImportAndTheKey() throws IOException {
+    void derivesOperationIdsFromImportIdAndKey() throws IOException {
         running(this::write, Duration.ZERO).read(lines(HEADER + entry("a", "") + entry("b", "") + "{\"keys\":2}"),
                 _ -> {});
         assertThat(mutation("a").op()).isEqualTo(OperationIds.hash("name", "IMPORT", Key.of("a")));
@@ -85,7 +85,7 @@ final class ImportTest {
     }
 
     @Test
-    void triesAgainUnderTheSameNameWhatMayWorkLater() throws IOException {
+    void retriesTransientFailuresWithTheSameOperationId() throws IOException {
         AtomicInteger tries = new AtomicInteger();
         Import running = running((key, mutation) -> switch (tries.incrementAndGet()) {
             case 1 -> new NotApplied(NotApplied.Reason.NO_QUORUM);
@@ -118,7 +118,7 @@ final class ImportTest {
     }
 
     @Test
-    void givesUpWhenTooMuchFails() throws IOException {
+    void abortsAfterTooManyFailures() throws IOException {
         String entries = IntStream.range(0, 1000).mapToObj(i -> entry("k" + i, "")).collect(Collectors.joining());
         Import running = running((key, mutation) -> new NotApplied(NotApplied.Reason.STORAGE_FULL), Duration.ZERO);
         running.read(lines(HEADER + entries), _ -> {});
@@ -134,7 +134,7 @@ final class ImportTest {
                     + " keys, but it has 1",
             "hk1k | line 4: nothing must follow the last line of a backup",
             "hkb | line 3: the export failed here: no majority"})
-    void tellsWhichLineIsWrong(String shape, String problem) {
+    void reportsWhichLineIsWrong(String shape, String problem) {
         String text = shape.chars().mapToObj(c -> switch (c) {
             case 'h' -> HEADER;
             case 'k' -> entry("a", "");

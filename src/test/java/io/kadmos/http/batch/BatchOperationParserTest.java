@@ -68,7 +68,7 @@ final class BatchOperationParserTest {
             "{\"put\":\"a\",\"text\":\"\",\"ttl\":1.5}", "{\"put\":\"a\",\"text\":\"\",\"contentType\":\"text\"}",
             "{\"put\":\"a\",\"text\":\"\",\"idempotencyKey\":\"\"}", "{\"delete\":\"a\",\"text\":\"\"}",
             "{\"get\":\"../a\"}", "{\"get\":\"123456789\"}"})
-    void refusesEverythingElse(String line) {
+    void rejectsInvalidOperations(String line) {
         assertThatThrownBy(() -> parse(line)).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.status()).isEqualTo(400));
     }

@@ -20,7 +20,7 @@ final class BatchResultFormatTest {
     /** The servlet container handles this exception. Any other would be reported to the operator as a node failure. */
     @ParameterizedTest
     @ValueSource(ints = {10, 100_000})
-    void tellsThatTheClientHasGone(int valueBytes) {
+    void reportsThatTheClientHasGone(int valueBytes) {
         JsonMapper json = new JsonMapper();
         BatchResultFormat format = new BatchResultFormat(json, new ProblemWriter(json),
                 new GatewaySettings(Duration.ofSeconds(1), 1, 0, valueBytes, 8));

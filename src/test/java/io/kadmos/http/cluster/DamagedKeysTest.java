@@ -24,7 +24,7 @@ final class DamagedKeysTest {
     }
 
     @Test
-    void readsTheKeyOfAReceiptWhichNoPathNames() {
+    void readsTheKeyOfAnIdempotencyRecordWhichNoPathNames() {
         Key receipt = Key.idempotencyRecord("b", _ -> true);
         assertThat(parse(new JsonMapper().writeValueAsString(Map.of("keys", List.of(receipt.text())))))
                 .isEqualTo(List.of(receipt));
@@ -44,7 +44,7 @@ final class DamagedKeysTest {
     }
 
     @Test
-    void refusesTooMany() {
+    void rejectsTooManyKeys() {
         assertThatThrownBy(() -> parse("{\"keys\":[" + "\"a\",".repeat(DamageController.MAX_KEYS) + "\"a\"]}"))
                 .isInstanceOf(Problem.class);
     }

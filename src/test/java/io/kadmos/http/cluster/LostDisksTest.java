@@ -37,7 +37,7 @@ final class LostDisksTest {
             "{\"lost\":\"x\"}", "{\"lost\":[",
             "{\"lost\":[{\"node\":\"" + NODE + "\"}]}", "{\"lost\":[{\"node\":\"x\",\"disk\":\"" + DISK + "\"}]}",
             "{\"lost\":[{\"node\":\"" + NODE + "\",\"disk\":\"" + NODE + "\"}]}"})
-    void refusesEverythingElse(String body) {
+    void rejectsInvalidDiskLists(String body) {
         assertThatThrownBy(() -> parse(body)).isInstanceOf(Problem.class).hasMessageContaining("the body must be");
     }
 

@@ -21,7 +21,7 @@ final class EventFeedTest {
     private final EventFeed feed = new EventFeed(EventFeed.MAX_FOLLOWERS);
 
     @Test
-    void tellsRareEventsToEveryFollowerAndFrequentOnesToNone() throws InterruptedException {
+    void reportsRareEventsToEverySubscriberAndFrequentOnesToNone() throws InterruptedException {
         EventBuffer one = feed.follow(CLIENT).orElseThrow();
         EventBuffer other = feed.follow(CLIENT).orElseThrow();
 
@@ -34,7 +34,7 @@ final class EventFeedTest {
     }
 
     @Test
-    void cutsAFollowerWhoseBufferIsFullAndKeepsTheOthers() throws InterruptedException {
+    void cutsASubscriberWhoseBufferIsFullAndKeepsTheOthers() throws InterruptedException {
         EventBuffer slow = feed.follow(CLIENT).orElseThrow();
         EventBuffer quick = feed.follow(CLIENT).orElseThrow();
 
@@ -49,7 +49,7 @@ final class EventFeedTest {
     }
 
     @Test
-    void letsInOnlySoMany() {
+    void rejectsSubscribersBeyondTheLimit() {
         List<EventBuffer> followers = Stream.generate(() -> feed.follow(CLIENT).orElseThrow())
                 .limit(EventFeed.MAX_FOLLOWERS).toList();
 
@@ -59,7 +59,7 @@ final class EventFeedTest {
     }
 
     @Test
-    void letsEveryFollowerGoWhenItCloses() {
+    void letsEverySubscriberGoWhenItCloses() {
         EventBuffer buffer = feed.follow(CLIENT).orElseThrow();
 
         feed.close();

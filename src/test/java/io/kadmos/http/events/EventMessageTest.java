@@ -15,7 +15,7 @@ import io.kadmos.dht.record.NodeState;
 final class EventMessageTest {
 
     @Test
-    void tellsSlotsThatMoveAtOnceTogether() {
+    void combinesSimultaneousSlotMoves() {
         List<EventMessage> messages = EventMessage.of(List.of(new NodeEvent.SlotActivated(9),
                 new NodeEvent.RowsMoved(9, Direction.RECEIVED, 2, 300), new NodeEvent.SlotActivated(4),
                 new NodeEvent.RowsMoved(4, Direction.RECEIVED, 1, 50)));
@@ -26,7 +26,7 @@ final class EventMessageTest {
     }
 
     @Test
-    void tellsEverythingElseOneByOneInItsOrder() {
+    void reportsEverythingElseOneByOneInItsOrder() {
         List<EventMessage> messages = EventMessage.of(List.of(
                 new NodeEvent.PeerEntered(Id.ZERO, "bob", NodeState.SUSPECT),
                 new NodeEvent.Reconfigured(ReconfigurationReason.LOSS, 12, 11, Duration.ofMillis(40)),

@@ -37,7 +37,7 @@ final class SlowSubscriberIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @Test
-    void isCutOffAndHarmsNoOther() throws Exception {
+    void aSlowSubscriberIsDisconnectedWithoutAffectingOthers() throws Exception {
         try (RunningGateway gateway = RunningGateway.start(); Socket slow = follow(gateway)) {
             AtomicInteger told = new AtomicInteger();
             Thread quick = Thread.startVirtualThread(() -> read(gateway, told));

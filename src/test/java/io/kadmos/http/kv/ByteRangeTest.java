@@ -30,18 +30,18 @@ final class ByteRangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bytes=10-", "bytes=10-20", "bytes=-0", "bytes=99999999999999999999-"})
-    void refusesWhatLiesBehindTheEnd(String header) {
+    void rejectsARangeBeyondTheEnd(String header) {
         assertThatThrownBy(() -> ByteRange.parse(header, LENGTH)).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.headers()).containsEntry("Content-Range", "bytes */10"));
     }
 
     @Test
-    void hasNoPartOfNothing() {
+    void anEmptyValueHasNoSatisfiableRange() {
         assertThatThrownBy(() -> ByteRange.parse("bytes=0-", 0)).isInstanceOf(Problem.class);
     }
 
     @Test
-    void tellsItsPlace() {
+    void formatsTheContentRange() {
         assertThat(new ByteRange(2, 5).contentRange(LENGTH)).isEqualTo("bytes 2-4/10");
     }
 }

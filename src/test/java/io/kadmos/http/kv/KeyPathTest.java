@@ -27,7 +27,7 @@ final class KeyPathTest {
     @ValueSource(strings = {"/kv/", "/kv", "/", "", "/kvx", "//kv/a", "/kv/%", "/kv/%4", "/kv/%zz", "/kv/a%-1",
             "/kv/%ff", "/kv/%C3", "/kv/%C0%80", "/kv/%ED%A0%80", "/kv/%00", "/kv/a%0Ab", "/kv/%1f", "/kv/%7f",
             "/kv/%C2%80", "/kv/%C2%9F"})
-    void refusesWhatIsNoKey(String path) {
+    void rejectsAnInvalidKey(String path) {
         assertRefused(path);
     }
 

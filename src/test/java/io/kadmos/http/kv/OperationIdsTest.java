@@ -23,7 +23,7 @@ class OperationIdsTest {
     }
 
     @Test
-    void soHasARetryOfAFunction() {
+    void aFunctionRetryHasTheSameIdInEveryRelease() {
         Body more = new Body("text/plain", Bytes.wrap(new byte[1]));
         Bytes patch = Bytes.wrap("{}".getBytes(StandardCharsets.US_ASCII));
         assertThat(

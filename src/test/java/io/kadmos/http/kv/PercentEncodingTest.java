@@ -29,12 +29,12 @@ final class PercentEncodingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/a", "/%41", "/%25zz", "/%ff"})
-    void findsNoneElsewhere(String raw) {
+    void findsNoBrokenEscapeInValidText(String raw) {
         assertThat(PercentEncoding.isBroken(raw)).isFalse();
     }
 
     @Test
-    void takesNothing() {
+    void acceptsEmptyInput() {
         assertThat(PercentEncoding.isUtf8(null)).isTrue();
     }
 }

@@ -23,7 +23,7 @@ final class QueryTest {
     }
 
     @Test
-    void findsNothingWhereNothingIs() {
+    void anAbsentQueryHasNoParameters() {
         assertThat(new Query(null).once("ttl")).isEmpty();
         assertThat(new Query("").once("ttl")).isEmpty();
         assertThat(new Query("TTL=1&xttl=2").once("ttl")).isEmpty();

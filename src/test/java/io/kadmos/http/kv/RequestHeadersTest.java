@@ -33,7 +33,7 @@ final class RequestHeadersTest {
     }
 
     @Test
-    void boundsContentTypes() {
+    void limitsContentTypes() {
         String longest = "a/" + "b".repeat(125);
         assertThat(ContentTypes.of(with("Content-Type", longest))).isEqualTo(longest);
         assertThatThrownBy(() -> ContentTypes.of(with("Content-Type", longest + "b"))).isInstanceOf(Problem.class);
@@ -53,7 +53,7 @@ final class RequestHeadersTest {
     }
 
     @Test
-    void boundsContentEncodingsAndJoinsThemInOrder() {
+    void limitsContentEncodingsAndJoinsThemInOrder() {
         assertThat(ContentEncodings.of(new MockHttpServletRequest())).isEmpty();
         assertThat(ContentEncodings.of(with("Content-Encoding", "e".repeat(64)))).hasSize(64);
         assertThatThrownBy(() -> ContentEncodings.of(with("Content-Encoding", "e".repeat(65))))
@@ -71,7 +71,7 @@ final class RequestHeadersTest {
     }
 
     @Test
-    void boundsIdempotencyKeys() {
+    void limitsIdempotencyKeys() {
         assertThat(OperationIds.idempotencyKey(new MockHttpServletRequest())).isEmpty();
         assertThat(OperationIds.idempotencyKey(with("Idempotency-Key", "~".repeat(64)))).isPresent();
         assertThatThrownBy(() -> OperationIds.idempotencyKey(with("Idempotency-Key", "~".repeat(65))))

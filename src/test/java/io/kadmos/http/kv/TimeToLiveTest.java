@@ -22,7 +22,7 @@ final class TimeToLiveTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "0", "0s", "-1", "-1s", "PT0S", "PT-1S", "1.5s", "30 s", " 30s", "30S", "1w", "s", "ms",
             "PT", "1s1m", "4000d", "99999999999999999999", "999999999999d", "PT1000000000000H", "1e3", "+5", "٣s"})
-    void refusesEverythingElse(String text) {
+    void rejectsInvalidDurations(String text) {
         assertThatThrownBy(() -> TimeToLive.parse(text)).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.kind()).isEqualTo(Problem.Kind.BAD_TTL));
     }

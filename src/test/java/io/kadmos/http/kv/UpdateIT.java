@@ -33,7 +33,7 @@ final class UpdateIT {
     }
 
     @Test
-    void countsFromNothingAndTellsTheSum() {
+    void incrementsAnAbsentKeyAndReturnsTheSum() {
         HttpResponse<String> first = post("/kv/visits?add=5");
         assertThat(first.statusCode()).isEqualTo(200);
         assertThat(first.body()).isEqualTo("5");
@@ -75,7 +75,7 @@ final class UpdateIT {
             "9223372036854775807 | add=1  | the sum must fit in a signed 64-bit integer",
             "blue                | add=1  | must be a signed 64-bit decimal integer",
             "1.5                 | add=1  | must be a signed 64-bit decimal integer"})
-    void refusesWhatIsNoNumber(String value, String change, String why) {
+    void rejectsAnInvalidNumber(String value, String change, String why) {
         gateway.put("/kv/word", value);
         HttpResponse<String> reply = post("/kv/word?" + change);
         assertThat(reply.statusCode()).isEqualTo(409);
@@ -86,13 +86,13 @@ final class UpdateIT {
     @ParameterizedTest
     @CsvSource({"''", "add=", "add=x", "add=1&append", "append=x", "touch", "touch=1&ttl=1s", "sub=1",
             "add=9223372036854775808", "add=1&add=1", "touch&ttl=0"})
-    void refusesWhatIsNoChange(String query) {
+    void rejectsAnInvalidChange(String query) {
         assertThat(post("/kv/none?" + query).statusCode()).isEqualTo(400);
         assertThat(gateway.get("/kv/none").statusCode()).isEqualTo(404);
     }
 
     @Test
-    void appendsAndKeepsTypeAndEnd() {
+    void appendKeepsTypeAndExpiry() {
         gateway.put("/kv/log?ttl=1h", "one\n", "Content-Type: text/x-log");
         HttpResponse<String> appended = gateway.send("POST", "/kv/log?append", "two\n");
         assertThat(appended.statusCode()).isEqualTo(204);

@@ -31,7 +31,7 @@ final class ValueResponseTest {
     private static final String NOW_IN_HTTP = "Thu, 01 Jan 2026 00:00:00 GMT";
 
     @Test
-    void aValueIsNeverNewerThanItsAnswer() throws IOException {
+    void aValueIsNeverNewerThanItsResponse() throws IOException {
         MockHttpServletResponse ahead = notModified(NOW.plusSeconds(3600), "If-None-Match", "*");
         assertThat(ahead.getHeader("Last-Modified")).isEqualTo(NOW_IN_HTTP);
         assertThat(ahead.getHeader("Date")).isEqualTo(NOW_IN_HTTP);

@@ -40,7 +40,7 @@ final class ListingIT {
     }
 
     @Test
-    void tellsWhatAValueIsWithoutTheValue() {
+    void listsMetadataWithoutValues() {
         HttpResponse<String> put = gateway.put("/kv/note?ttl=1h", "one", "Content-Type: text/plain");
         HttpResponse<String> reply = gateway.get("/kv/?prefix=note");
         assertThat(reply.headers().firstValue("Content-Type")).contains("application/json");
@@ -55,7 +55,7 @@ final class ListingIT {
     }
 
     @Test
-    void foldsWhatStandsBehindADelimiter() {
+    void groupsKeysByDelimiter() {
         JsonNode page = JSON.readTree(gateway.get("/kv/?prefix=users/&delimiter=/").body());
         assertThat(texts(page.get("prefixes"))).containsExactly("users/1/", "users/10/");
         assertThat(texts(page.get("keys").findValues("key"))).containsExactly("users/2");
@@ -87,14 +87,14 @@ final class ListingIT {
     }
 
     @Test
-    void answersHeadWithoutABody() {
+    void headHasNoBody() {
         HttpResponse<String> reply = gateway.send("HEAD", "/kv/", "");
         assertThat(reply.statusCode()).isEqualTo(200);
         assertThat(reply.body()).isEmpty();
     }
 
     @Test
-    void refusesWhatItDoesNotUnderstand() {
+    void rejectsInvalidArguments() {
         assertThat(gateway.get("/kv/?limit=many").statusCode()).isEqualTo(400);
         assertThat(gateway.get("/kv/?limit=0", LINES).statusCode()).isEqualTo(400);
         assertThat(gateway.send("PUT", "/kv/", "x").body()).contains("bad-key");

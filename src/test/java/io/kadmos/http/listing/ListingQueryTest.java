@@ -25,7 +25,7 @@ final class ListingQueryTest {
     }
 
     @Test
-    void aPageMayGoOnBehindWhateverTheOneBeforeItSaid() {
+    void aPageMayContinueAfterWhateverTheOneBeforeItSaid() {
         assertThat(parse("prefix=a/&after=a/%1F").range()).isEqualTo(KeyRange.of("a/", "").after("a/\u001f"));
     }
 
@@ -33,7 +33,7 @@ final class ListingQueryTest {
     @CsvSource({"limit=0, limit", "limit=501, limit", "limit=-1, limit", "limit=, limit", "limit=99999999999, limit",
             "limit=\u0661, limit", "limit=1&limit=2, only once", "prefix=%00, control character",
             "delimiter=%0A, control character", "prefx=a, did you mean", "prefix=%zz, percent-encoding"})
-    void whatIsWrongIsToldByName(String query, String detail) {
+    void errorsNameTheParameter(String query, String detail) {
         assertThatThrownBy(() -> parse(query)).isInstanceOfSatisfying(Problem.class, problem -> {
             assertThat(problem.status()).isEqualTo(400);
             assertThat(problem).hasMessageContaining(detail);

@@ -29,7 +29,7 @@ final class PendingChangesTest {
     }
 
     @Test
-    void takesRoomForAllButTheFirstChangeUntilTheyAreSent() {
+    void takesSpaceForAllButTheFirstChangeUntilTheyAreSent() {
         IntStream.range(0, 5).forEach(i -> pending.add(change("key" + i, i)));
         assertThat(room.bytes()).isEqualTo(4 * PendingChanges.BYTES_OF_CHANGE);
 
@@ -45,7 +45,7 @@ final class PendingChangesTest {
     }
 
     @Test
-    void isNotReadyForMoreUntilThereIsRoomForWhatItHas() {
+    void isNotReadyForMoreUntilThereIsSpaceForWhatItHas() {
         assertThat(room.tryReserve(ROOM_FOR * PendingChanges.BYTES_OF_CHANGE / 8 * 7)).isTrue();
         pending.add(change("a", 1));
         pending.add(change("b", 2));

@@ -50,7 +50,7 @@ final class ResumeTokenTest {
     @ValueSource(strings = {"", "1", "1-", "1-0000000000000000", "1-00000000000000012", "2-0000000000000001",
             "1-000000000000000G", "1-000000000000000A", "1-ffffffffffffffff", "0000000000000001",
             " 1-0000000000000001"})
-    void refusesEverythingElse(String text) {
+    void rejectsMalformedTokens(String text) {
         assertThatThrownBy(() -> ResumeToken.parse(text)).isInstanceOfSatisfying(Problem.class,
                 problem -> assertThat(problem.status()).isEqualTo(400));
     }

@@ -36,7 +36,7 @@ final class StreamIT {
     }
 
     @Test
-    void tellsHowAKeyChanges() throws IOException {
+    void reportsHowAKeyChanges() throws IOException {
         try (EventReader reader = follow("/kv/color?follow")) {
             assertThat(reader.status()).isEqualTo("HTTP/1.1 200 ");
             assertThat(reader.headers()).containsEntry("Content-Type", "text/event-stream;charset=UTF-8")
@@ -55,7 +55,7 @@ final class StreamIT {
     }
 
     @Test
-    void goesOnWhereAClientHasLeft() throws IOException {
+    void continuesWhereAClientHasLeft() throws IOException {
         String left;
         try (EventReader reader = follow("/kv/?prefix=users/&follow")) {
             node.put("users/1", VERSION, 1);
@@ -143,7 +143,7 @@ final class StreamIT {
     }
 
     @Test
-    void refusesWhomTheNodeDoesNotTell() {
+    void rejectsASubscriberThatTheNodeRejects() {
         node.refuse(End.TOO_MANY);
         assertThat(gateway.get("/kv/a?follow").statusCode()).isEqualTo(503);
         assertThat(gateway.get("/kv/a?follow").headers().firstValue("Retry-After")).isPresent();

@@ -35,7 +35,7 @@ final class WaitIT {
     }
 
     @Test
-    void answersWhenTheValueIsAnotherOne() {
+    void respondsWhenTheValueChanges() {
         String tag = tag(gateway.put("/kv/color", "one"));
         Timed reply = after(() -> gateway.put("/kv/color", "two"), "/kv/color?wait=20s", "If-None-Match: " + tag);
         assertThat(reply.response().statusCode()).isEqualTo(200);
@@ -46,7 +46,7 @@ final class WaitIT {
     }
 
     @Test
-    void answersWhenTheValueIsGone() {
+    void respondsWhenTheValueIsGone() {
         String tag = tag(gateway.put("/kv/lock", "mine"));
         assertThat(after(() -> gateway.send("DELETE", "/kv/lock", ""), "/kv/lock?wait=20s", "If-None-Match: " + tag)
                 .response().statusCode()).isEqualTo(404);
@@ -56,14 +56,14 @@ final class WaitIT {
     }
 
     @Test
-    void answersWhenThereIsAValue() {
+    void respondsWhenThereIsAValue() {
         Timed reply = after(() -> gateway.put("/kv/born", "x"), "/kv/born?wait=20s");
         assertThat(reply.response().statusCode()).isEqualTo(200);
         assertThat(reply.sinceChange()).isLessThan(AT_ONCE);
     }
 
     @Test
-    void answersAsAnyGetWhenTheTimeIsOver() {
+    void respondsLikeAGetAfterTheTimeout() {
         String tag = tag(gateway.put("/kv/still", "x"));
         HttpResponse<String> same = gateway.get("/kv/still?wait=300ms", "If-None-Match: " + tag);
         assertThat(same.statusCode()).isEqualTo(304);
@@ -77,7 +77,7 @@ final class WaitIT {
     @ParameterizedTest
     @ValueSource(strings = {"wait=", "wait=soon", "wait=6m", "wait=-1s", "wait=1s&wait=2s",
             "wait=1s&consistency=local"})
-    void refusesWhatItDoesNotUnderstand(String query) {
+    void rejectsInvalidArguments(String query) {
         HttpResponse<String> reply = gateway.get("/kv/color?" + query);
         assertThat(reply.statusCode()).isEqualTo(400);
         assertThat(reply.body()).contains("wait");

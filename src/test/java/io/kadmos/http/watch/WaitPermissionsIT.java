@@ -12,7 +12,7 @@ import io.kadmos.http.TokenFile;
 class WaitPermissionsIT {
 
     @Test
-    void aClientIsNotToldWhatItMayNotReadAnyMore() {
+    void returnsNoValueAfterThePermissionIsRevoked() {
         TokenFile tokens = TokenFile.create();
         try (RunningGateway gateway = RunningGateway.start("--kadmos.http.auth.mode=token",
                 "--kadmos.http.auth.tokens-file=" + tokens.path())) {

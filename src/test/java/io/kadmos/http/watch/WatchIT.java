@@ -51,7 +51,7 @@ final class WatchIT {
     }
 
     @Test
-    void tellsWhatBecomesOfKeysAndGoesOnLater() throws IOException {
+    void streamsChangesAndResumesLater() throws IOException {
         String last;
         try (EventReader reader = follow("/kv/?prefix=users/&follow", TokenFile.ADMIN)) {
             put("/kv/users/1?ttl=1s", "x");
@@ -76,7 +76,7 @@ final class WatchIT {
     }
 
     @Test
-    void tellsSoon() throws IOException {
+    void deliversChangesPromptly() throws IOException {
         long[] nanos = new long[WRITES];
         try (EventReader reader = follow("/kv/clock?follow", TokenFile.ADMIN)) {
             for (int i = 0; i < WRITES; i++) {
@@ -94,7 +94,7 @@ final class WatchIT {
 
     /** Uses more keys than a subscriber's buffer holds, and writes each key more often than it is delivered. */
     @Test
-    void tellsASlowClientTheLastStateOfEveryKey() throws IOException {
+    void aSlowClientGetsTheLatestStateOfEveryKey() throws IOException {
         int keys = 2 * PendingChanges.MAX;
         int rounds = 6;
         try (EventReader reader = follow("/kv/?prefix=slow/&follow", TokenFile.ADMIN)) {
@@ -127,7 +127,7 @@ final class WatchIT {
     }
 
     @Test
-    void tellsAClientWhatItMayReadAndForAsLongAsItMay() throws IOException {
+    void streamsOnlyReadableKeysWhileTheTokenIsValid() throws IOException {
         assertThat(gateway.get("/kv/users/1?follow", TokenFile.READER).statusCode()).isEqualTo(403);
         assertThat(gateway.get("/kv/?prefix=users&follow", TokenFile.READER).statusCode()).isEqualTo(403);
         assertThat(gateway.get("/kv/?follow").statusCode()).isEqualTo(401);
@@ -147,7 +147,7 @@ final class WatchIT {
 
     /** A third connection is accepted once the first two are closed. */
     @Test
-    void hasPlacesForSoMany() throws IOException {
+    void rejectsSubscribersBeyondTheLimit() throws IOException {
         try (EventReader one = follow("/kv/?follow", TokenFile.ADMIN);
                 EventReader other = follow("/kv/a?follow", TokenFile.ADMIN)) {
             assertThat(gateway.get("/kv/a?follow", TokenFile.ADMIN).body()).contains("kadmos.http.max-followers");

@@ -26,7 +26,7 @@ final class OwnSecretTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
-    void keepsWhatItDrewInAFileThatOnlyTheUserMayRead() throws IOException {
+    void storesTheSecretInAPrivateFile() throws IOException {
         String drawn = OwnSecret.of(path.resolve("new"), random);
         assertThat(drawn).matches("[0-9a-f]{64}").isEqualTo(OwnSecret.of(path.resolve("new"), random));
         assertThat(modeOf(path.resolve("new/peer-secret"))).isEqualTo("rw-------");
@@ -35,13 +35,13 @@ final class OwnSecretTest {
     }
 
     @Test
-    void drawsAnotherOneInEachDirectory() {
+    void generatesAnotherOneInEachDirectory() {
         assertThat(OwnSecret.of(path.resolve("a"), random)).isNotEqualTo(OwnSecret.of(path.resolve("b"), random));
     }
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no POSIX permissions")
-    void beginsAnewAfterACrashWhileItWrote() throws IOException {
+    void beginsAgainAfterACrashWhileItWrote() throws IOException {
         Files.writeString(path.resolve("peer-secret.new"), "half");
         Files.setPosixFilePermissions(path.resolve("peer-secret.new"), PosixFilePermissions.fromString("rw-rw-rw-"));
         assertThat(OwnSecret.of(path, random)).matches("[0-9a-f]{64}");
@@ -59,7 +59,7 @@ final class OwnSecretTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "short", "0123456789abcdef"})
-    void refusesADamagedFileWithoutShowingIt(String content) throws IOException {
+    void refusesACorruptFileWithoutShowingIt(String content) throws IOException {
         Files.writeString(path.resolve("peer-secret"), content);
         assertThatThrownBy(() -> OwnSecret.of(path, random)).isInstanceOf(StorageException.class)
                 .hasMessageContaining("peer-secret is corrupt: remove the file")

@@ -17,7 +17,7 @@ final class SeedAddressTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "alice", "alice:", ":7400", "alice:0", "alice:65536", "alice:x", "2001:db8::1:7400",
             "udp://alice:7400", "a b:7400", "[alice]:7400"})
-    void refusesAnythingElse(String text) {
+    void rejectsInvalidAddresses(String text) {
         assertThatThrownBy(() -> SeedAddress.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -93,7 +93,7 @@ final class UdpTransportIT {
     }
 
     @Test
-    void goesOnAfterAReceiverThrew() throws Exception {
+    void continuesAfterAReceiverThrew() throws Exception {
         int port = freePort();
         try (UdpTransport transport = UdpTransport.bind(loop, LOOPBACK, port)) {
             transport.onReceive((from, datagram) -> {

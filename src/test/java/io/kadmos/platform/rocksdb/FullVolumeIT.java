@@ -50,7 +50,7 @@ final class FullVolumeIT {
 
     @ParameterizedTest
     @ValueSource(ints = {64, 96, 512})
-    void saysThatItIsFullBeforeItIsAndHasRoomAgainOnceValuesAreGone(int mebibytes) throws Exception {
+    void reportsFullEarlyAndRecoversAfterDeletions(int mebibytes) throws Exception {
         try (TestVolume mounted = TestVolume.inMemory(volume, mebibytes)) {
             RocksDisk disk = open();
             DiskProbe probe = new DiskProbe(disk, loop);

@@ -97,7 +97,7 @@ final class RocksDiskIT {
     }
 
     @Test
-    void tellsBatchesDurableInTheirOrder() {
+    void reportsBatchesDurableInTheirOrder() {
         List<Integer> reported = new ArrayList<>();
         opened(disk -> disk.ask(reply -> {
             for (int i = 0; i < 2000; i++) {
@@ -115,7 +115,7 @@ final class RocksDiskIT {
     }
 
     @Test
-    void tellsTheOthersWhenOneListenerThrows() {
+    void notifiesOtherListenersWhenOneThrows() {
         assertThat(opened(disk -> disk.ask(reply -> {
             disk.disk().write(List.of(put("a", "1")), () -> {
                 throw new IllegalStateException("a bug, on purpose");
@@ -132,7 +132,7 @@ final class RocksDiskIT {
     }
 
     @Test
-    void tellsADamagedValueFromAnAbsentOneAmongSeveral() throws IOException {
+    void distinguishesCorruptFromAbsentValues() throws IOException {
         flipBit(tableOf("a", "1"), 10);
 
         try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
@@ -158,7 +158,7 @@ final class RocksDiskIT {
 
     /** One block holds the rows of about 30 keys. */
     @Test
-    void salvagesWhatLiesOutsideOfADamagedBlock() throws IOException {
+    void salvagesWhatLiesOutsideOfACorruptBlock() throws IOException {
         int keys = 1_000;
         try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
             byte[] value = new byte[100];
@@ -186,7 +186,7 @@ final class RocksDiskIT {
     }
 
     @Test
-    void goesOnBesideADamagedBlockThatAMergeHasMet() throws IOException, RocksDBException {
+    void continuesAfterCompactionHitsACorruptBlock() throws IOException, RocksDBException {
         try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
             store.commit(List.of(List.of(put("k", "lost"))));
         }
@@ -234,7 +234,7 @@ final class RocksDiskIT {
     }
 
     @Test
-    void isFullAboveTheMarkOnly() {
+    void isFullAboveTheWatermarkOnly() {
         RocksDisk disk = RocksDisk.open(directory, new RocksDisk.Settings(true, 0, QUEUE_BYTES, CACHE_BYTES), loop,
                 reason -> {});
         DiskProbe probe = new DiskProbe(disk, loop);

@@ -27,13 +27,13 @@ final class StorageDirectoryTest {
     private Path path;
 
     @Test
-    void keepsTheDiskIdItDrew() {
+    void keepsTheDiskIdItGenerated() {
         DiskId drawn = claimed("kadmos", "alice");
         assertThat(claimed("kadmos", "alice")).isEqualTo(drawn);
     }
 
     @Test
-    void knowsWhoseItIs() {
+    void recordsItsOwner() {
         try (StorageDirectory fresh = StorageDirectory.open(path)) {
             assertThat(fresh.storedNodeName()).isEmpty();
         }
@@ -109,7 +109,7 @@ final class StorageDirectoryTest {
     }
 
     @Test
-    void refusesADamagedIdentity() throws IOException {
+    void refusesACorruptIdentity() throws IOException {
         claimed("kadmos", "alice");
         edit(text -> text.replace("node=alice", "node=alicf"));
         assertRefused("checksum mismatch");
@@ -135,7 +135,7 @@ final class StorageDirectoryTest {
     }
 
     @Test
-    void beginsAnewAfterAFirstStartThatEndedBeforeItsDatabaseWasThere() throws IOException {
+    void beginsAgainAfterAFirstStartThatEndedBeforeItsDatabaseWasThere() throws IOException {
         DiskId drawn;
         try (StorageDirectory directory = StorageDirectory.open(path)) {
             drawn = directory.claim("kadmos", "alice", random);

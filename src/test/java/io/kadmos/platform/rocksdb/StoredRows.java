@@ -20,7 +20,7 @@ public final class StoredRows {
     private StoredRows() {}
 
     /** Flips a bit in a value, which one row must contain. RocksDB cannot detect this; only the row's checksum does. */
-    public static void corruption(Path database, String value) throws RocksDBException {
+    public static void corrupt(Path database, String value) throws RocksDBException {
         try (RocksStore store = RocksStore.open(database, true, CACHE_BYTES)) {
             var rows = (Scanned.Entries) store.scan(DiskProbe.bytes("r"), DiskProbe.bytes("s"), Bounds.of(MAX_ROWS));
             var found = rows.entries().stream().filter(row -> indexOf(value, row.value()) >= 0).toList();

@@ -60,7 +60,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aDeleteThatDoesNotTellOverWhatStillDeletes() {
+    void aDeleteWithUnknownPreviousStateStillDeletes() {
         assertLinearizable(history().add(removed(1, 1, 0, 10)).created(2, 20, 30).add(removed(3, 3, 40, 50))
                 .nothing(4, 60, 70));
         assertViolated(history().created(1, 0, 10).add(removed(2, 2, 20, 30)).found(3, 1, 40, 50));
@@ -71,7 +71,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void theStatusOfAWriteTellsWhatWasThere() {
+    void theStatusOfAWriteReportsWhatWasThere() {
         assertViolated(history().created(1, 0, 10).created(2, 20, 30));
         assertViolated(history().replaced(1, 0, 10));
         assertViolated(history().deleted(1, 0, 10, false));
@@ -89,7 +89,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aFailedConditionTellsWhatWasThere() {
+    void aFailedConditionReportsWhatWasThere() {
         Condition absent = new Condition.Absent();
         assertLinearizable(history().created(1, 0, 10)
                 .put(2, 20, 30, absent, new Outcome.Failed(Optional.of(version(1)))));
@@ -119,14 +119,14 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aRetryOfADeleteThatIsRecognisedTellsTheVersionOfTheFirst() {
+    void aRetryOfADeleteThatIsRecognisedReportsTheVersionOfTheFirst() {
         var deleted = history().deleted(1, 0, 10, true);
         assertLinearizable(deleted.add(deletedAgain(2, 20, 30, version(1), true)));
         assertViolated(history().deleted(1, 0, 10, true).add(deletedAgain(2, 20, 30, version(2), true)));
     }
 
     @Test
-    void aValueWithATimeToLiveEndsOnce() {
+    void aValueWithATtlExpiresOnce() {
         var history = history().add(expiring(1, 0, 10, 100));
         assertLinearizable(history.found(2, 1, 50, 60).found(3, 1, 90, 120).nothing(4, 105, 130).nothing(5, 140, 150));
         assertViolated(history().add(expiring(1, 0, 10, 100)).nothing(2, 50, 60));
@@ -135,7 +135,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void clocksThatAreApartWidenTheTimeInWhichAValueMayEnd() {
+    void clockSkewWidensTheExpiryWindow() {
         var wide = new LinearizabilityChecker(new ExpiryWindow(30, 0));
         assertThat(wide.check(history().add(expiring(1, 0, 10, 100)).nothing(2, 70, 75).build()))
                 .isInstanceOf(Verdict.Linearizable.class);

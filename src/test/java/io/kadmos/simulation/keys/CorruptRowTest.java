@@ -41,7 +41,7 @@ class CorruptRowTest {
 
     @Test
     void aNodeAloneCanWriteTheKeyAgain() {
-        corruption(1, 1);
+        corrupt(1, 1);
         assertThat(forceRemove()).isEqualTo(new Read(Optional.empty()));
         writesAgain();
     }
@@ -49,14 +49,14 @@ class CorruptRowTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void whatOneMemberCanStillReadIsTheValue(int members) {
-        corruption(members, members - 1);
+        corrupt(members, members - 1);
         assertThat(text(forceRemove())).isEqualTo("hello");
         writesAgain();
     }
 
     @Test
-    void nothingIsGivenUpWhileAMemberIsSilent() {
-        corruption(2, 1);
+    void nothingIsDiscardedWhileAMemberIsSilent() {
+        corrupt(2, 1);
         scenario.machine(1).crash();
         assertThat(forceRemove()).isInstanceOf(NotApplied.class);
         scenario.cluster().bootAll();
@@ -65,8 +65,8 @@ class CorruptRowTest {
     }
 
     @Test
-    void aMemberWhoseDiskWasGivenUpIsNotWaitedFor() {
-        corruption(3, 2);
+    void aMemberWhoseDiskWasForceRemovedIsNotWaitedFor() {
+        corrupt(3, 2);
         scenario.machine(1).crash();
         scenario.pass(Duration.ofSeconds(15));
         assertThat(forceRemove()).isInstanceOf(NotApplied.class);
@@ -77,7 +77,7 @@ class CorruptRowTest {
     }
 
     @Test
-    void aDamagedRowKeepsNoOtherSlotFromANewcomer() {
+    void aCorruptRowKeepsNoOtherSlotFromAJoiner() {
         scenario = new Scenario(options(2).withSpares(1, 2));
         scenario.put(0, KEY, "hello");
         scenario.machine(1).drain(() -> {});
@@ -94,7 +94,7 @@ class CorruptRowTest {
 
     @Test
     void aRowThatNoMemberCanReadBlocksOnlyItsKeyInTheNextEpoch() {
-        corruption(2, 2);
+        corrupt(2, 2);
         scenario.machine(1).drain(() -> {});
         scenario.until(() -> scenario.cluster().state(scenario.machine(0), slot())
                 .filter(state -> state.isActiveIn(2)).isPresent());
@@ -109,7 +109,7 @@ class CorruptRowTest {
                 .filter(slot -> scenario.cluster().configurations(slot).getFirst().members().size() == 1).toList();
     }
 
-    private void corruption(int members, int corrupt) {
+    private void corrupt(int members, int corrupt) {
         scenario = new Scenario(options(members));
         scenario.put(0, KEY, "hello");
         corruptCopiesOf(corrupt);
@@ -120,7 +120,7 @@ class CorruptRowTest {
         scenario.put(0, "another key, in whose place the first one leaves the memory", "");
         scenario.pass(Duration.ofSeconds(1));
         for (int i = 0; i < corrupt; i++) {
-            scenario.machine(i).disk().corruption(new RowName(DurableRows.nameOf(slot(), Key.of(KEY))));
+            scenario.machine(i).disk().corrupt(new RowName(DurableRows.nameOf(slot(), Key.of(KEY))));
         }
         assertThat(scenario.get(0, KEY)).isInstanceOf(NotApplied.class);
         assertThat(scenario.put(0, KEY, "again")).isInstanceOf(NotApplied.class);

@@ -72,7 +72,7 @@ class HangingDiskTest {
     }
 
     @Test
-    void aNodeGivesUpADiskOfWhichAPartStaysUnreadable() {
+    void aNodeAbandonsADiskWithPersistentReadErrors() {
         scenario.put(0, KEY, "hello");
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id());
         Machine failing = scenario.cluster().members(Key.of(KEY)).getFirst();

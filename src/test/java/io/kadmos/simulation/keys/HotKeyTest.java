@@ -55,7 +55,7 @@ class HotKeyTest {
     /** A round with a large value takes longer than the members reserve a turn for it. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void gatewaysThatWriteLargeValuesDoNotOutbidEachOtherForEver(long seed) {
+    void writersOfLargeValuesDoNotPreemptEachOtherForever(long seed) {
         Scenario seven = new Scenario(SimulationOptions.calm(seed, 7).withSpares(0, 7));
         String large = "x".repeat(1 << 20);
         for (int gateway = 0; gateway < 7; gateway++) {

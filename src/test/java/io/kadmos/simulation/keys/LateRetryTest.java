@@ -65,14 +65,14 @@ class LateRetryTest {
     }
 
     @Test
-    void afterARestartOfAllNodes() {
+    void recognisesARetryAfterAllNodesRestart() {
         restartAll();
         allAreRecognised();
     }
 
     /** By the new time, the write appears old enough to be forgotten. */
     @Test
-    void afterAllClocksWereSet() {
+    void recognisesARetryAfterAllClocksStep() {
         write(three.keyed(new Effect.Put(Scenario.body("at the old time"), null), Conditions.NONE));
         three.cluster().machines().forEach(machine -> machine.clock().step(Duration.ofHours(1)));
         restartAll();
@@ -87,7 +87,7 @@ class LateRetryTest {
     }
 
     @Test
-    void amongOtherMembersInALaterEpoch() {
+    void recognisesARetryInALaterEpoch() {
         three.cluster().boot(three.machine(3));
         three.machine(0).drain(three.machine(0)::depart);
         three.until(() -> three.machine(0).hasDeparted() && three.cluster().isSettled());
@@ -96,7 +96,7 @@ class LateRetryTest {
 
     /** There are enough idempotency records to trigger a new epoch, which purges them after a while. */
     @Test
-    void untilTheReceiptsAreForgotten() {
+    void recognisesARetryUntilItsRecordExpires() {
         three.until(() -> epoch() == 2);
         three.pass(FORGET_AFTER.minusSeconds(5));
         allAreRecognised();

@@ -48,14 +48,14 @@ class ListingTest {
     }
 
     @Test
-    void tellsNothingWithoutAMajority() {
+    void reportsNothingWithoutAMajority() {
         three.put(0, KEY, "hello");
         three.isolate(2);
         assertThat(list(2, null)).isEqualTo(new NotApplied(NotApplied.Reason.NO_QUORUM));
     }
 
     @Test
-    void goesOnBehindTheLastKeyOfAPage() {
+    void continuesAfterTheLastKeyOfAPage() {
         List<Key> keys = IntStream.range(0, Integer.MAX_VALUE).mapToObj(i -> Key.of("key-" + i))
                 .filter(key -> SimulationOptions.FEW_SLOTS.slotOf(key.id()).equals(SLOT)).limit(150).sorted(Key.BY_ID)
                 .toList();
@@ -65,7 +65,7 @@ class ListingTest {
     }
 
     @Test
-    void leavesOutReceiptsHoweverManyThereAre() {
+    void leavesOutIdempotencyRecordsHoweverManyThereAre() {
         for (int i = 0; i < Response.Rows.MAX_ROWS + 2 * WriteHistory.REMEMBERED; i++) {
             three.write(i % 3, KEY, three.keyed(new Effect.Delete(), Conditions.NONE));
         }

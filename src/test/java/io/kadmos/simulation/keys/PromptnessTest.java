@@ -44,7 +44,7 @@ class PromptnessTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void rivalsDoNotWaitForAMemberThatIsGone(long seed) {
+    void competitorsDoNotWaitForAMemberThatIsGone(long seed) {
         Scenario scenario = new Scenario(SimulationOptions.calm(seed, 5).withSpares(0, 3));
         scenario.pass(Duration.ofSeconds(3));
         scenario.machine(2).crash();
@@ -185,7 +185,7 @@ class PromptnessTest {
     /** A member rejects requests during its state transfer, so a write needs its gateway's disk, however slow. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void aRoundWaitsForASlowDiskWhileANewcomerRefuses(long seed) {
+    void aRoundWaitsForASlowDiskWhileAJoinerRefuses(long seed) {
         ScriptedScenario script = new ScriptedScenario(SimulationOptions.calm(seed, 3).withSpares(1, 3),
                 List.of(3, 0, 1, 2));
         script.put(0, "old");
@@ -239,7 +239,7 @@ class PromptnessTest {
     }
 
     @Test
-    void aGatewayWithoutAMajorityAnswersWhenTheTimeIsOver() {
+    void aGatewayWithoutAMajorityRespondsWhenTheTimeIsOver() {
         Scenario scenario = new Scenario(4, 3);
         scenario.put(0, "greeting", "hello");
         scenario.machine(1).crash();

@@ -49,7 +49,7 @@ class RangeListingTest {
     }
 
     @Test
-    void leavesOutWhatIsDeletedOrOver() {
+    void omitsDeletedAndExpiredKeys() {
         cluster.put(0, "deleted", "x");
         cluster.put(0, "stays", "x");
         cluster.write(0, "over", cluster.mutation(new Effect.Put(Scenario.body("x"), Duration.ofSeconds(1))));
@@ -59,7 +59,7 @@ class RangeListingTest {
     }
 
     @Test
-    void foldsWhatStandsBehindADelimiter() {
+    void groupsKeysByDelimiter() {
         for (int i = 0; i < 30; i++) {
             cluster.put(0, "users/1/" + i, "x");
             cluster.put(0, "users/2/" + i, "x");
@@ -86,14 +86,14 @@ class RangeListingTest {
     }
 
     @Test
-    void tellsNothingWithoutAMajority() {
+    void reportsNothingWithoutAMajority() {
         cluster.put(0, "key", "x");
         cluster.isolate(2);
         assertThat(list(2, ALL, 10)).isEqualTo(new NotApplied(NotApplied.Reason.NO_QUORUM));
     }
 
     @Test
-    void goesOnAcrossAnythingThatIsDeleted() {
+    void continuesAcrossAnythingThatIsDeleted() {
         for (int i = 0; i < 40; i++) {
             cluster.put(0, "gone-" + i, "x");
             cluster.delete(0, "gone-" + i);
@@ -123,7 +123,7 @@ class RangeListingTest {
 
     /** As a continuation point, the name alone would skip everything in the folder. */
     @Test
-    void aPageNeverEndsBehindADeletedKeyThatIsNamedLikeItsFolder() {
+    void aPageNeverEndsAfterADeletedKeyThatIsNamedLikeItsFolder() {
         cluster.put(0, "a", "x");
         cluster.put(0, "f/", "x");
         cluster.put(0, "f/1", "x");

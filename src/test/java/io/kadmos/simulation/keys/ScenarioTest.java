@@ -63,7 +63,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aGatewayThatWasStoppedBeyondTheDeadlineOfAWriteDoesNotWriteAnyMore() {
+    void aGatewayPausedBeyondTheDeadlineDoesNotWrite() {
         var write = three.machine(0).node().orElseThrow().write(Key.of(KEY),
                 three.mutation(new Effect.Put(Scenario.body("late"), null)), Call.within(Scenario.TIMEOUT));
         three.pass(Duration.ofNanos(20_000));
@@ -82,7 +82,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aSlotWhoseMembersStayIsRidOfItsTombstonesAllTheSame() {
+    void tombstonesAreCollectedWithoutAMemberChange() {
         three.put(0, KEY, "hello");
         three.delete(1, KEY);
         three.pass(Duration.ofSeconds(70));
@@ -93,7 +93,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aDeletedKeyStaysAwayWhenAReplicaThatMissedItReturns() {
+    void aKeyStaysDeletedWhenAStaleReplicaReturns() {
         three.put(0, KEY, "hello");
         three.machine(2).crash();
         three.delete(0, KEY);
@@ -132,7 +132,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 1 << 20})
-    void aDamagedCopyIsMendedFromTheOthers(int length) {
+    void aCorruptCopyIsRepairedFromTheOthers(int length) {
         String value = "x".repeat(length);
         three.put(0, KEY, value);
         three.until(() -> copies(KEY).stream().allMatch(Optional::isPresent));
@@ -148,7 +148,7 @@ class ScenarioTest {
     /** The corrupt copy fails immediately, while the value is still in flight from another member. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void aLargeValueIsReadWhileADamagedCopyCannotBeMended(int nth) {
+    void aLargeValueIsReadWhileACorruptCopyCannotBeRepaired(int nth) {
         ScriptedScenario script = new ScriptedScenario(SimulationOptions.calm(nth, 4).withSpares(0, 3), List.of());
         List<Integer> members = script.nearest().subList(0, 3);
         int gateway = script.nearest().getLast();
@@ -156,7 +156,7 @@ class ScenarioTest {
         String large = "x".repeat(1 << 20);
         script.put(gateway, large);
         script.within(Duration.ofSeconds(60), Facts.hold(members));
-        script.corruption(corrupt);
+        script.corrupt(corrupt);
         script.restart(corrupt);
         script.untilReady();
         script.cut((from, to) -> from != gateway && to != gateway);
@@ -170,7 +170,7 @@ class ScenarioTest {
 
     /** After a clock was an hour ahead, no clock reaches the subsequent ballots by itself for an hour. */
     @Test
-    void aCopyThatWasDamagedAgainWhileItWasMendedCatchesUp() {
+    void aCopyThatWasCorruptAgainWhileItWasRepairedCatchesUp() {
         Scenario forgetful = new Scenario(SimulationOptions.calm(3, 3).withTinyCache());
         Machine machine = forgetful.machine(0);
         machine.clock().step(Duration.ofHours(1));
@@ -189,7 +189,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aDiskThatWasPutBackIsNoticedAndItsNodeIsAMemberAgainWithAnother() {
+    void aRolledBackDiskIsDetectedAndItsNodeRejoinsWithANewOne() {
         three.put(0, KEY, "old");
         three.machine(1).disk().takeSnapshot();
         three.put(0, KEY, "new");
@@ -207,7 +207,7 @@ class ScenarioTest {
      * Writes made before the rollback is detected must not raise the write sequence number to the peers' watermarks.
      */
     @Test
-    void aDiskThatWasPutBackIsNoticedAfterManyStartsAlone() {
+    void aDiskThatWasRolledBackIsNoticedAfterManyStartsAlone() {
         three.machine(1).disk().takeSnapshot();
         three.put(0, KEY, "hello");
         three.until(() -> three.cluster().mayRollBack(three.machine(1)));
@@ -235,7 +235,7 @@ class ScenarioTest {
     }
 
     @Test
-    void aValueEndsWhenItsTimeIsOver() {
+    void aValueExpiresAfterItsTtl() {
         three.write(0, KEY, three.mutation(new Effect.Put(Scenario.body("hello"), Duration.ofSeconds(20))));
         assertThat(valueOf(three.get(1, KEY))).isEqualTo("hello");
         three.pass(Duration.ofSeconds(25));
@@ -273,7 +273,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void aDiskThatWasPutBackToBeforeItsClusterMakesNoMajority(int victim) {
+    void aDiskThatWasRolledBackToBeforeItsClusterMakesNoMajority(int victim) {
         Scenario scenario = Scenario.beforeBootstrap(SimulationOptions.calm(1, 3));
         int holder = (victim + 1) % 3;
         int behind = (victim + 2) % 3;

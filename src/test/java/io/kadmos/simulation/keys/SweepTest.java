@@ -35,7 +35,7 @@ class SweepTest {
     }
 
     @Test
-    void oneSweepBuriesThousands() {
+    void oneSweepExpiresThousandsOfValues() {
         List<Key> keys = lease(three, 2_000);
         three.pass(TIME_TO_LIVE.plus(SOON));
         assertThat(unburied(three, keys)).isZero();
@@ -76,7 +76,7 @@ class SweepTest {
 
     /** A sweep reads 16 pages here, and a subscriber makes a node check four times a second. */
     @Test
-    void aFollowerDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
+    void aSubscriberDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
         lease(three, 1_000);
         var _ = three.machine(0).node().orElseThrow().watch(
                 new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), WatchHandle.NOW, new RecordingSubscriber());

@@ -20,13 +20,13 @@ class UnreadableRangeTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 2"})
-    void whenTombstonesAskForANewEpoch(int members, int failing) {
+    void otherKeysSurviveAnEpochForTombstoneCollection(int members, int failing) {
         goesOn(members, failing, script -> script.otherKeys(3).subList(1, 3).forEach(key -> script.delete(0, key)));
     }
 
     @ParameterizedTest
     @CsvSource({"2, 1", "3, 1", "3, 2"})
-    void whenASoundMemberDrainsAndNobodyTakesItsPlace(int members, int failing) {
+    void otherKeysSurviveADrainWithoutReplacement(int members, int failing) {
         goesOn(members, failing, script -> script.drain(members - 1));
     }
 

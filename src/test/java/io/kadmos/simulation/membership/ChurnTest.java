@@ -119,7 +119,7 @@ class ChurnTest {
     }
 
     @Test
-    void aNewcomerAndItsSourceCrashTwiceInTheMiddleOfATransfer() {
+    void aJoinerAndItsSourceCrashTwiceInTheMiddleOfATransfer() {
         writeUntil(() -> acknowledged.size() == KEYS);
         Machine joiner = joiners().getFirst();
         scenario.cluster().boot(joiner);
@@ -135,7 +135,7 @@ class ChurnTest {
     }
 
     @Test
-    void aNodeThatIsToLeaveBeforeItHasJoinedIsGivenNothing() {
+    void aNodeDrainedBeforeJoiningGetsNoSlots() {
         writeUntil(() -> acknowledged.size() == KEYS);
         Machine hesitant = joiners().getFirst();
         scenario.cluster().boot(hesitant);
@@ -163,7 +163,7 @@ class ChurnTest {
     }
 
     @Test
-    void aMemberThatStaysAwayIsReplacedAndComesBackAsANewcomer() {
+    void aMemberThatStaysAwayIsReplacedAndComesBackAsAJoiner() {
         writeUntil(() -> acknowledged.size() == KEYS);
         scenario.cluster().boot(joiners().getFirst());
         writeUntil(this::isAllAtHome);
@@ -193,7 +193,7 @@ class ChurnTest {
     }
 
     @Test
-    void aNodeThatLeavesKeepsAValueThatItDoesNotFindAgain() {
+    void aDrainingNodeKeepsAValueThatFailsTheReadBack() {
         writeUntil(() -> acknowledged.size() == KEYS);
         scenario.cluster().boot(joiners().getFirst());
         writeUntil(this::isAllAtHome);

@@ -46,13 +46,13 @@ class CopiedDiskTest {
 
     /** The copy lacks what the original wrote after the copy was made. */
     @Test
-    void theCopyDoesNotTakeThePlaceOfAnOriginalThatWentOn() {
+    void theCopyDoesNotTakeThePlaceOfAnOriginalThatContinued() {
         startTheCopyAfterTheOriginalWentOn();
         untilTheCopySays(Reason.ROLLED_BACK);
     }
 
     @Test
-    void aDiskThatIsNotBelievedMakesNoMajority() {
+    void aDiskThatIsNotTrustedMakesNoMajority() {
         startTheCopyAfterTheOriginalWentOn();
         untilTheCopySays(Reason.ROLLED_BACK);
         three.machine(2).crash();

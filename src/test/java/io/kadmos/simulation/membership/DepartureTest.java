@@ -35,7 +35,7 @@ class DepartureTest {
     private static final Duration UNTIL_SUSPECT = Duration.ofSeconds(4);
 
     @Test
-    void aDrainBesideADeadMemberGoesOn() {
+    void aDrainContinuesDespiteADeadMember() {
         Scenario scenario = written(5);
         scenario.machine(1).crash();
         scenario.pass(UNTIL_SUSPECT);
@@ -60,7 +60,7 @@ class DepartureTest {
 
     /** There is no third node, so the slots wait for the dead node until an operator force-removes it. */
     @Test
-    void aDrainThatWaitsForADeadMemberSaysSoAndGoesOnWhenItIsGivenUp() {
+    void aDrainThatWaitsForADeadMemberReportsItAndContinuesWhenItIsForceRemoved() {
         Scenario scenario = written(3);
         scenario.machine(1).crash();
         scenario.pass(UNTIL_SUSPECT);
@@ -88,7 +88,7 @@ class DepartureTest {
 
     /** One of the three nodes is dead, and the other two drain. */
     @Test
-    void aDrainThatFailsTellsHowManySlotsWaitForWhat() {
+    void aDrainThatFailsReportsHowManySlotsWaitForWhat() {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 3).withSpares(0, 2));
         scenario.machine(1).crash();
         scenario.machine(0).drain(() -> {});
@@ -102,7 +102,7 @@ class DepartureTest {
     }
 
     @Test
-    void aDrainTellsWhichSlotsAreInDangerAndWhichAreNotCompleteYet() {
+    void aDrainReportsWhichSlotsAreInDangerAndWhichAreNotCompleteYet() {
         Scenario scenario = twoOfFiveLeaveSlowly();
         scenario.pass(Duration.ofMillis(100));
         assertThat(status(scenario, 3).endangered()).isEqualTo((int) slotsOf(scenario, 3, 4).count()).isPositive();
@@ -140,7 +140,7 @@ class DepartureTest {
     }
 
     @Test
-    void aNodeThatIsGivenUpIsReplacedAtOnce() {
+    void aNodeThatIsForceRemovedIsReplacedAtOnce() {
         Scenario scenario = written(5);
         scenario.machine(1).crash();
         forceRemove(scenario, 0, 1);
@@ -150,7 +150,7 @@ class DepartureTest {
     }
 
     @Test
-    void aNodeThatIsNeededForAMajorityIsNotGivenUp() {
+    void aNodeThatIsNeededForAMajorityIsNotForceRemoved() {
         Scenario scenario = written(3);
         scenario.machine(1).crash();
         scenario.machine(2).crash();
@@ -182,7 +182,7 @@ class DepartureTest {
 
     /** Either of the two members restores the majority by returning, so neither disk is expendable. */
     @Test
-    void ofTwoSilentMembersOfThreeNeitherIsGivenUp() {
+    void ofTwoSilentMembersOfThreeNeitherIsForceRemoved() {
         Scenario scenario = written(3);
         scenario.machine(1).crash();
         scenario.machine(2).crash();

@@ -40,7 +40,7 @@ class MemberChangeTest {
     /** A node that appears to be joining is not relied on, and may be replaced. */
     @ParameterizedTest
     @ValueSource(longs = {1, 7, 20, 26, 35, 37})
-    void allNodesSoonKnowThatAllTakePart(long seed) {
+    void allNodesSoonSeeEachOtherAsActive(long seed) {
         Scenario scenario = new Scenario(SimulationOptions.calm(seed, 3));
         scenario.pass(Duration.ofSeconds(1));
         for (int machine = 0; machine < 3; machine++) {
@@ -51,7 +51,7 @@ class MemberChangeTest {
     }
 
     @Test
-    void theNodesTellWhyAndForHowManySlots() {
+    void nodesReportTheReasonAndNumberOfReconfigurations() {
         Scenario scenario = acquainted(SimulationOptions.calm(3, 3).withSpares(2, COPIES));
         scenario.cluster().boot(scenario.machine(3));
         scenario.until(scenario.cluster()::isSettled);

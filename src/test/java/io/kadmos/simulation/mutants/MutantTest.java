@@ -64,7 +64,7 @@ class MutantTest {
     }
 
     @Test
-    void everyMutantStandsInTheProtocol() throws IOException {
+    void everyMutantIsListedInTheProtocol() throws IOException {
         String protocol = Files.readString(Path.of("docs/internals/protocol.md"));
         assertThat(Stream.of(Mutant.values()).filter(mutant -> !protocol.contains("| [" + mutant + "] | ")))
                 .as("mutants without a row in protocol.md §12.2").isEmpty();
@@ -86,7 +86,7 @@ class MutantTest {
     /** A scenario that does not complete without the mutant proves nothing, and fails the test. */
     @ParameterizedTest
     @EnumSource(Mutant.class)
-    void isCaughtAndTheProtocolAsItIsHolds(Mutant mutant) throws Throwable {
+    void isCaughtByASeedThatTheUnmodifiedProtocolPasses(Mutant mutant) throws Throwable {
         long seed = MutantHunt.first(mutant, seed(mutant), SEARCH, mutant.shape());
         assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);
     }

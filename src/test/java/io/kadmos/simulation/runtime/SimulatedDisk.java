@@ -228,7 +228,7 @@ public final class SimulatedDisk {
     }
 
     /** Flips one bit of a stored record, even if the cluster cannot tolerate that. */
-    public void corruption(RowName row) {
+    public void corrupt(RowName row) {
         byte[] rotten = Objects.requireNonNull(durable.get(row)).clone();
         rotten[rotten.length / 2] ^= 1;
         put(row, rotten);

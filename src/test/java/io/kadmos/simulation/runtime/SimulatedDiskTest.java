@@ -105,7 +105,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void aCopyIsNotDamagedAgainWhenThatCanNoMoreBeBorne() {
+    void corruptionStaysWithinTheToleratedLimit() {
         AtomicBoolean isBearable = new AtomicBoolean(true);
         CorruptionLedger changing = new CorruptionLedger(isBearable::get);
         RowName row = new RowName(bytes("r-record"));

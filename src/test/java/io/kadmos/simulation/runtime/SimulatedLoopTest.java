@@ -29,7 +29,7 @@ class SimulatedLoopTest {
     }
 
     @Test
-    void aCancelledTimerNeverRings() {
+    void aCancelledTimerNeverFires() {
         loop.schedule(Duration.ofMillis(10), () -> ran.add("kept"));
         loop.schedule(Duration.ofMillis(10), () -> ran.add("cancelled")).cancel();
         scheduler.runUntil(SECOND);
@@ -51,7 +51,7 @@ class SimulatedLoopTest {
     }
 
     @Test
-    void theTimeOfDayStepsButTheUptimeDoesNot() {
+    void theWallClockStepsButTheUptimeDoesNot() {
         scheduler.runUntil(SECOND);
         Duration before = loop.uptime();
         clock.step(Duration.ofHours(-1));

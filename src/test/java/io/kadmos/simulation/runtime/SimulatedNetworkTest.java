@@ -42,7 +42,7 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void badWeatherLosesDoublesAndAlters() {
+    void aFaultyNetworkDropsDuplicatesAndAltersDatagrams() {
         listen(THERE, 1);
         network.conditions(new NetworkConditions(Duration.ofMillis(1), 0.005, 0.3, 0, 0));
         send(1_000, 10);

@@ -17,18 +17,18 @@ class ClockScenariosTest {
 
     @ParameterizedTest
     @ValueSource(longs = {25, 48, 24 * 365, 24 * 365 * 1_000, 24 * 365 * 2_000})
-    void aReadingOfNoClockIsNotTaken(long hoursLater) {
+    void rejectsAForgedTimestamp(long hoursLater) {
         assertThat(ClockScenarios.readingFromTheFuture(1, Duration.ofHours(hoursLater))).isEqualTo(Ending.HELD);
     }
 
     @Test
-    void aNewcomerLearnsTheReadingsOfAClusterThatWasAhead() {
+    void aJoinerLearnsTheTimestampsOfAClusterThatWasAhead() {
         assertThat(ClockScenarios.clusterSetBack(1)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {3, -3, 30, -30, 24 * 3_650, -24 * 3_650, 24 * 365 * 200})
-    void aNodeWithAWrongClockTakesPartAndSaysSo(long hoursAhead) {
+    void aNodeWithAWrongClockIsActiveAndReportsIt(long hoursAhead) {
         assertThat(ClockScenarios.nodeWithAnotherClock(1, Duration.ofHours(hoursAhead))).isEqualTo(Ending.HELD);
     }
 
@@ -44,7 +44,7 @@ class ClockScenariosTest {
     }
 
     @Test
-    void aNodeThatHasPromisedToWaitForYearsSaysSo() {
+    void aNodeThatHasPromisedToWaitForYearsReportsIt() {
         assertThat(ClockScenarios.promiseYearsAhead(1)).isEqualTo(Ending.HELD);
     }
 
@@ -57,7 +57,7 @@ class ClockScenariosTest {
     /** With these seeds, the node receives a peer's wall clock time before it learns the time that its peers trust. */
     @ParameterizedTest
     @ValueSource(longs = {3, 26, 32, 52, 82, 92, 120})
-    void aNodeThatStartsWhileAllTimesOfDayAreAheadCountsOnWhatTheOthersDo(long seed) {
+    void aNodeThatStartsWhileAllWallClocksAreAheadCountsOnWhatTheOthersDo(long seed) {
         assertThat(ClockScenarios.startWhileAllAreAhead(seed)).isEqualTo(Ending.HELD);
     }
 }

@@ -62,7 +62,7 @@ public final class CompetingWritersScenario {
             script.pass(Duration.ofSeconds(1));
             Conditions isOld = new Conditions(new Tags.OneOf(Set.of(old)), null);
             competitors.write(isOld, () -> {
-                script.corruption(competitors.promiser);
+                script.corrupt(competitors.promiser);
                 script.get(competitors.promiser, "a key that takes the place of the other in memory");
             });
         });

@@ -31,21 +31,21 @@ class LeaseScenariosTest {
     @ParameterizedTest
     @CsvSource({"1, 3", "1, -3", "1, " + YEARS, "2, 3", "2, -3", "3, 3", "3, -3", "3, " + YEARS, "3, -" + YEARS,
             "5, 3"})
-    void oneClockStepsWhileItsNodeRuns(int machines, int hours) {
+    void leasesHoldWhenOneClockSteps(int machines, int hours) {
         assertThat(LeaseScenarios.clocksStep(SimulationOptions.calm(1, machines), List.of(0),
                 Duration.ofHours(hours))).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @CsvSource({"2, 3", "2, -3", "3, 3", "3, -3", "3, " + YEARS, "3, -" + YEARS, "5, 3"})
-    void allClocksStepWhileTheirNodesRun(int machines, int hours) {
+    void leasesHoldWhenAllClocksStep(int machines, int hours) {
         assertThat(LeaseScenarios.clocksStep(SimulationOptions.calm(1, machines),
                 IntStream.range(0, machines).boxed().toList(), Duration.ofHours(hours))).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @CsvSource({"2, 3", "2, -3", "3, 3", "3, -3", "3, " + YEARS, "3, -" + YEARS, "5, 3"})
-    void aNodeStartsWithAWrongClock(int machines, int hours) {
+    void leasesHoldWhenANodeStartsWithAWrongClock(int machines, int hours) {
         assertThat(LeaseScenarios.startsWithAWrongClock(machines, Duration.ofHours(hours))).isEqualTo(Ending.HELD);
     }
 

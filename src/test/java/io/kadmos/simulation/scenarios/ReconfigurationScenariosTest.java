@@ -12,25 +12,25 @@ class ReconfigurationScenariosTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aSlotGoesOnWithoutANewcomerWhoseDiskIsLostAtOnce(long seed) {
+    void aSlotContinuesWithoutAJoinerWhoseDiskIsLostAtOnce(long seed) {
         assertThat(ReconfigurationScenarios.joinerLost(seed)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aSlotGoesOnWithoutANewcomerThatLeftWhileItsMembersStoodStill(long seed) {
+    void aSlotContinuesWithoutAJoinerThatLeftWhileItsMembersStoodStill(long seed) {
         assertThat(ReconfigurationScenarios.joinerGone(seed)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aNewcomerDoesNotLeaveBeforeItHasHeardThatItWasDecidedUpon(long seed) {
+    void aJoinerDoesNotLeaveBeforeItHasHeardThatItWasDecidedUpon(long seed) {
         assertThat(ReconfigurationScenarios.joinerUnreported(seed)).isEqualTo(Ending.HELD);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void ofTwoHalvesOneGoesOn(long seed) {
+    void ofTwoHalvesOneContinues(long seed) {
         assertThat(ReconfigurationScenarios.twoHalves(seed)).isEqualTo(Ending.HELD);
     }
 }

@@ -40,7 +40,7 @@ public class RecoveryTest {
     private static final Duration UNTIL_SUSPECT = Duration.ofSeconds(15);
 
     @Test
-    void whatASurvivorHasIsThereAgainAndAllSlotsAreWholeInTheEnd() {
+    void restoresASurvivorsValuesAndFullReplication() {
         Scenario scenario = writtenBy(5, 3);
         lose(scenario, 1, 2);
         Report preview = report(scenario, 0, new RecoveryOrder(Set.of(), Intent.PREVIEW));
@@ -78,7 +78,7 @@ public class RecoveryTest {
     /** Of the members that accepted a write, all but one lose their disks; most survivors never received the write. */
     @ParameterizedTest
     @ValueSource(ints = {6, 7})
-    void whatOnlyOneOfManySurvivorsHasIsThereAgain(int copies) {
+    void restoresValuesHeldByOnlyOneSurvivor(int copies) {
         Scenario scenario = writtenBy(copies, copies);
         int[] lost = IntStream.range(0, copies - copies / 2).toArray();
         int holder = lost.length;
@@ -117,7 +117,7 @@ public class RecoveryTest {
     }
 
     @Test
-    void aSurvivorThatIsLostAfterTheRecoveryIsGivenUpByAnotherOne() {
+    void aSurvivorThatIsLostAfterTheRecoveryIsForceRemovedByAnotherOne() {
         Scenario scenario = writtenBy(6, 6);
         lose(scenario, 0, 1, 2);
         CompletableFuture<RecoveryOutcome> recovery = recover(scenario, 3, orderToActWithout(scenario, 0, 1, 2));
@@ -157,7 +157,7 @@ public class RecoveryTest {
     }
 
     @Test
-    void aLostDiskThatComesBackIsNotBelieved() {
+    void aLostDiskThatComesBackIsNotTrusted() {
         Scenario scenario = writtenBy(5, 3);
         lose(scenario, 1, 2);
         report(scenario, 0, orderToActWithout(scenario, 1, 2));
@@ -195,7 +195,7 @@ public class RecoveryTest {
     }
 
     @Test
-    void anOrderThatNamesNobodyGivesUpNobody() {
+    void anEmptyOrderForceRemovesNothing() {
         Scenario scenario = writtenBy(3, 3);
         scenario.cluster().present().forEach(Machine::crash);
         scenario.cluster().boot(scenario.machine(0));

@@ -42,7 +42,7 @@ class WatchTest {
     }
 
     @Test
-    void hearsWhatHappensToItsKeysAndNoOthers() {
+    void receivesChangesOfOnlyItsKeys() {
         cluster.put(1, "users/0", "old");
         watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
@@ -54,7 +54,7 @@ class WatchTest {
     }
 
     @Test
-    void hearsOfOneKeyWithinMilliseconds() {
+    void receivesAChangeWithinMilliseconds() {
         watch(0, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
         cluster.put(1, "lock2", "x");
         cluster.put(1, "lock", "x");
@@ -91,7 +91,7 @@ class WatchTest {
     }
 
     @Test
-    void hearsSoonThatAValueHasEnded() {
+    void receivesAnExpiryPromptly() {
         cluster.write(0, "lock", cluster.mutation(new Effect.Put(Scenario.body("x"), Duration.ofSeconds(1))));
         watch(1, new WatchedKeys.One(Key.of("lock")), WatchHandle.NOW);
         cluster.pass(Duration.ofSeconds(1).plusMillis(500));
@@ -99,7 +99,7 @@ class WatchTest {
     }
 
     @Test
-    void missesNothingWhileMachinesStartAnewOneByOne() {
+    void missesNothingWhileMachinesStartAgainOneByOne() {
         watch(0, USERS, WatchHandle.NOW);
         for (int i = 1; i < 5; i++) {
             cluster.machine(i).crash();
@@ -115,7 +115,7 @@ class WatchTest {
     }
 
     @Test
-    void goesOnThroughAnotherNodeWhereItStopped() {
+    void continuesThroughAnotherNodeWhereItStopped() {
         WatchHandle first = watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.put(1, "users/2", "x");
@@ -132,7 +132,7 @@ class WatchTest {
     }
 
     @Test
-    void hearsWhatHappenedWhileItsNodeWasCutOff() {
+    void receivesWhatHappenedWhileItsNodeWasCutOff() {
         watch(0, USERS, WatchHandle.NOW);
         Partition partition = cluster.isolate(0);
         cluster.put(1, "users/1", "x");
@@ -145,7 +145,7 @@ class WatchTest {
     }
 
     @Test
-    void hearsWhatItWasNotReadyForWhenItIs() {
+    void receivesMissedChangesWhenReadyAgain() {
         WatchHandle watching = watch(0, USERS, WatchHandle.NOW);
         cluster.put(1, "users/1", "x");
         cluster.pass(Duration.ofSeconds(20));
@@ -169,7 +169,7 @@ class WatchTest {
     }
 
     @Test
-    void isToldWhenItWasNotReadyForTooLong() {
+    void isNotifiedAfterStallingTooLong() {
         watch(0, USERS, WatchHandle.NOW);
         subscriber.takeChanges(false);
         cluster.put(1, "users/1", "x");
@@ -178,7 +178,7 @@ class WatchTest {
     }
 
     @Test
-    void isToldThatItComesTooLate() {
+    void isNotifiedOfAnExpiredPosition() {
         WatchHandle first = watch(0, USERS, WatchHandle.NOW);
         long position = first.position();
         first.end();
@@ -190,7 +190,7 @@ class WatchTest {
 
     /** The member's log is empty after a restart, and no HLC timestamp shows how long the gap is. */
     @Test
-    void hearsWhatALoneMemberForgotWhileItsClockStandsStill() {
+    void receivesChangesThatALoneMemberForgotWhileItsClockStoodStill() {
         Scenario two = new Scenario(SimulationOptions.calm(13, 2).withSpares(0, 1));
         haveClocksStandStill(two, 20);
         String key = keyOf(two, two.machine(1));

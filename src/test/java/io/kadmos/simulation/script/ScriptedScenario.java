@@ -190,7 +190,7 @@ public final class ScriptedScenario {
     }
 
     /** Corrupts the row of the key, which is the only row on the disk. */
-    public void corruption(int machine) {
+    public void corrupt(int machine) {
         machine(machine).disk().rot();
         expect(Facts.isCorrupt(machine));
     }

@@ -50,7 +50,7 @@ class ScriptedScenarioTest {
     }
 
     @Test
-    void contradictsWhenAReadThatMustHaveAnAnswerHasNone() {
+    void contradictsWhenAReadThatMustHaveAResponseHasNone() {
         assertThat(reported(script -> {
             script.put(0, "hello");
             script.isolate(2);

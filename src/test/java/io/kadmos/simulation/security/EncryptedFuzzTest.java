@@ -63,7 +63,7 @@ class EncryptedFuzzTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void nothingThatIsSealedHarmsANode() {
+    void noEncryptedDatagramHarmsANode() {
         long seed = FIRST_SEED;
         while (altered + made < DATAGRAMS) {
             assertThat(new Round(seed).bugs()).as("bugs with -Dfuzz.seed=%d", seed).isEmpty();
@@ -94,7 +94,7 @@ class EncryptedFuzzTest {
             scenario.network().onSend(this::alter);
             for (int step = 1; altered + made < end; step++) {
                 ask();
-                vote();
+                sendAlteredRequests();
                 if (step == STEPS_TO_A_DRAIN) {
                     scenario.machine(0).drain(() -> {});
                 }
@@ -123,7 +123,7 @@ class EncryptedFuzzTest {
         }
 
         /** Sends a random selection of altered requests from the process that is not a node. */
-        private void vote() {
+        private void sendAlteredRequests() {
             for (byte[] message : messages.encodedRequests()) {
                 if (random.nextInt(SAID_ONE_IN) == 0) {
                     change(ByteBuffer.wrap(message));

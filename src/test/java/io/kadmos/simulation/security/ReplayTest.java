@@ -35,7 +35,7 @@ class ReplayTest {
     private long answeredBytes;
 
     @Test
-    void aRecordingIsAnsweredByThreeTimesItsBytesAtMostAndServesNobody() {
+    void aReplayGetsAtMostThreeTimesItsBytesAndHasNoEffect() {
         for (int i = 0; i < KEYS; i++) {
             assertThat(five.put(1, "key-" + i, "x".repeat(VALUE_BYTES))).isInstanceOf(Written.class);
         }

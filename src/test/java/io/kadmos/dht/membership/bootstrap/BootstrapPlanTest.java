@@ -19,13 +19,13 @@ final class BootstrapPlanTest {
             .map(name -> new Member(Id.ofNode(CLUSTER, name), new DiskId(1, 2))).toList(), 3, SlotSpace.DEFAULT);
 
     @Test
-    void saysNothingOfThePlanThatTheClusterWasFormedWithAndOfANewcomer() {
+    void reportsNoDifferenceForTheOriginalPlanOrAJoiner() {
         assertThat(plan(3, "carol", "alice", "bob").differences(BOOTSTRAPPED, CLUSTER)).isEmpty();
         assertThat(plan(3).differences(BOOTSTRAPPED, CLUSTER)).isEmpty();
     }
 
     @Test
-    void saysWhichSettingDoesNothing() {
+    void namesTheIgnoredSetting() {
         assertThat(plan(5, "alice", "bob", "dave").differences(BOOTSTRAPPED, CLUSTER)).containsExactly(
                 "replication.factor=5 is ignored: this cluster was formed with 3",
                 "cluster.initial-members=alice,bob,dave is ignored: this cluster was formed by 3 nodes, not by dave");

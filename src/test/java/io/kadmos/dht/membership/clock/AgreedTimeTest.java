@@ -70,7 +70,7 @@ class AgreedTimeTest {
     }
 
     @Test
-    void tellsForHowLongItHasCountedOnOneTime() {
+    void reportsHowLongItsTimeHasBeenContinuous() {
         check(false);
         report(1, Duration.ZERO, 2);
         uptime = uptime.plus(HOURS);
@@ -86,7 +86,7 @@ class AgreedTimeTest {
     }
 
     @Test
-    void aMachineThatSleptBelievesTheOnlyOtherOneIfItsOwnClockDoes() {
+    void aMachineThatSleptTrustsTheOnlyOtherOneIfItsOwnClockDoes() {
         check(false);
         report(1, Duration.ZERO, 1);
         ahead = HOURS;
@@ -97,7 +97,7 @@ class AgreedTimeTest {
     }
 
     @Test
-    void threeClocksThatAllDifferTellNoTime() {
+    void threeDifferingClocksYieldNoAgreedTime() {
         check(false);
         report(1, HOURS, 2);
         report(2, HOURS.negated(), 2);
@@ -139,7 +139,7 @@ class AgreedTimeTest {
     }
 
     @Test
-    void aNodeWithAWrongClockCountsOnTheTimeOfTheOthersAndTellsIt() {
+    void aNodeWithAWrongClockUsesAndReportsTheAgreedTime() {
         ahead = HOURS;
         AgreedTime started = new AgreedTime(now());
         started.reported(new Id(1, 0, 0), START.toEpochMilli(), Duration.ZERO, now());

@@ -47,7 +47,7 @@ class ClusterTimeTest {
      * The other clocks may be corrected a moment later, and promises that this node makes by their time are binding.
      */
     @Test
-    void aNodeKeepsAskingWhileItCountsOnAnotherTimeThanItsOwn() {
+    void keepsPollingWhileTheAgreedTimeDiffersFromItsOwn() {
         time.among(() -> OptionalInt.of(2));
         Instant far = NOW.plus(Duration.ofDays(200));
         bothOthersReport(far);
@@ -61,7 +61,7 @@ class ClusterTimeTest {
 
     @ParameterizedTest
     @CsvSource({"2, true", "4, true", "5, false"})
-    void aNewcomerTakesNoNodesForMostBeforeItKnowsHowManyThereAre(int others, boolean areMost) {
+    void aJoinerAssumesNoMajorityBeforeItKnowsTheClusterSize(int others, boolean areMost) {
         bothOthersReport(NOW);
         assertThat(time.time()).isEmpty();
 
@@ -71,7 +71,7 @@ class ClusterTimeTest {
 
     /** The machine was suspended for an hour while the response waited in its socket buffer. */
     @Test
-    void anAnswerToAQuestionOfBeforeAStepConfirmsNothing() {
+    void aResponseRequestedBeforeAClockStepConfirmsNothing() {
         time.among(() -> OptionalInt.of(1));
         report("other", NOW, Duration.ZERO);
 

@@ -13,7 +13,7 @@ import io.kadmos.dht.membership.peer.Moment;
 class SkewTest {
 
     @Test
-    void twoNodesCannotTellWhoseClockIsWrong() {
+    void twoNodesCannotDetermineWhoseClockIsWrong() {
         assertThat(Skew.of(List.of(60_000L))).isEqualTo(new Skew(Duration.ZERO, Skew.Level.FINE));
     }
 
@@ -26,7 +26,7 @@ class SkewTest {
     }
 
     @Test
-    void anAnswerWasWrittenHalfARoundTripAgo() {
+    void aResponseWasWrittenHalfARoundTripAgo() {
         ClockOffsets offsets = new ClockOffsets(ClockOffsets.MAX_ROUND_TRIP);
         Moment received = new Moment(Duration.ofSeconds(3), Instant.ofEpochMilli(10_000));
         for (int node = 1; node <= 2; node++) {
@@ -36,7 +36,7 @@ class SkewTest {
     }
 
     @Test
-    void aLongRoundTripSaysNothing() {
+    void ignoresSamplesWithALongRoundTrip() {
         ClockOffsets offsets = new ClockOffsets(ClockOffsets.MAX_ROUND_TRIP);
         for (int node = 1; node <= 2; node++) {
             offsets.measured(new Id(node, 0, 0), 99_000, Duration.ofSeconds(1), Duration.ZERO);

@@ -26,7 +26,7 @@ class AddressBookTest {
     private final AddressBook book = new AddressBook(2);
 
     @Test
-    void takesWhoAnswered() {
+    void addsAPeerThatResponded() {
         assertThat(responded(HOME, introduction(DISK, 1, HOME), 0)).isInstanceOf(AddressUpdate.New.class);
         assertThat(responded(HOME, introduction(DISK, 1, HOME), 1)).isInstanceOf(AddressUpdate.Same.class);
         assertThat(book.peer(ADA)).map(Peer::lastHeard).contains(at(1));
@@ -40,7 +40,7 @@ class AddressBookTest {
     }
 
     @Test
-    void ignoresALateAnswerOfAnEarlierStart() {
+    void ignoresALateResponseOfAnEarlierStart() {
         responded(HOME, introduction(DISK, 2, HOME), 0);
         assertThat(responded(ELSEWHERE, introduction(DISK, 1, ELSEWHERE), 1))
                 .isInstanceOf(AddressUpdate.Outdated.class);
@@ -51,7 +51,7 @@ class AddressBookTest {
      * The node's disk was rolled back. Otherwise, the last state that the previous process reported would never change.
      */
     @Test
-    void believesAStartThatHasWonItsPlaceThoughItCountsFewerStarts() {
+    void trustsAConflictWinnerWithALowerIncarnation() {
         responded(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
         Introduction putBack = introduction(DISK, 2, HOME).ofStart(2);
         assertThat(responded(HOME, putBack, 1)).isInstanceOf(AddressUpdate.Outdated.class);
@@ -61,7 +61,7 @@ class AddressBookTest {
     }
 
     @Test
-    void hearsWhatSuchAStartSaysWithoutBeingAsked() {
+    void acceptsAnnouncementsFromAConflictWinner() {
         responded(HOME, introduction(DISK, 3, HOME).ofStart(1).ofOneGone(), 0);
         book.succeed(new Contact(ADA, HOME), 2);
         assertThat(book.introduced(ADA, introduction(DISK, 2, HOME).ofStart(2), at(1))).isTrue();
@@ -76,7 +76,7 @@ class AddressBookTest {
     }
 
     @Test
-    void prefersTheAdvertisedAddressOnceItAnswered() {
+    void prefersTheAdvertisedAddressOnceItResponded() {
         responded(ELSEWHERE, introduction(DISK, 1, HOME), 0);
         assertThat(book.peer(ADA)).map(Peer::contact).contains(new Contact(ADA, ELSEWHERE));
         responded(HOME, introduction(DISK, 1, HOME), 1);
@@ -85,7 +85,7 @@ class AddressBookTest {
     }
 
     @Test
-    void aSuspectThatIsHeardIsWhatItWasBefore() {
+    void aSuspectRegainsItsStateWhenHeard() {
         responded(HOME, introduction(DISK, 1, HOME), 0);
         assertThat(book.suspect(ADA)).map(Peer::state).contains(NodeState.SUSPECT);
         assertThat(book.suspect(ADA)).isEmpty();
@@ -95,7 +95,7 @@ class AddressBookTest {
     }
 
     @Test
-    void atItsBoundForgetsTheLongestSilentAndNoOther() {
+    void evictsOnlyTheLongestSilentPeerWhenFull() {
         for (int i = 1; i <= 2; i++) {
             book.responded(new Contact(new Id(i, 0, 0), HOME), introduction(DISK, 1, HOME), at(i));
         }

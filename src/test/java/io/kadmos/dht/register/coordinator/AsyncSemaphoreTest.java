@@ -42,7 +42,7 @@ final class AsyncSemaphoreTest {
     }
 
     @Test
-    void letsAsManyInAsThereArePermitsAndTheOthersInTheirOrder() {
+    void admitsUpToThePermitCountAndQueuesTheRestInOrder() {
         enter("a");
         enter("b");
         enter("c");
@@ -62,7 +62,7 @@ final class AsyncSemaphoreTest {
     }
 
     @Test
-    void whoWaitsTooLongIsRefusedAndTakesNoPermit() {
+    void aTimedOutWaiterIsRejectedWithoutAPermit() {
         enter("a");
         enter("b");
         enter("c");
@@ -74,7 +74,7 @@ final class AsyncSemaphoreTest {
     }
 
     @Test
-    void refusesAtOnceWhenTheLineIsFull() {
+    void rejectsWhenTheQueueIsFull() {
         for (int i = 0; i < 2 + AsyncSemaphore.MAX_WAITING; i++) {
             enter("x");
         }
@@ -83,7 +83,7 @@ final class AsyncSemaphoreTest {
     }
 
     @Test
-    void aLineThatABugLeftStandingGoesOnInItsOrderWhenTheNextOneComes() {
+    void aQueueStalledByAnExceptionResumesWithTheNextArrival() {
         enter("a");
         enter("b");
         permits.acquire(deadline, () -> {

@@ -28,7 +28,7 @@ class BackoffTest {
     }
 
     @Test
-    void rivalsThatHaveTriedForLongStillPauseDifferently() {
+    void competitorsThatHaveTriedForLongStillPauseDifferently() {
         pauses().limit(20).forEach(pause -> {});
         assertThat(pauses().limit(20).distinct().count()).isGreaterThan(10);
     }
@@ -41,7 +41,7 @@ class BackoffTest {
     }
 
     @Test
-    void theLongerAnOperationTriesTheLongerItWaitsForAnAnswer() {
+    void theLongerAnOperationTriesTheLongerItWaitsForAResponse() {
         Duration usual = Duration.ofMillis(10);
         assertThat(backoff.waitLimit(usual, AMPLE)).isEqualTo(usual);
         for (int millis = 20; millis <= 1_280; millis *= 2) {

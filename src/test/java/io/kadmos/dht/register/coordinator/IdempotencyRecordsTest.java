@@ -42,7 +42,7 @@ class IdempotencyRecordsTest {
     private static final Conditions CREATE_ONLY = new Conditions(null, new Tags.Any());
 
     @Test
-    void aRecordForgetsAKeyedWriteOnlyWhenThereIsAReceipt() {
+    void aRecordForgetsAnIdempotentWriteOnlyWhenThereIsAnIdempotencyRecord() {
         StoredRecord full = IdempotencyRecordCases.rememberedLast(KEYED);
         AppliedOp leaving = full.header().history().newest().getLast();
         Write next = write(put("new", Conditions.NONE));
@@ -68,7 +68,7 @@ class IdempotencyRecordsTest {
 
     /** This happens just after startup, when the node cannot trust its wall clock yet. */
     @Test
-    void aWriteOfUnknownAgeStaysYoung() {
+    void aWriteOfUnknownAgeStaysRecent() {
         long longAgo = HybridClock.at(NOW.minus(Duration.ofDays(1)));
         Version undated = Version.undated(longAgo, -1);
         assertThat(IdempotencyRecords.isRecent(new AppliedOp(OP, undated, true), TIME)).isTrue();
@@ -76,7 +76,7 @@ class IdempotencyRecordsTest {
     }
 
     @Test
-    void aReceiptTellsTheOutcomeOfTheFirstTry() {
+    void anIdempotencyRecordReportsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
         StoredRecord idempotencyRecord = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING)
                 .record();
@@ -91,7 +91,7 @@ class IdempotencyRecordsTest {
     }
 
     @Test
-    void aWriteThatWasTakenForANewOneHasANewReceipt() {
+    void aWriteThatWasTakenForANewOneHasANewIdempotencyRecord() {
         AppliedOp first = new AppliedOp(KEYED, version(1), true);
         AppliedOp second = new AppliedOp(first.op(), version(2), false);
         ReplicaValue old = held(
@@ -103,7 +103,7 @@ class IdempotencyRecordsTest {
     }
 
     @Test
-    void onlyAWriteThatIsChosenHasAReceipt() {
+    void onlyAWriteThatIsChosenHasAnIdempotencyRecord() {
         ReplicaValue straggler = held(IdempotencyRecordCases.rememberedLast(KEYED));
         Promises promises = promises(straggler, held(record(1, "old")));
         Write next = write(put("new", Conditions.NONE));
@@ -114,7 +114,7 @@ class IdempotencyRecordsTest {
     }
 
     @Test
-    void aKeyedWriteLooksForItsReceiptInEachRoundOverARecordThatHasForgottenWrites() {
+    void anIdempotentWriteLooksForItsIdempotencyRecordInEachRoundOverARecordThatHasForgottenWrites() {
         Write write = write(new Mutation(KEYED, Conditions.NONE, new Effect.Put(body("new"), null)));
         Promises full = promises(held(record(WriteHistory.REMEMBERED, "nothing forgotten")));
         assertThat(write.decide(full, BALLOT, TIME)).isInstanceOf(Propose.class);

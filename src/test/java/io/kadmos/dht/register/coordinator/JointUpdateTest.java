@@ -41,7 +41,7 @@ class JointUpdateTest {
     private final Write operation = new Write(change.mutation(), version(50), Optional.empty());
 
     @Test
-    void eachIsToldWhatItWouldHaveBeenToldAlone() {
+    void eachUpdateGetsTheResultItWouldGetAlone() {
         change.join(part(2, "b"), DEADLINE);
         change.join(part(3, "c"), DEADLINE);
         Propose round = round(100, held(tombstone(4)));
@@ -74,7 +74,7 @@ class JointUpdateTest {
     }
 
     @Test
-    void eachIsToldWhatAnEarlierRoundMade() {
+    void eachUpdateGetsItsResultFromAnEarlierRound() {
         change.join(part(2, "b"), DEADLINE);
         Propose chosen = round(100, held(record(4, "")));
         round(200, held(record(5, "other")));
@@ -103,7 +103,7 @@ class JointUpdateTest {
     }
 
     @Test
-    void oneThatIsAloneIsToldAlsoWhatAnEarlierRoundMade() {
+    void aSingleUpdateGetsItsResultFromAnEarlierRound() {
         Propose chosen = round(100, held(record(4, "")));
         round(200, held(record(5, "other")));
         end(round(300, held(chosen.record())));

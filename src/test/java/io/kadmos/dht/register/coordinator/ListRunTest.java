@@ -29,7 +29,7 @@ class ListRunTest {
     private final List<ListOutcome> reported = new ArrayList<>();
 
     @Test
-    void aListingGoesOnInTheEpochThatAMemberTells() {
+    void aListingContinuesInTheEpochThatAMemberReports() {
         list();
         gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.latest(A, ListRows.class).where().epoch()).isEqualTo(NEWER.epoch());

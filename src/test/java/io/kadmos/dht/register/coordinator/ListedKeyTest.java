@@ -40,7 +40,7 @@ class ListedKeyTest {
     }
 
     @Test
-    void aTombstoneTellsWhetherTheTimeOfTheValueWasOver() {
+    void aTombstoneShowsWhetherTheValueExpired() {
         RecordHeader ended = new RecordHeader(new Ballot(EPOCH, 7, 1), Version.ofExpiry(7), true, RecordHeader.NEVER,
                 new WriteHistory(0, 0, List.of()));
         Summary row = new Summary(ended, "", 0);

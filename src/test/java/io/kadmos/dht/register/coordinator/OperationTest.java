@@ -81,14 +81,14 @@ class OperationTest {
     }
 
     @Test
-    void aFailedConditionHasTheRecordAcceptedAgainBeforeItIsTold() {
+    void aFailedConditionIsReturnedOnlyAfterAnIdentityRound() {
         Propose propose = propose(write(put("new", CREATE_ONLY)), held(record(3, "there")), ReplicaValue.NOTHING);
         assertThat(propose.result()).isEqualTo(new Result.Failed(Optional.of(version(3))));
         assertThat(propose.record()).isEqualTo(record(3, "there").at(BALLOT));
     }
 
     @Test
-    void aFailedConditionOverNothingAtAllIsToldAtOnce() {
+    void aFailedConditionOnAnAbsentKeyIsReturnedAtOnce() {
         Conditions onlyReplace = new Conditions(new Tags.Any(), null);
         assertThat(write(put("new", onlyReplace)).decide(promises(ReplicaValue.NOTHING, ReplicaValue.NOTHING), BALLOT,
                 TIME))
@@ -121,7 +121,7 @@ class OperationTest {
     }
 
     @Test
-    void aRetryThroughAnotherGatewayIsToldTheFirstVersion() {
+    void aRetryThroughAnotherGatewayGetsTheFirstVersion() {
         StoredRecord first = propose(write(put("new", Conditions.NONE)), held(record(1, "old"))).record();
         Write retry = new Write(put("other body", Conditions.NONE), version(77), Optional.empty());
         Propose again = (Propose) retry.decide(promises(held(first)), ballot(200), TIME);
@@ -131,7 +131,7 @@ class OperationTest {
     }
 
     @Test
-    void aWriteThatWasSentIsNeverAppliedAgainOnceTheRecordHasForgotten() {
+    void aSentWriteIsNotReappliedAfterLeavingTheHistory() {
         Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
         assertThat(operation.decide(promises(held(record(9, "eight later"))), ballot(200), TIME))
@@ -142,7 +142,7 @@ class OperationTest {
     }
 
     @Test
-    void theShortestChainThatAWriteWasSentOverTellsWhenTheRecordHasForgottenIt() {
+    void theShortestChainDeterminesWhenAWriteLeavesTheHistory() {
         Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(4, "never chosen")));
         propose(operation, held(record(3, "chosen")));
@@ -151,7 +151,7 @@ class OperationTest {
     }
 
     @Test
-    void whatIsChosenLaterWithoutAWriteLeavesItBehind() {
+    void aLaterChosenRecordWithoutTheWriteSupersedesIt() {
         Write operation = write(put("new", Conditions.NONE));
         propose(operation, held(record(1, "old")));
         operation.learnChosen(held(record(ballot(99), 2, "accepted before", RecordHeader.NEVER)));
@@ -175,7 +175,7 @@ class OperationTest {
     }
 
     @Test
-    void whatIsChosenLaterTellsNothingOfAWriteThatItHoldsOrMayHaveForgotten() {
+    void whatIsChosenLaterReportsNothingOfAWriteThatItHoldsOrMayHaveForgotten() {
         Write operation = write(put("new", Conditions.NONE));
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         operation.learnChosen(held(behind(own, 3).at(ballot(101))));
@@ -185,7 +185,7 @@ class OperationTest {
     }
 
     @Test
-    void aChosenRecordThatHoldsAWriteTellsItsResult() {
+    void aChosenRecordThatHoldsAWriteReportsItsResult() {
         Write operation = write(put("new", Conditions.NONE));
         StoredRecord own = propose(operation, held(record(1, "old"))).record();
         assertThat(operation.resultIn(held(behind(own, 3)))).contains(done(VERSION, false, 2));
@@ -194,7 +194,7 @@ class OperationTest {
     }
 
     @Test
-    void aRetryThatFoundItsWriteIsNotAppliedOnceTheRecordHasForgottenIt() {
+    void aRetryThatFoundItsWriteIsNotReappliedAfterLeavingTheHistory() {
         StoredRecord own = propose(write(put("new", Conditions.NONE)), held(record(1, "old"))).record();
         Write retry = write(put("new", Conditions.NONE));
         StoredRecord oldest = behind(own, WriteHistory.REMEMBERED - 1);
@@ -214,7 +214,7 @@ class OperationTest {
     }
 
     @Test
-    void anEndedValueCountsAsAbsentAndIsBuried() {
+    void anExpiredValueCountsAsAbsentAndGetsATombstone() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
         Propose read = propose(new IdentityRound(), held(ended));
         assertThat(read.record().header().tombstone()).isTrue();
@@ -225,7 +225,7 @@ class OperationTest {
     }
 
     @Test
-    void aFailedConditionOverAnEndedValueBuriesItInsteadOfAcceptingItAgain() {
+    void aFailedConditionOnAnExpiredValueWritesATombstone() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
         Conditions ifMatch = new Conditions(new Tags.OneOf(Set.of(version(3))), null);
         Propose propose = propose(write(put("new", ifMatch)), headerOnly(ended));
@@ -234,7 +234,7 @@ class OperationTest {
     }
 
     @Test
-    void byAnUnknownTimeNoValueHasEnded() {
+    void nothingExpiresWithoutATrustedTime() {
         StoredRecord ended = record(ballot(3), 3, "ended", NOW.toEpochMilli());
         Decision read = new IdentityRound().decide(promises(held(ended)), BALLOT, TrustedTime.UNKNOWN);
         assertThat(((Propose) read).record()).isEqualTo(ended.at(BALLOT));
@@ -243,7 +243,7 @@ class OperationTest {
     }
 
     @Test
-    void aValueEndsWhenTheGatewaySaid() {
+    void aValueExpiresAtTheTimeSetByTheGateway() {
         Mutation mutation = new Mutation(OP, Conditions.NONE, new Effect.Put(body("new"), Duration.ofSeconds(30)));
         Instant end = NOW.plusSeconds(30);
         Propose propose = propose(new Write(mutation, VERSION, Optional.of(end)), ReplicaValue.NOTHING);
@@ -296,7 +296,7 @@ class OperationTest {
     }
 
     @Test
-    void aFunctionMakesTheNextValueOfTheNewestAndKeepsItsEnd() {
+    void aFunctionUpdatesTheNewestValueAndKeepsItsExpiry() {
         StoredRecord there = record(ballot(3), 3, "a", NOW.plusSeconds(9).toEpochMilli());
         Propose propose = propose(write(appending("b")), held(there), held(record(2, "old")));
         assertThat(propose.record().body()).isEqualTo(body("ab"));
@@ -334,7 +334,7 @@ class OperationTest {
     }
 
     @Test
-    void aFunctionThatRefusesChangesNothingAndIsToldWhenAQuorumHasTheValue() {
+    void aFunctionThatRefusesChangesNothingAndIsReportedWhenAQuorumHasTheValue() {
         Refused.Reason refusal = new Refused.Reason() {};
         Mutation refused = new Mutation(OP, Conditions.NONE, new Effect.Update(_ -> new Next.None(refusal), null));
         Propose propose = propose(write(refused), held(record(1, "a")));
@@ -349,7 +349,7 @@ class OperationTest {
     }
 
     @Test
-    void aRetryIsToldWhatItsFunctionMadeWhileThatIsThere() {
+    void aRetryGetsItsFunctionsResultWhileThatIsCurrent() {
         Instant end = NOW.plusSeconds(30);
         Write operation = new Write(appending("b"), VERSION, Optional.of(end));
         StoredRecord own = propose(operation, ReplicaValue.NOTHING).record();

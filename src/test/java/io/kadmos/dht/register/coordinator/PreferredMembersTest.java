@@ -17,7 +17,7 @@ class PreferredMembersTest {
     private final PreferredMembers members = gateway.context.members();
 
     @Test
-    void anAnswerIsOverdueAfterItsUsualTimeOrAQuarterOfTheTimeThatIsLeft() {
+    void aResponseIsOverdueAfterItsUsualTimeOrAQuarterOfTheTimeThatIsLeft() {
         Deadline deadline = gateway.deadline();
         assertThat(members.hedgeDelay(CONFIGURATION)).isEqualTo(OVERDUE);
         assertThat(members.hedgeDelay(List.of(A, B), deadline)).isEqualTo(OVERDUE);

@@ -81,7 +81,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteGoesOnInTheEpochThatAMemberTells() {
+    void aWriteContinuesInTheEpochThatAMemberReports() {
         write(PUT);
         gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.latest(A, Prepare.class).where().epoch()).isEqualTo(NEWER.epoch());
@@ -98,7 +98,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteThatIsOutbidBeforeItIsSentGetsInLineAgainAtOnce() {
+    void aWritePreemptedBeforeSendingIsRequeuedAtOnce() {
         write(PUT);
         gateway.reply(new Preempted(COMPETITOR), A, B);
         gateway.pass(ofMillis(1));
@@ -106,7 +106,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aLargeValueThatIsOutbidLeavesTheRivalTime() {
+    void aLargeValueThatIsPreemptedLeavesTheCompetitorTime() {
         write(new Mutation(OP, Conditions.NONE, new Effect.Put(LARGE.body(), null)));
         preemptTheAccept();
         gateway.reply(NOTHING, A, B);
@@ -117,7 +117,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteThatARivalHasLeftBehindIsKnownNotToBeApplied() {
+    void aWriteThatACompetitorHasLeftBehindIsKnownNotToBeApplied() {
         write(PUT);
         preemptTheAccept();
         gateway.reply(current(held(record(1, "rival").at(COMPETITOR))), A, B);
@@ -126,7 +126,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aLargeUpdateThatARivalHasTakenOverStillTellsItsValue() {
+    void aLargeUpdateThatACompetitorHasTakenOverStillReportsItsValue() {
         write(update(_ -> new Next.Value(LARGE.body())));
         StoredRecord taken = preemptTheAccept().at(COMPETITOR);
         gateway.reply(current(headerOnly(taken)), A, B);
@@ -138,7 +138,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteWhoseAcceptGetsNoAnswerEndsAsUncertain() {
+    void aWriteWhoseAcceptGetsNoResponseEndsAsUncertain() {
         write(PUT);
         gateway.reply(PROMISE, A, B);
         gateway.pass(CALL.timeout());
@@ -185,7 +185,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteWhoseReceiptCannotBeReadIsNotApplied() {
+    void aWriteWhoseIdempotencyRecordCannotBeReadIsNotApplied() {
         write(KEYED);
         gateway.reply(promised(FORGETFUL), A, B);
         gateway.pass(CALL.timeout());
@@ -195,7 +195,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteWhoseReceiptIsReadAtTheDeadlineIsNotApplied() {
+    void aWriteWhoseIdempotencyRecordIsReadAtTheDeadlineIsNotApplied() {
         gateway.deadline().whenPassed(() -> gateway.reply(NOTHING, A, B));
         write(KEYED);
         gateway.reply(promised(FORGETFUL), A, B);
@@ -205,7 +205,7 @@ class ProposalRunTest {
     }
 
     @Test
-    void aWriteThatWasSeenChosenGetsItsReceiptThoughTheNextPromisesDiffer() {
+    void aWriteThatWasSeenChosenGetsItsIdempotencyRecordThoughTheNextPromisesDiffer() {
         write(PUT);
         gateway.reply(promised(held(fullOfKeyedWrites())), A);
         gateway.reply(PROMISE, B);

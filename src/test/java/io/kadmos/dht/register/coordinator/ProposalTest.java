@@ -47,7 +47,7 @@ class ProposalTest {
     }
 
     @Test
-    void aMemberThatAnswersTwiceCountsOnce() {
+    void aMemberThatRespondsTwiceCountsOnce() {
         proposal.onPrepareResponse(A, PROMISED, TIME);
         assertThat(proposal.onPrepareResponse(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
         proposal.onPrepareResponse(B, PROMISED, TIME);
@@ -69,7 +69,7 @@ class ProposalTest {
     }
 
     @Test
-    void aRoundThatCannotFindAQuorumRunsAgainAboveWhatOutbidIt() {
+    void aRoundThatCannotFindAQuorumRunsAgainAboveWhatPreemptedIt() {
         assertThat(proposal.onPrepareResponse(A, new Response.Preempted(ballot(30)), TIME)).isEqualTo(new Step.Wait());
         assertThat(proposal.onPrepareResponse(B, new Response.Preempted(ballot(20)), TIME))
                 .isEqualTo(new Step.Preempted(ballot(30)));
@@ -113,7 +113,7 @@ class ProposalTest {
     }
 
     @Test
-    void aDamagedRowIsGivenUpOnlyWhenEveryMemberHasAnswered() {
+    void aCorruptRowIsDiscardedOnlyAfterEveryMemberResponds() {
         Proposal givingUp = new Proposal(new DiscardCorruptRows(_ -> false), CONFIGURATION, ballot(10));
         assertThat(givingUp.onPrepareResponse(A, PROMISED, TIME)).isEqualTo(new Step.Wait());
         assertThat(givingUp.onPrepareResponse(B, PROMISED, TIME)).isEqualTo(new Step.Wait());

@@ -30,13 +30,13 @@ class QuorumListingTest {
     private final QuorumListing listing = new QuorumListing(CONFIGURATION);
 
     @Test
-    void tellsWhatAnyMemberOfAQuorumHolds() {
+    void reportsWhatAnyMemberOfAQuorumHolds() {
         assertThat(listing.responded(A, rows(false, 1, 3))).isEqualTo(new Step.Wait());
         assertThat(listing.responded(C, rows(false, 0, 1))).isEqualTo(page(false, 0, 1, 3));
     }
 
     @Test
-    void tellsNothingBehindTheFirstPlaceWhereAMemberHasMore() {
+    void stopsAtTheEndOfTheShortestPartialPage() {
         listing.responded(A, rows(false, 0, 2, 3));
         assertThat(listing.responded(B, rows(true, 0, 1))).isEqualTo(page(true, 0, 1));
     }
@@ -48,7 +48,7 @@ class QuorumListingTest {
     }
 
     @Test
-    void whoDoesNotAnswerHoldsNothingForTheQuorum() {
+    void aSilentMemberDoesNotCountForTheQuorum() {
         assertThat(listing.failed(A)).isEqualTo(new Step.Wait());
         listing.responded(B, rows(false, 0));
         assertThat(listing.responded(C, new Response.Busy())).isEqualTo(new Step.Impossible());
@@ -64,14 +64,14 @@ class QuorumListingTest {
     }
 
     @Test
-    void anAnswerThatContradictsItselfIsNone() {
+    void ignoresAnInconsistentResponse() {
         listing.responded(A, rows(true));
         listing.responded(B, rows(false, 1));
         assertThat(listing.responded(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
     }
 
     @Test
-    void whatIsLeftOfRowsCountsOnlyWhereNoQuorumReadsAllOfThem() {
+    void salvagedRowsCountOnlyWithoutACompleteQuorum() {
         assertThat(listing.responded(A, salvaged(0))).isEqualTo(new Step.Wait());
         listing.responded(B, rows(false, 1));
         assertThat(listing.responded(C, rows(false, 2))).isEqualTo(page(false, 1, 2));
@@ -84,7 +84,7 @@ class QuorumListingTest {
     }
 
     @Test
-    void whatIsLeftOfRowsIsNoListingWhenTooFewMembersAnswer() {
+    void salvagedRowsAreNotListedWhenTooFewMembersRespond() {
         listing.responded(A, salvaged(0));
         listing.failed(B);
         assertThat(listing.failed(C)).isEqualTo(new Step.Impossible());
@@ -97,7 +97,7 @@ class QuorumListingTest {
     }
 
     @Test
-    void aKeyIsDamagedIfOneMemberCannotReadIt() {
+    void aKeyIsCorruptIfOneMemberCannotReadIt() {
         listing.responded(A, rows(false, 0, 1));
         Response corrupt = new Response.Rows(
                 List.of(new RowDigest(KEYS.get(0), ballot(0)), RowDigest.corrupt(KEYS.get(1))), false);

@@ -117,7 +117,7 @@ class QuorumReadTest {
     }
 
     @Test
-    void withoutAQuorumThereIsNoAnswer() {
+    void withoutAQuorumThereIsNoResponse() {
         read.failed(A);
         read.responded(B, new Response.Corrupt());
         assertThat(read.responded(C, current(record(1, "one")))).isEqualTo(new Step.Disagreement());

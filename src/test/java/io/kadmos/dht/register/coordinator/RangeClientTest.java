@@ -45,7 +45,7 @@ class RangeClientTest {
     private final List<Object> reported = new ArrayList<>();
 
     @Test
-    void aPageThatIsNotFullAfterTwoSurveysIsToldAsItIs() {
+    void returnsAPartialPageAfterTwoSurveys() {
         list();
         allListOnly(row("a", VALUE));
         allListOnly(row("b", VALUE));
@@ -100,7 +100,7 @@ class RangeClientTest {
     }
 
     @Test
-    void changesTellAnExpiryFromADeletion() {
+    void changesDistinguishExpiryFromDeletion() {
         gateway.ranges.changes(ALL, 1, CALL, reported::add);
         gateway.reply(listed(row("a", EXPIRED), row("b", tombstone(2))), A, B, C);
         gateway.reply(GONE, A, B);
@@ -109,7 +109,7 @@ class RangeClientTest {
     }
 
     @Test
-    void noChangesAreToldIfOneKeyCannotBeRead() {
+    void noChangesAreReportedIfOneKeyCannotBeRead() {
         gateway.ranges.changes(ALL, 1, CALL, reported::add);
         gateway.reply(listed(row("a", VALUE), row("b", EXPIRED)), A, B, C);
         gateway.pass(CALL.timeout());

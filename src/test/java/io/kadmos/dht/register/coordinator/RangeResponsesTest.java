@@ -36,7 +36,7 @@ class RangeResponsesTest {
     private final RangeResponses responses = new RangeResponses(table, KeyRange.of("", "/"), false);
 
     @Test
-    void anAnswerCountsOnlyForTheSlotsThatItsNodeServedInTheKnownEpoch() {
+    void aResponseCountsOnlyForTheSlotsThatItsNodeServedInTheKnownEpoch() {
         List<SlotEpoch> served = List.of(new SlotEpoch(new Slot(0), EPOCH), new SlotEpoch(new Slot(1), EPOCH - 1));
         take(listed(), A);
         take(new KeysListed(served, List.of(), null), B);
@@ -44,7 +44,7 @@ class RangeResponsesTest {
     }
 
     @Test
-    void aKeyAtThePointWhereAnAnswerEndsIsLeftForLater() {
+    void aKeyAtThePointWhereAResponseEndsIsLeftForLater() {
         Bytes point = Bytes.wrap(Key.of("a0").utf8());
         take(new KeysListed(null, List.of(row("a/1", VALUE)), point), A, B);
         take(listed(row("a/1", VALUE), row("a0", VALUE)), C);
@@ -53,21 +53,21 @@ class RangeResponsesTest {
     }
 
     @Test
-    void aFolderCountsAsOneWhicheverOfItsKeysTheNodesTell() {
+    void aFolderCountsAsOneWhicheverOfItsKeysTheNodesReport() {
         take(listed(row("a/1", VALUE), row("b", VALUE)), A, B);
         take(listed(row("a/2", VALUE), row("b", VALUE)), C);
         assertThat(responses.merge(2).candidates()).map(Candidate::key).containsExactly(Key.of("a/1"), Key.of("b"));
     }
 
     @Test
-    void theAnswersEndBehindADeletedKeyForWhichANodeLeftOutTheRestOfItsFolder() {
+    void theResponsesEndAfterADeletedKeyForWhichANodeLeftOutTheRestOfItsFolder() {
         take(listed(row("a/1", tombstone(2)), row("b", VALUE)), A, B);
         take(listed(row("a/1", VALUE), row("b", VALUE)), C);
         assertThat(responses.merge(10)).isEqualTo(new Merged(List.of(), KeyRange.behind(Key.of("a/1"))));
     }
 
     @Test
-    void damagedRowsProveNoAbsence() {
+    void corruptRowsProveNoAbsence() {
         take(listed(new KeyEntry(KEY, null)), A, B);
         assertThat(responses.merge(10).toRead(TIME)).containsExactly(KEY);
     }

@@ -33,7 +33,7 @@ class RangeSurveyTest {
     private final List<Optional<RangeResponses>> reported = new ArrayList<>();
 
     @Test
-    void aTrustedNodeIsAwaitedUntilItsAnswerIsOverdue() {
+    void aTrustedNodeIsAwaitedUntilItsResponseIsOverdue() {
         survey("");
         gateway.reply(listed(), A, B);
         assertThat(reported).isEmpty();
@@ -90,7 +90,7 @@ class RangeSurveyTest {
     }
 
     @Test
-    void answersOfALaterEpochCountAsSoonAsTheGatewayKnowsIt() {
+    void responsesOfALaterEpochCountAsSoonAsTheGatewayKnowsIt() {
         survey("");
         List<SlotEpoch> later = List.of(new SlotEpoch(new Slot(0), EPOCH + 1), new SlotEpoch(new Slot(1), EPOCH + 1));
         gateway.reply(new KeysListed(later, List.of(), null), A, B, C);

@@ -40,7 +40,7 @@ class ReadRunTest {
     private boolean hasMadeWay;
 
     @Test
-    void theQuickestMemberAloneSendsALargeValueWithItsFirstAnswer() {
+    void theQuickestMemberAloneSendsALargeValueWithItsFirstResponse() {
         read();
         gateway.reply(current(held(LARGE)), A);
         gateway.reply(current(headerOnly(LARGE)), B);
@@ -71,7 +71,7 @@ class ReadRunTest {
     }
 
     @Test
-    void aReadBeginsAnewWhenTheValueIsReplacedBeforeItIsFetched() {
+    void aReadBeginsAgainWhenTheValueIsReplacedBeforeItIsFetched() {
         ReplicaValue newer = held(record(3, "newer"));
         gateway.takePermits(PERMITS / 2);
         read();
@@ -102,7 +102,7 @@ class ReadRunTest {
     }
 
     @Test
-    void nothingGoesOnWhenAReadHasEnded() {
+    void nothingIsSentAfterAReadHasEnded() {
         read();
         gateway.pass(OVERDUE);
         gateway.reply(new NotActive(), A);
@@ -133,7 +133,7 @@ class ReadRunTest {
     }
 
     @Test
-    void aReadGoesOnInTheEpochThatAMemberTells() {
+    void aReadContinuesInTheEpochThatAMemberReports() {
         read();
         gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.latest(A, Query.class).where().epoch()).isEqualTo(NEWER.epoch());

@@ -45,7 +45,7 @@ class RegisterClientTest {
     private final List<Object> reported = new ArrayList<>();
 
     @Test
-    void aGatewayThatKnowsNoClusterSaysSoAtOnceHoweverOftenItIsAsked() {
+    void aGatewayThatKnowsNoClusterReportsItAtOnceHoweverOftenItIsAsked() {
         ScriptedGateway unformed = new ScriptedGateway(TIME);
         for (int i = 0; i < 200; i++) {
             unformed.registers.read(KEY, CALL, reported::add);
@@ -57,7 +57,7 @@ class RegisterClientTest {
     }
 
     @Test
-    void readsBeyondAFullLineAreRefusedAtOnce() {
+    void rejectsReadsWhenTheQueueIsFull() {
         for (int i = 0; i < 2 * AsyncSemaphore.MAX_WAITING; i++) {
             gateway.registers.read(KEY, CALL, reported::add);
         }
@@ -65,13 +65,13 @@ class RegisterClientTest {
     }
 
     @Test
-    void onlyAGatewayThatCanTellTheTimeDatesItsVersions() {
+    void onlyAGatewayThatCanDetermineTheTimeDatesItsVersions() {
         assertThat(gateway.context.version().isDated()).isTrue();
         assertThat(new ScriptedGateway(TrustedTime.UNKNOWN).context.version().isDated()).isFalse();
     }
 
     @Test
-    void aLocalReadTellsTheValueOfTheFirstMemberThatAnswers() {
+    void aLocalReadReportsTheValueOfTheFirstMemberThatResponds() {
         gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(new NotActive(), A);
         gateway.pass(CALL.timeout().dividedBy(2));
@@ -80,7 +80,7 @@ class RegisterClientTest {
     }
 
     @Test
-    void aLocalReadTellsNoExpiredValue() {
+    void aLocalReadReportsNoExpiredValue() {
         gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(current(held(EXPIRED)), A);
         assertThat(reported).containsExactly(new Read(Optional.empty()));
@@ -102,7 +102,7 @@ class RegisterClientTest {
     }
 
     @Test
-    void onlyAMemberThatAnswersWithALivingValueHasAVersion() {
+    void onlyAMemberThatRespondsWithALiveValueHasAVersion() {
         gateway.registers.versions(KEY, CALL, reported::add);
         gateway.reply(current(VALUE), A);
         gateway.reply(current(held(EXPIRED)), B);
@@ -111,13 +111,13 @@ class RegisterClientTest {
     }
 
     @Test
-    void aGatewayThatKnowsNoClusterTellsNoVersions() {
+    void aGatewayThatKnowsNoClusterReportsNoVersions() {
         new ScriptedGateway(TIME).registers.versions(KEY, CALL, reported::add);
         assertThat(reported).containsExactly(Map.of());
     }
 
     @Test
-    void aLocalReadGoesOnInTheEpochThatAMemberTells() {
+    void aLocalReadContinuesInTheEpochThatAMemberReports() {
         gateway.registers.readLocal(KEY, CALL, reported::add);
         gateway.reply(new WrongEpoch(NEWER), A);
         assertThat(gateway.context.table().configuration(gateway.context.table().slotOf(KEY)))
@@ -146,7 +146,7 @@ class RegisterClientTest {
     }
 
     @Test
-    void aWriteBeginsAnotherRoundIfItsAcceptIsRefusedBesideASilentMember() {
+    void aWriteBeginsAnotherRoundIfItsAcceptIsRefusedDespiteASilentMember() {
         gateway.registers.write(KEY, put("v", Conditions.NONE), CALL, reported::add);
         gateway.reply(PROMISE, A, B);
         gateway.reply(new Response.Accepted(), A);

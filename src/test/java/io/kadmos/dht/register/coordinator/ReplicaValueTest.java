@@ -21,7 +21,7 @@ import io.kadmos.dht.register.Read;
 class ReplicaValueTest {
 
     @Test
-    void aValueIsReadWithItsVersionAndItsEnd() {
+    void aValueIsReadWithItsVersionAndExpiry() {
         Instant end = NOW.plusSeconds(9);
         assertThat(held(record(ballot(3), 3, "ends", end.toEpochMilli())).read())
                 .isEqualTo(new Read(Optional.of(new Read.Value(version(3), body("ends"), end))));
@@ -36,7 +36,7 @@ class ReplicaValueTest {
     }
 
     @Test
-    void aValueHasItsVersionUntilItEnds() {
+    void aValueHasItsVersionUntilItExpires() {
         assertThat(headerOnly(record(ballot(3), 3, "there", NOW.toEpochMilli() + 1)).version(TIME))
                 .contains(version(3));
         assertThat(headerOnly(record(ballot(3), 3, "ended", NOW.toEpochMilli())).version(TIME)).isEmpty();

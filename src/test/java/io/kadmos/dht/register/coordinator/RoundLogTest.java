@@ -36,7 +36,7 @@ class RoundLogTest {
     private final List<Explanation> reported = new ArrayList<>();
 
     @Test
-    void anExplanationTellsWhoAnsweredWhatAndWhen() {
+    void anExplanationListsEachResponseWithItsTime() {
         ReplicaValue value = held(record(2, "v"));
         gateway.registers.explain(KEY, CALL, reported::add);
         gateway.reply(NOTHING, A);

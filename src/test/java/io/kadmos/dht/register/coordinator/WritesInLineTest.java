@@ -47,7 +47,7 @@ class WritesInLineTest {
     private final List<WriteOutcome> reported = new ArrayList<>();
 
     @Test
-    void aWriteBeyondAFullLineIsRefusedAtOnce() {
+    void rejectsWritesWhenTheQueueIsFull() {
         for (int i = 0; i <= KeyQueues.MAX_WAITING; i++) {
             write(i, Conditions.NONE, PUT);
         }
@@ -69,7 +69,7 @@ class WritesInLineTest {
 
     /** Another gateway may have deleted the first value before the second write arrived. */
     @Test
-    void aWriteThatCameBehindTheAcceptHasARoundOfItsOwn() {
+    void aWriteThatCameAfterTheAcceptHasARoundOfItsOwn() {
         write(1, ABSENT, PUT);
         gateway.reply(PROMISE, A, B);
         write(2, ABSENT, PUT);
@@ -97,7 +97,7 @@ class WritesInLineTest {
 
     @ParameterizedTest
     @MethodSource("particularUpdates")
-    void anUpdateThatIsLargeOrHasAConditionAnEndOrAKeySharesNoRound(Mutation update) {
+    void largeConditionalExpiringOrIdempotentUpdatesShareNoRound(Mutation update) {
         write(1, Conditions.NONE, SMALL);
         gateway.registers.write(KEY, update, CALL, reported::add);
         gateway.grant(PROMISE);

@@ -65,7 +65,7 @@ class AcceptorTest {
     }
 
     @Test
-    void aDamagedRowPromisesNothingAndAcceptsOnlyAboveTheCeiling() {
+    void aCorruptRowPromisesNothingAndAcceptsOnlyAboveTheCeiling() {
         Row corrupt = SampleRows.corrupt(SLOT, KEY, ballot(9).hlc());
         assertThat(Acceptor.prepare(corrupt, ballot(20))).isEqualTo(new Verdict.Refuse(new Response.Corrupt()));
         assertThat(Acceptor.accept(corrupt, record(9, "below"))).isInstanceOf(Verdict.Refuse.class);

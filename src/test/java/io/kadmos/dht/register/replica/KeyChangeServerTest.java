@@ -54,7 +54,7 @@ class KeyChangeServerTest {
 
     /** The gateway may not know the new epoch yet, and would count this node among the members that accepted. */
     @Test
-    void whatATakeoverBringsDoesNotCountAsAccepted() {
+    void transferredRowsDoNotCountAsAccepted() {
         Slot slot = table.slotOf(KEY);
         Configuration first = table.configuration(slot).orElseThrow();
         table.learn(slot, new ConfigurationTransition(first, new Configuration(2, first.members())));

@@ -42,7 +42,7 @@ class PrepareQueueTest {
     }
 
     @Test
-    void whoBeginsAnewLetsTheOthersGoFirst() {
+    void aRestartedRoundQueuesAfterTheOthers() {
         prepare(ballot(1, A));
         prepare(ballot(2, A));
         assertThat(promised).as("nobody waits").containsExactly(ballot(1, A), ballot(2, A));

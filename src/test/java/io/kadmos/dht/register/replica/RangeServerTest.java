@@ -40,14 +40,14 @@ class RangeServerTest {
     }
 
     @Test
-    void theServedSlotsAreNamedOnlyToAGatewayThatBelievesOthers() {
+    void namesServedSlotsOnlyWhenTheGatewaysDigestDiffers() {
         buildIndex();
         assertThat(listed(request).served()).isNull();
         assertThat(listed(new ListKeys(ALL, 10, served.digest() + 1, 0)).served()).isEqualTo(served.epochs());
     }
 
     @Test
-    void aListingSinceAReadingBeginsWithThatReading() {
+    void aListingSinceATimestampBeginsWithThatTimestamp() {
         buildIndex();
         node.hold(OTHER_KEY, trio.value(1));
         StoredRecord later = trio.value(1);

@@ -54,7 +54,7 @@ class ReplicaServerTest {
     }
 
     @Test
-    void aRoundOfAnEarlierEpochIsToldThePresentOne() {
+    void aRoundOfAnEarlierEpochGetsTheCurrentOne() {
         trio.beginSecondEpoch();
         assertThat(accept(trio.value(1))).singleElement().isInstanceOf(Response.WrongEpoch.class);
     }
@@ -99,14 +99,14 @@ class ReplicaServerTest {
     }
 
     @Test
-    void aQueryLearnsThatARowIsDamaged() {
+    void aQueryLearnsThatARowIsCorrupt() {
         node.holdCorrupt(KEY, trio.value(1));
         assertThat(node.ask(new Query(FIRST_EPOCH, KEY, Bodies.ALWAYS))).containsExactly(new Response.Corrupt());
     }
 
     /** The round may treat the row as lost (protocol.md R18). */
     @Test
-    void aRowThatToldARoundOfItsDamageTakesNoEarlierRound() {
+    void aRowReportedAsCorruptRejectsEarlierRounds() {
         node.holdCorrupt(KEY, trio.value(1));
         prepare(trio.value(1));
         trio.pass(ofMinutes(1));

@@ -43,7 +43,7 @@ class WatchKeysTest {
             served.digest());
 
     @Test
-    void aQuestionWaitsForAChangeOfAFollowedKeyAndIsAnsweredOnce() {
+    void aRequestWaitsForAChangeOfAWatchedKeyAndIsAnsweredOnce() {
         List<Response> responses = node.ask(nextRequest);
         node.hold(Key.of("not followed"), trio.value(1));
         trio.pass(MOMENT);
@@ -57,7 +57,7 @@ class WatchKeysTest {
     }
 
     @Test
-    void aChangeBetweenTwoQuestionsIsToldSoon() {
+    void aChangeBetweenTwoRequestsIsReportedSoon() {
         node.hold(KEY, trio.value(1));
         List<Response> responses = node.ask(nextRequest);
         trio.pass(MOMENT);
@@ -65,7 +65,7 @@ class WatchKeysTest {
     }
 
     @Test
-    void anotherQuestionOfTheGatewayEndsTheOneThatWaits() {
+    void anotherRequestOfTheGatewayEndsTheOneThatWaits() {
         List<Response> responses = node.ask(nextRequest);
         node.ask(nextRequest);
         assertThat(responses).hasSize(1);
@@ -74,21 +74,21 @@ class WatchKeysTest {
     }
 
     @Test
-    void aGatewayThatBeginsAnewLearnsFromWhenOnAllIsTold() {
+    void aRestartedGatewayLearnsWhereCompleteChangesBegin() {
         KeyChanges changes = reported(node.ask(firstRequest));
         assertThat(changes.continues()).isFalse();
         assertThat(HybridClock.time(changes.until())).isEqualTo(trio.wallTime());
     }
 
     @Test
-    void theServedSlotsAreNamedOnlyToAGatewayThatBelievesOthers() {
+    void namesServedSlotsOnlyWhenTheGatewaysDigestDiffers() {
         assertThat(reported(node.ask(firstRequest)).served()).isNull();
         WatchKeys mistaken = new WatchKeys(ChangePoint.NONE, WATCHED, served.digest() + 1);
         assertThat(reported(node.ask(mistaken)).served()).isEqualTo(served.epochs());
     }
 
     @Test
-    void aRecordFromLongBeforeWhatIsToldIsOutbid() {
+    void preemptsARecordOlderThanTheClosedTimestamp() {
         StoredRecord late = trio.value(1);
         trio.pass(ChangePoint.LATENESS.plus(MOMENT));
         long until = reported(node.ask(firstRequest)).until();

@@ -46,7 +46,7 @@ class ExpirySweeperTest {
     }
 
     @Test
-    void aDamagedRowDoesNotStopTheSweeps() {
+    void aCorruptRowDoesNotStopTheSweeps() {
         trio.first.holdCorrupt(KEY, trio.expiringIn(ofSeconds(1)));
         trio.allHold(OTHER_KEY, trio.expiringIn(ofSeconds(7)));
         sweep(trio.first);
@@ -77,7 +77,7 @@ class ExpirySweeperTest {
     }
 
     @Test
-    void noRoundBeginsAtANodeThatCannotTellTheTime() {
+    void noRoundBeginsAtANodeThatCannotDetermineTheTime() {
         trio.allHold(KEY, trio.expiringIn(ofSeconds(1)));
         RegisterClient timeless = WiredGateway.of(trio.first.context, RegisterSettings.DEFAULT, _ -> false,
                 () -> TrustedTime.UNKNOWN);
@@ -87,7 +87,7 @@ class ExpirySweeperTest {
     }
 
     @Test
-    void whileKeysAreFollowedAValueEndsPromptlyEvenBehindManyOthers() {
+    void aWatchedValueExpiresPromptlyDespiteABacklog() {
         ThreeReplicaFixture.keys(70).forEach(key -> trio.allHold(key, trio.expiringIn(ofSeconds(1))));
         trio.allHold(Key.of("lock"), trio.expiringIn(ofSeconds(2)));
         trio.first.ask(new WatchKeys(ChangePoint.NONE, KeyPrefixes.NONE, 0));

@@ -73,7 +73,7 @@ class OldTombstonesTest {
 
     /** The other member responded before the key was deleted, and its response was delayed for a long time. */
     @Test
-    void concludesNothingFromAnAnswerOfAnEarlierEpoch() {
+    void concludesNothingFromAResponseOfAnEarlierEpoch() {
         tombstones.forgetLike(new SlotEpoch(SLOT, 1), null, NOTHING_LEFT);
         assertThat(record(KEY)).isPresent();
     }
@@ -86,7 +86,7 @@ class OldTombstonesTest {
     }
 
     @Test
-    void keepsWhatTheOtherMemberHasAndWhatLiesBehindItsPage() {
+    void keepsWhatTheOtherMemberHasAndWhatLiesAfterItsPage() {
         List<Key> keys = Stream.of("a", "b", "c").map(Key::of).sorted(Key.BY_ID).toList();
         keys.forEach(key -> store(key, tombstone(1)));
         RowDigest middle = new RowDigest(keys.get(1), tombstone(1).accepted());
@@ -109,7 +109,7 @@ class OldTombstonesTest {
 
     /** Simulates the state after a restart, when no row is cached. */
     @Test
-    void keepsAKeyThatIsWrittenAnewWhileItsTombstoneIsLookedUp() {
+    void keepsAKeyThatIsWrittenAgainWhileItsTombstoneIsLookedUp() {
         Rows started = new Rows(disk, new PromiseCeiling(new NodeMetadata(disk), loop), 1 << 20, event -> {});
         started.start(problem -> assertThat(problem).isEmpty());
         StoredRecord again = tombstone(2);

@@ -19,7 +19,7 @@ class RepairServerTest {
     private static final StoredRecord RECORD = record(1, "one");
 
     @Test
-    void aDamagedRecordIsListedInItsPlaceWithoutABallot() {
+    void aCorruptRecordIsListedInItsPlaceWithoutABallot() {
         Listing listing = new Listing(List.of(new Listing.Item(KEYS.get(0), RECORD.header()),
                 new Listing.Item(KEYS.get(2), RECORD.header())), List.of(KEYS.get(1)), false);
         assertThat(RepairServer.rows(listing)).isEqualTo(new Response.Rows(List.of(
@@ -28,7 +28,7 @@ class RepairServerTest {
     }
 
     @Test
-    void damagedRecordsAloneDoNotEndAListing() {
+    void corruptRecordsAloneDoNotEndAListing() {
         Listing listing = new Listing(List.of(), KEYS, true);
         assertThat(RepairServer.rows(listing).more()).isTrue();
         assertThat(RepairServer.rows(Listing.NOTHING)).isEqualTo(new Response.Rows(List.of(), false));

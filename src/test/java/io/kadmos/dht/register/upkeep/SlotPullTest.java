@@ -81,7 +81,7 @@ class SlotPullTest {
     }
 
     @Test
-    void aRowThatIsDamagedThereIsPassedOver() {
+    void aRowThatIsCorruptThereIsPassedOver() {
         source.holdCorrupt(KEY, trio.value(1));
         source.hold(OTHER_KEY, trio.value(1));
         pull(FIRST_EPOCH);
@@ -90,7 +90,7 @@ class SlotPullTest {
     }
 
     @Test
-    void aRowThatIsDamagedHereGetsWhatARoundFinds() {
+    void aRowThatIsCorruptHereGetsWhatARoundFinds() {
         StoredRecord newest = trio.value(1);
         node.holdCorrupt(KEY, newest);
         source.hold(KEY, newest);

@@ -35,7 +35,7 @@ class CatchUpsTest {
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
-    void whoComesAgainHearsWhatItMissedAndIsThenWhereTheOthersAre(WatchedKeys keys) {
+    void aReturningSubscriberCatchesUpAndBecomesLive(WatchedKeys keys) {
         WatchHandle watching = cluster.join(keys, since, subscriber);
         cluster.pass(ofSeconds(1));
         assertThat(subscriber.versions()).containsExactly(missed);
@@ -44,7 +44,7 @@ class CatchUpsTest {
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
-    void whatIsToldLiveIsNotFollowedByAnOlderPage(WatchedKeys keys) {
+    void aLiveChangeIsNotFollowedByAnOlderPage(WatchedKeys keys) {
         delayPages();
         cluster.join(keys, since, subscriber);
         cluster.hear();
@@ -55,7 +55,7 @@ class CatchUpsTest {
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
-    void aPageIsNewerThanWhatWasToldLiveBeforeItWasAskedFor(WatchedKeys keys) {
+    void aPageIsNewerThanWhatWasReportedLiveBeforeItWasAskedFor(WatchedKeys keys) {
         refusePages();
         cluster.join(keys, since, subscriber);
         cluster.hear();
@@ -69,7 +69,7 @@ class CatchUpsTest {
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
-    void aPageThatIsTriedAgainWaitsUntilTheFollowerIsReady(WatchedKeys keys) {
+    void aPageThatIsTriedAgainWaitsUntilTheSubscriberIsReady(WatchedKeys keys) {
         refusePages();
         cluster.join(keys, since, subscriber);
         cluster.hear();
@@ -85,7 +85,7 @@ class CatchUpsTest {
 
     @ParameterizedTest
     @MethodSource("keyAndRange")
-    void whoIsNotReadyForAChangeWhileItCatchesUpCatchesUpAgain(WatchedKeys keys) {
+    void aSubscriberThatStallsWhileCatchingUpCatchesUpAgain(WatchedKeys keys) {
         delayPages();
         cluster.join(keys, since, subscriber);
         cluster.hear();
@@ -107,7 +107,7 @@ class CatchUpsTest {
     }
 
     @Test
-    void thoseWhoLeaveGiveUpTheirTurnsAndTheirPlacesInTheQueue() {
+    void cancelledSubscribersReleaseTheirTurns() {
         cluster.refuse(Query.class);
         List<WatchHandle> crowd = Stream.generate(() -> cluster.join(one("a"), since, new RecordingSubscriber()))
                 .limit(16).toList();
@@ -119,7 +119,7 @@ class CatchUpsTest {
     }
 
     @Test
-    void whoIsNotReadyUntilDeletedKeysMayBeForgottenIsToldSo() {
+    void aSubscriberThatStallsBeyondTombstoneRetentionIsNotified() {
         subscriber.takeChanges(false);
         cluster.join(under("a"), since, subscriber);
         cluster.pass(WatchedCluster.FORGET_AFTER);
@@ -127,7 +127,7 @@ class CatchUpsTest {
     }
 
     @Test
-    void whoFallsBehindAgainKeepsTheGroundThatItHasMadeUp() {
+    void aSubscriberThatLagsAgainKeepsItsProgress() {
         delayPages();
         WatchHandle watching = cluster.join(under("a"), since, subscriber);
         cluster.hear();

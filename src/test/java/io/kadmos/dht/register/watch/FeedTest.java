@@ -19,7 +19,7 @@ class FeedTest {
     private final Feed feed = new Feed();
 
     @Test
-    void aLateAnswerSetsNothingBackButANewLogDoes() {
+    void aLateResponseSetsNothingBackButANewLogDoes() {
         take(new ChangePoint(1, 5), false, 100);
         take(new ChangePoint(1, 3), true, 0);
         assertThat(feed.heard()).isEqualTo(new ChangePoint(1, 5));
@@ -28,7 +28,7 @@ class FeedTest {
     }
 
     @Test
-    void aNodeTellsAllFromItsFirstStatementOn() {
+    void aFeedIsCompleteFromItsFirstPosition() {
         take(new ChangePoint(1, 0), false, 0);
         assertThat(feed.coversKeys(1)).isFalse();
         take(new ChangePoint(1, 0), true, 100);
@@ -39,7 +39,7 @@ class FeedTest {
     }
 
     @Test
-    void aLateAnswerAboutFewerKeysSkipsNoChangeOfTheOthers() {
+    void aLateResponseAboutFewerKeysSkipsNoChangeOfTheOthers() {
         feed.take(new KeyChanges(new ChangePoint(1, 5), true, 100, null, List.of()), DUTY, 2);
         take(new ChangePoint(1, 6), true, 200);
         assertThat(feed.heard()).isEqualTo(new ChangePoint(1, 5));

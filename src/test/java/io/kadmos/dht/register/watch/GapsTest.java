@@ -34,7 +34,7 @@ class GapsTest {
     }
 
     @Test
-    void whatIsToldLiveIsNotFollowedByAnOlderPage() {
+    void aLiveChangeIsNotFollowedByAnOlderPage() {
         putAndForget("a");
         untilAPageIsOnItsWay();
         Version live = cluster.put("a");
@@ -44,7 +44,7 @@ class GapsTest {
 
     /** While only other keys are watched, the gateway receives no change that would supersede the page. */
     @Test
-    void whoComesDuringAListingIsToldNothingOlderByIt() {
+    void aSubscriberThatJoinsDuringAListingGetsNothingOlder() {
         putAndForget("a");
         untilAPageIsOnItsWay();
         watching.end();
@@ -60,7 +60,7 @@ class GapsTest {
     }
 
     @Test
-    void aPageIsNewerThanWhatWasToldLiveBeforeItWasAskedFor() {
+    void aPageIsNewerThanWhatWasReportedLiveBeforeItWasAskedFor() {
         Version onFirstPage = putAndForget("a1");
         putAndForget("a2");
         untilAPageIsOnItsWay();
@@ -80,7 +80,7 @@ class GapsTest {
     }
 
     @Test
-    void aMemberThatBeganAnewCountsAgainBehindAListing() {
+    void aMemberThatRestartedCountsAgainAfterAListing() {
         cluster.second.states = false;
         cluster.third.states = false;
         cluster.first.restart();
@@ -93,7 +93,7 @@ class GapsTest {
     }
 
     @Test
-    void nothingIsListedBeforeAQuorumSaysFromWhenItTellsAll() {
+    void listsNothingBeforeAQuorumReportsItsStartPosition() {
         cluster.members.forEach(each -> each.states = false);
         Version forgotten = putAndForget("a");
         cluster.pass(ofSeconds(7));
@@ -104,7 +104,7 @@ class GapsTest {
     }
 
     @Test
-    void aChangeIsListedWhileNoQuorumTellsMore() {
+    void aChangeIsListedWhileNoQuorumReportsMore() {
         cluster.refuse(WatchKeys.class);
         Version unreported = cluster.put("a");
         cluster.pass(ofSeconds(7));
@@ -112,7 +112,7 @@ class GapsTest {
     }
 
     @Test
-    void aBreakInWhichDeletedKeysMayBeForgottenEndsAllFollowers() {
+    void aBreakInWhichDeletedKeysMayBeForgottenEndsAllSubscribers() {
         cluster.refuse(WatchKeys.class);
         cluster.refuse(ListKeys.class);
         cluster.pass(WatchedCluster.FORGET_AFTER);
@@ -122,7 +122,7 @@ class GapsTest {
     }
 
     @Test
-    void aListedStateIsNotFollowedForGoodByAnOlderOne() {
+    void aListedStateIsNotFollowedPermanentlyByAnOlderOne() {
         cluster.watch(under("a"), subscriber);
         cluster.refuse(Prepare.class);
         StoredRecord older = cluster.value();

@@ -23,7 +23,7 @@ class HeardChangesTest {
     private final WatchHandle watching = cluster.watch(under("a"), subscriber);
 
     @Test
-    void aRecordIsToldWhenAQuorumHasAcceptedIt() {
+    void aRecordIsReportedWhenAQuorumHasAcceptedIt() {
         cluster.refuse(Prepare.class);
         accept(cluster.first, cluster.value());
         StoredRecord newer = cluster.value();
@@ -58,7 +58,7 @@ class HeardChangesTest {
     }
 
     @Test
-    void aValueThatIsAcceptedAgainIsNewsOnlyWithAnotherEnd() {
+    void aReacceptedValueIsAChangeOnlyWithAnotherExpiry() {
         StoredRecord value = cluster.value();
         Version version = cluster.put("a", value);
         cluster.put("a", value.at(cluster.value().accepted()));
@@ -69,7 +69,7 @@ class HeardChangesTest {
     }
 
     @Test
-    void whatOnlyOneMemberTellsIsDecidedWithinASecondThoughAnOlderRecordIsChosenMeanwhile() {
+    void whatOnlyOneMemberReportsIsDecidedWithinASecondThoughAnOlderRecordIsChosenMeanwhile() {
         StoredRecord older = cluster.value();
         StoredRecord newer = cluster.value();
         accept(cluster.first, newer);

@@ -31,7 +31,7 @@ class SubscribersTest {
     private final RecordingSubscriber subscriber = new RecordingSubscriber();
 
     @Test
-    void aFollowerOfARangeHearsFromItsBeginToBeforeItsEnd() {
+    void aRangeSubscriptionIncludesItsStartAndExcludesItsEnd() {
         cluster.watch(under(""), new RecordingSubscriber());
         KeyRange range = KeyRange.of("b", "").from(Bytes.wrap(Key.of("b2").utf8()));
         cluster.watch(new WatchedKeys.Many(new KeyRanges(List.of(range))), subscriber);
@@ -40,14 +40,14 @@ class SubscribersTest {
     }
 
     @Test
-    void aFollowerOfKeysThatAreFollowedIsLiveAtOnce() {
+    void aSubscriberOfWatchedKeysIsLiveAtOnce() {
         cluster.watch(under("a"), new RecordingSubscriber());
         cluster.join(one("a1"), WatchHandle.NOW, subscriber);
         assertThat(subscriber.isLive()).isTrue();
     }
 
     @Test
-    void aFollowerOfOtherKeysHasTheMembersAskedAtOnceAndIsLiveWhenTheyAnswer() {
+    void aSubscriberOfOtherKeysHasTheMembersAskedAtOnceAndIsLiveWhenTheyRespond() {
         cluster.watch(one("a"), new RecordingSubscriber());
         cluster.join(one("b"), WatchHandle.NOW, subscriber);
         assertThat(isAskedFor("b")).isTrue();
@@ -58,7 +58,7 @@ class SubscribersTest {
     }
 
     @Test
-    void furtherKeysCostNoFurtherQuestionsInTheLongRun() {
+    void furtherKeysCostNoFurtherRequestsInTheLongRun() {
         cluster.watch(one("a"), subscriber);
         List<Request> forOneKey = cluster.askedWithin(ofSeconds(1));
         cluster.watch(one("b"), new RecordingSubscriber());
@@ -80,7 +80,7 @@ class SubscribersTest {
     }
 
     @Test
-    void theFirstFollowerIsNotLiveBeforeItHasAPosition() {
+    void theFirstSubscriberIsNotLiveBeforeItHasAPosition() {
         cluster.second.states = false;
         cluster.third.states = false;
         WatchHandle watching = cluster.watch(one("a"), subscriber);
@@ -107,7 +107,7 @@ class SubscribersTest {
     }
 
     @Test
-    void thePositionRisesOnTheWordOfAQuorumWhileNothingChanges() {
+    void aQuorumAdvancesThePositionWithoutChanges() {
         cluster.third.refused.add(WatchKeys.class);
         WatchHandle watching = cluster.watch(one("a"), subscriber);
         long begin = cluster.now();
@@ -116,7 +116,7 @@ class SubscribersTest {
     }
 
     @Test
-    void thePositionOfAFollowerOfNoKeysRisesToo() {
+    void thePositionOfASubscriberOfNoKeysRisesToo() {
         WatchHandle watching = cluster.watch(new WatchedKeys.Many(new KeyRanges(List.of())), subscriber);
         long begin = cluster.now();
         cluster.pass(ofSeconds(1));
@@ -124,7 +124,7 @@ class SubscribersTest {
     }
 
     @Test
-    void whoLeavesHearsNoMoreAndOthersOfItsKeyGoOn() {
+    void cancellingOneSubscriberDoesNotAffectOthers() {
         RecordingSubscriber staying = new RecordingSubscriber();
         cluster.watch(one("a"), staying);
         WatchHandle leaving = cluster.watch(one("a"), subscriber);
@@ -154,7 +154,7 @@ class SubscribersTest {
     }
 
     @Test
-    void withoutFollowersAGatewayFallsSilentThoughAChangeIsUndecided() {
+    void withoutSubscribersAGatewayFallsSilentThoughAChangeIsUndecided() {
         cluster.refuse(Prepare.class);
         cluster.watch(one("a"), subscriber).end();
         cluster.first.accept("a", cluster.value());
@@ -163,7 +163,7 @@ class SubscribersTest {
     }
 
     @Test
-    void aGatewayThatHadFallenSilentAsksForNothingOfBefore() {
+    void aResumedGatewayRequestsNoEarlierChanges() {
         cluster.watch(one("a"), new RecordingSubscriber()).end();
         cluster.pass(ofSeconds(11));
         cluster.join(one("a"), WatchHandle.NOW, subscriber);
@@ -171,7 +171,7 @@ class SubscribersTest {
     }
 
     @Test
-    void allAreToldThatTheNodeCloses() {
+    void notifiesAllSubscribersWhenTheNodeCloses() {
         RecordingSubscriber ofRange = new RecordingSubscriber();
         cluster.watch(one("a"), subscriber);
         cluster.watch(under("a"), ofRange);
@@ -182,7 +182,7 @@ class SubscribersTest {
     }
 
     @Test
-    void oneFollowerTooManyIsToldSo() {
+    void rejectsSubscribersBeyondTheLimit() {
         WatchedKeys keys = one("a");
         RecordingSubscriber crowd = new RecordingSubscriber();
         cluster.watch(keys, crowd);
@@ -193,7 +193,7 @@ class SubscribersTest {
     }
 
     @Test
-    void aFollowerThatDoesNotSayWhenItIsReadyAlwaysIs() {
+    void aSubscriberIsReadyByDefault() {
         cluster.watch(one("a"), new Subscriber() {
             @Override
             public void live() {}

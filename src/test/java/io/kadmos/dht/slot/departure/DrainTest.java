@@ -42,7 +42,7 @@ class DrainTest {
     }
 
     @Test
-    void tellsHowManyValuesWereReadBackAndHowManyStay() {
+    void reportsHowManyValuesWereReadBackAndHowManyStay() {
         cluster.place(1, cluster.present);
         rows.storeValues(SLOT, 5);
         rows.successorsHave(3);

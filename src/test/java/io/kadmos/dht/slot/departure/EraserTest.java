@@ -22,7 +22,7 @@ class EraserTest {
     private final Eraser eraser = new Eraser(cluster.context, kept::contains);
 
     @Test
-    void erasesAllPagesOfItsSlotWithTombstonesAndDamagedRows() {
+    void erasesAllPagesOfItsSlotWithTombstonesAndCorruptRows() {
         rows.storeValues(SLOT, 200);
         rows.storeTombstone(SLOT);
         rows.storeCorrupt(SLOT);
@@ -69,7 +69,7 @@ class EraserTest {
     }
 
     @Test
-    void leavesTheRowsOfASlotThatIsKeptByItsTurnAndGoesOnToTheNext() {
+    void leavesTheRowsOfASlotThatIsKeptByItsTurnAndContinuesToTheNext() {
         rows.storeValues(SLOT, 1);
         rows.storeValues(NEXT, 1);
         eraser.erase(new Slot(2));
@@ -82,7 +82,7 @@ class EraserTest {
     }
 
     @Test
-    void goesOnOnlyWhenEveryRowOfAPageIsRead() {
+    void continuesOnlyWhenEveryRowOfAPageIsRead() {
         rows.storeValues(SLOT, 2);
         rows.storeValues(NEXT, 1);
         eraseUpToTheReadOfACorruptRow();

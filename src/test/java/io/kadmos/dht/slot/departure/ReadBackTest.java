@@ -44,7 +44,7 @@ class ReadBackTest {
     }
 
     @Test
-    void aQuorumOfTheMembersMustAnswer() {
+    void aQuorumOfTheMembersMustRespond() {
         rows.storeValues(SLOT, 1);
         rows.successorsHave(1);
         cluster.silence(cluster.second);

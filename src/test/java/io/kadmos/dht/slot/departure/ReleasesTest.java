@@ -36,7 +36,7 @@ class ReleasesTest {
     }
 
     @Test
-    void asksASilentMemberOneQuestionAtATimeAndGoesOnWaiting() {
+    void asksASilentMemberOneRequestAtATimeAndContinuesWaiting() {
         cluster.silence(cluster.second);
         releases.ask();
         releases.ask();
@@ -48,7 +48,7 @@ class ReleasesTest {
     }
 
     @Test
-    void needsTwoReleasesOfEachMember() {
+    void needsTwoReleasesFromEachMember() {
         for (int round = 0; round < 2; round++) {
             releases.ask();
             assertThat(releases.awaited()).containsExactly(cluster.second);

@@ -116,7 +116,7 @@ class RetirementTest {
 
     /** Otherwise, the state transfer would have to fetch the rows while the slot is sealed. */
     @Test
-    void rowsThatWaitToBeErasedStayIfTheirSlotWarmsUpMeanwhile() {
+    void rowsThatWaitToBeErasedStayIfTheirSlotIsPreCopiedMeanwhile() {
         Slot returning = new Slot(1);
         rows.storeValues(SLOT, 1);
         rows.storeValues(returning, 1);

@@ -45,7 +45,7 @@ class NextMembersTest {
     }
 
     @Test
-    void aSlotWithRoomTakesANodeInWithoutLettingOneGo() {
+    void anUnderReplicatedSlotAddsANodeWithoutRemovingOne() {
         ready(A, B);
         assertThat(after(B)).contains(List.of(A, B));
         ready(C, D);
@@ -115,7 +115,7 @@ class NextMembersTest {
     }
 
     @Test
-    void theLostMemberGoesBeforeOneThatOnlyWantsTo() {
+    void replacesALostMemberBeforeADrainingOne() {
         ready(A, D);
         nodes.put(B, Condition.LEAVING);
         nodes.put(C, Condition.LOST);
@@ -156,7 +156,7 @@ class NextMembersTest {
     }
 
     @Test
-    void theSameMembersBeginANewEpochOnlyIfAllOfThemTakePart() {
+    void theSameMembersBeginANewEpochOnlyIfAllOfThemAreActive() {
         ready(A, B, C);
         assertThat(new NextMembers(3, nodes, Set.of()).again(configuration(A, B, C))).contains(List.of(A, B, C));
         nodes.put(C, Condition.SUSPECT);

@@ -30,7 +30,7 @@ class NodeConditionsTest {
     }
 
     @Test
-    void anotherDiskOfANodeIsLostAtOnceIfThatNodeAnswers() {
+    void anotherDiskOfANodeIsLostAtOnceIfThatNodeResponds() {
         Member former = new Member(cluster.second.node(), new DiskId(9, 9));
         cluster.place(1, List.of(cluster.self, former));
         assertThat(conditions.check()).containsEntry(former, Condition.LOST);

@@ -47,7 +47,7 @@ class OutagesTest {
     }
 
     @Test
-    void outagesBetweenLongServicesDoNot() {
+    void outagesBetweenLongUptimesDoNotAddUp() {
         for (int start = 0; start < 100; start++) {
             away(10);
             serves(start, 60);
@@ -65,7 +65,7 @@ class OutagesTest {
     }
 
     @Test
-    void whatPassedWhileThisNodeStoodStillIsNobodysOutage() {
+    void aPauseOfThisNodeIsNoOutageOfOthers() {
         away(2);
         now = now.plus(Duration.ofHours(1));
         away(1);

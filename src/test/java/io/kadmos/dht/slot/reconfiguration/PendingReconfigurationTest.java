@@ -34,7 +34,7 @@ class PendingReconfigurationTest {
     }
 
     @Test
-    void onlyAnotherWishBeginsAnew() {
+    void restartsOnlyWhenTheWantedMembersChange() {
         assertThat(wish.change(members("a", "b", "d"), BEGIN.minusSeconds(3))).isTrue();
         assertThat(wish.change(members("a", "b", "d"), BEGIN)).isFalse();
         assertThat(secondsUntilTheTurns(Set.of())).containsExactly(0, 3, 8);

@@ -44,7 +44,7 @@ class RebalancingTest {
     }
 
     @Test
-    void tellsWhomItProposesUntilTheChangeHasEnded() {
+    void reportsWhomItProposesUntilTheChangeHasEnded() {
         toRenew.addAll(cluster.place(1, cluster.present));
         assertThat(rebalancing.proposed()).isEmpty();
         cluster.delayResponses(TICK.dividedBy(4));
@@ -73,7 +73,7 @@ class RebalancingTest {
     }
 
     @Test
-    void theTurnsBeginAnewAfterATakeover() {
+    void theTurnsBeginAgainAfterAStateTransfer() {
         toRenew.addAll(cluster.place(1, cluster.present.reversed()));
         rebalancing.start();
         cluster.pass(ticks(2));
@@ -133,7 +133,7 @@ class RebalancingTest {
     }
 
     @Test
-    void undecidedSlotsWaitForNoTakeover() {
+    void undecidedSlotsWaitForNoStateTransfer() {
         leaveUndecided();
         cluster.refuse(AnnounceTransitions.class);
         untilProposed();

@@ -43,7 +43,7 @@ class ReconfigurationAcceptorTest {
     private final List<ReconfigurationVerdict> verdicts = new ArrayList<>();
 
     @Test
-    void answersNothingBeforeItIsDurable() {
+    void respondsOnlyWhenItsStateIsDurable() {
         prepare(FIRST, 5);
         assertThat(verdicts).isEmpty();
         disk.sync();
@@ -51,7 +51,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void hasNoSayWithADiskThatWasPutBack() {
+    void hasNoVoteWithADiskThatWasRolledBack() {
         table.trust().seen(OTHER, 1);
         prepare(FIRST, 5);
         disk.sync();
@@ -77,7 +77,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void tellsALaterProposerWhatItAccepted() {
+    void reportsALaterProposerWhatItAccepted() {
         accept(FIRST, 5);
         prepare(FIRST, 6);
         disk.sync();
@@ -85,7 +85,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void hasNoSayInAnotherEpochAndTellsANewerOne() {
+    void hasNoVoteInAnotherEpochAndReportsANewerOne() {
         ConfigurationTransition second = new ConfigurationTransition(new Configuration(1, List.of(SELF)),
                 new Configuration(2, List.of(OTHER)));
         table.learn(SLOT, second);
@@ -96,7 +96,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void hasASayInAnEpochOnceItIsActiveInItAndInARecoveryAtOnce() {
+    void hasAVoteInAnEpochOnceItIsActiveInItAndInARecoveryAtOnce() {
         Configuration both = new Configuration(2, List.of(SELF, OTHER));
         table.learn(SLOT, new ConfigurationTransition(new Configuration(1, both.members()), both));
         SlotEpoch second = new SlotEpoch(SLOT, 2);
@@ -107,7 +107,7 @@ class ReconfigurationAcceptorTest {
     }
 
     @Test
-    void aRecoverySealsThoseWithWhomTheSlotGoesOn() {
+    void aRecoverySealsThoseWithWhomTheSlotContinues() {
         acceptor.accept(new AcceptReconfiguration(List.of(FIRST), new Decree(Decree.recoveryBallot(5, 1), List.of(OTHER))),
                 this::take);
         assertThat(table.state(SLOT).orElseThrow().replica()).isEqualTo(ReplicaState.ACTIVE);

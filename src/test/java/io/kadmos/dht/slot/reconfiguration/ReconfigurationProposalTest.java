@@ -46,7 +46,7 @@ class ReconfigurationProposalTest {
     }
 
     @Test
-    void carriesOnWhatMayHaveBeenDecidedBefore() {
+    void proposesAPreviouslyAcceptedDecree() {
         ReconfigurationVerdict older = new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(A)));
         ReconfigurationVerdict newer = new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(2, 1), List.of(C)));
         proposal.onPrepareResponse(A, older);
@@ -68,7 +68,7 @@ class ReconfigurationProposalTest {
     }
 
     @Test
-    void oneAnswerCountsOnce() {
+    void oneResponseCountsOnce() {
         ReconfigurationProposal careful = proposal(Set.of(A, B));
         careful.onPrepareResponse(A, PROMISED);
         careful.onPrepareResponse(A, PROMISED);
@@ -120,7 +120,7 @@ class ReconfigurationProposalTest {
     }
 
     @Test
-    void proposesNothingNewWithoutThePromisesOfThoseWhoStay() {
+    void proposesNothingNewWithoutPromisesOfTheRemainingMembers() {
         ReconfigurationProposal careful = proposal(Set.of(A, B));
         careful.onPrepareResponse(A, PROMISED);
         careful.onPrepareResponse(C, PROMISED);

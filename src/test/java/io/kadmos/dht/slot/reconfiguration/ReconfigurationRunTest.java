@@ -36,7 +36,7 @@ class ReconfigurationRunTest {
     private final List<List<SlotTransition>> ended = new ArrayList<>();
 
     @Test
-    void theProposerLearnsTheDecisionAndTellsItOnceToTheMembersOfBothEpochs() {
+    void theProposerAnnouncesTheDecisionOnceToBothEpochs() {
         propose(cluster.successors);
         assertThat(ended).containsExactly(decision);
         assertThat(cluster.state(SLOT).transition()).isEqualTo(moved);
@@ -45,7 +45,7 @@ class ReconfigurationRunTest {
     }
 
     @Test
-    void oneOfTwoNextMembersIsToldThePresentOnesFirst() {
+    void oneOfTwoNextMembersLearnsTheCurrentMembersFirst() {
         cluster.move(SLOT, cluster.present);
         ConfigurationTransition present = cluster.state(SLOT).transition();
         cluster.silence(cluster.joiner);
@@ -58,7 +58,7 @@ class ReconfigurationRunTest {
     }
 
     @Test
-    void aSilentMemberIsToldFiveTimes() {
+    void announcesToASilentMemberFiveTimes() {
         cluster.silence(cluster.third);
         propose(cluster.successors);
         cluster.pass(ofSeconds(10));
@@ -66,7 +66,7 @@ class ReconfigurationRunTest {
     }
 
     @Test
-    void theNewcomerOfAnEarlierDecreeIsToldThatItWon() {
+    void theJoinerOfAnEarlierDecreeLearnsThatItWasChosen() {
         respondToPrepares(new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), cluster.successors)));
         propose(cluster.present);
         assertThat(reported(cluster.joiner)).containsExactly(new AnnounceTransitions(decision));
@@ -90,7 +90,7 @@ class ReconfigurationRunTest {
     }
 
     @Test
-    void aNewcomerThatAnswersButStaysColdIsGivenHalfAMinute() {
+    void aJoinerGetsHalfAMinuteToFinishItsPreCopy() {
         cluster.reply(PreCopy.class, _ -> new Response.PreCopied(List.of()));
         propose(cluster.successors);
         cluster.pass(ofSeconds(29));

@@ -48,7 +48,7 @@ class BlockedSlotTest {
     }
 
     @Test
-    void itBeginsAnewIfDamageBlocksIt() {
+    void itBeginsAgainIfCorruptionBlocksIt() {
         cluster.reply(ListStateTransfer.class, _ -> CORRUPT);
         assertThat(recoveredSlots()).isOne();
     }

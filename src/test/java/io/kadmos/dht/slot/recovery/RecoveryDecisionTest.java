@@ -55,7 +55,7 @@ class RecoveryDecisionTest {
     }
 
     @Test
-    void aPromiseToALaterRecoveryStopsItAndTheNextAttemptOutbidsThat() {
+    void aPromiseToALaterRecoveryStopsItAndTheNextAttemptPreemptsThat() {
         long later = HybridClock.at(trio.wallTime().plusSeconds(10));
         other.ask(new PrepareReconfiguration(List.of(FIRST_EPOCH), Decree.recoveryBallot(later, 7)));
         assertThat(objection()).contains("another recovery");
@@ -71,13 +71,13 @@ class RecoveryDecisionTest {
     }
 
     @Test
-    void aNodeWhoseDiskWasPutBackStopsIt() {
+    void aNodeWhoseDiskWasRolledBackStopsIt() {
         other.context.table().trust().seen(proposer.member, 1);
         assertThat(objection()).contains(other.member.node().toString(), "cannot vote on slot 0");
     }
 
     @Test
-    void anAnswerWithoutVerdictsStopsIt() {
+    void aResponseWithoutVerdictsStopsIt() {
         other.refused.add(AcceptReconfiguration.class);
         assertThat(objection()).contains(other.member.node().toString(), "cannot vote");
     }

@@ -35,7 +35,7 @@ final class RecoveryPlanTest {
     private final RecoveryPlan plan = new RecoveryPlan(new SlotSpace(4));
 
     @Test
-    void aSlotIsLostWithMostOfThoseWhoShouldHandItOver() {
+    void aSlotIsLostWithAMajorityOfItsTransferSources() {
         says(C, ReplicaState.SEALED, 4);
         says(D, ReplicaState.INACTIVE, 0);
         says(E, ReplicaState.INACTIVE, 0);
@@ -57,7 +57,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void whoShouldHandOverASlotIsMissingUntilItIsTakenOver() {
+    void aTransferSourceCountsAsMissingUntilTheTransferEnds() {
         says(C, ReplicaState.SEALED, 4);
         says(D, ReplicaState.INACTIVE, 0);
         assertThat(plan.missing()).containsExactlyInAnyOrder(A, B, E);
@@ -66,7 +66,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void aSlotThatLostMostOfItsMembersGoesOnWithTheLatestRows() {
+    void aSlotThatLostMostOfItsMembersContinuesWithTheLatestRows() {
         says(B, ReplicaState.SEALED, 4);
         says(D, ReplicaState.ACTIVE, 5);
         assertThat(plan.losses(Set.of(C, E))).extracting(Loss::survivors).containsExactly(List.of(D));
@@ -82,7 +82,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void aSlotOfWhichNobodyHasRowsGoesOnWithOneLivingNode() {
+    void aSlotOfWhichNobodyHasRowsContinuesWithOneLiveNode() {
         says(C, ReplicaState.INACTIVE, 0);
         says(D, ReplicaState.INACTIVE, 0);
         Loss loss = plan.losses(Set.of(A, B)).getFirst();
@@ -92,7 +92,7 @@ final class RecoveryPlanTest {
 
     /** If only one survivor and previously lost disks accepted a record, only that survivor can hand it over. */
     @Test
-    void behindARecoveryASlotIsLostWithAnyOfThoseWhoShouldHandItOver() {
+    void afterARecoveryASlotIsLostWithAnyTransferSource() {
         Configuration survivors = new Configuration(4, List.of(A, B, C));
         ConfigurationTransition recovered = new ConfigurationTransition(survivors,
                 new Configuration(4 + RecoveryPlan.LEAP, survivors.members()));
@@ -103,7 +103,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void theNewestConfigurationThatAnyLivingNodeKnowsCounts() {
+    void theNewestConfigurationThatAnyLiveNodeKnowsCounts() {
         says(A, new ConfigurationTransition(null, new Configuration(4, List.of(A, B, C))), ReplicaState.ACTIVE, 4);
         says(C, ReplicaState.SEALED, 4);
         assertThat(plan.missing()).containsExactlyInAnyOrder(B, D, E);
@@ -120,7 +120,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void aTakeoverIsTriedWithAllWhoHoldRowsOfEitherEpoch() {
+    void aStateTransferIsTriedWithAllWhoHoldRowsOfEitherEpoch() {
         says(A, ReplicaState.SEALED, 3);
         says(B, ReplicaState.SEALED, 4);
         says(C, ReplicaState.ACTIVE, 5);
@@ -132,7 +132,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void nothingIsTriedWithoutALivingHolderAndALivingTaker() {
+    void nothingIsTriedWithoutALiveHolderAndALiveReceiver() {
         says(D, ReplicaState.INACTIVE, 0);
         assertThat(plan.trials()).isEmpty();
         says(D, ReplicaState.ACTIVE, 5);
@@ -140,7 +140,7 @@ final class RecoveryPlanTest {
     }
 
     @Test
-    void aSlotWithoutALivingMajorityNeedsEachOfItsMissingMembersAndNoOtherDisk() {
+    void aSlotWithoutALiveMajorityNeedsEachOfItsMissingMembersAndNoOtherDisk() {
         says(C, ReplicaState.ACTIVE, 5);
         assertThat(plan.needing(Set.of(D))).extracting(Loss::slot).containsExactly(SLOT);
         assertThat(plan.needing(Set.of(A))).isEmpty();

@@ -30,7 +30,7 @@ class RecoveryServerTest {
     }
 
     @Test
-    void givesUpEveryNamedDiskButItsOwn() {
+    void forceRemovesEveryNamedDiskButItsOwn() {
         assertThat(node.ask(new ForceRemoveDisks(List.of(node.member, trio.second.member))))
                 .containsExactly(new Response.DisksForceRemoved());
         assertThat(watermarks.isForceRemoved(trio.second.member)).isTrue();
@@ -38,7 +38,7 @@ class RecoveryServerTest {
     }
 
     @Test
-    void tellsNothingFromADiskThatWasPutBack() {
+    void reportsNothingFromADiskThatWasRolledBack() {
         node.context.table().trust().seen(trio.second.member, 1);
         assertThat(node.ask(new SurveySlots(SLOT))).singleElement().isInstanceOf(Response.Disagrees.class);
     }

@@ -50,7 +50,7 @@ class RecoveryStepsTest {
     }
 
     @Test
-    void theOtherNodesAreSurveyedGiveUpTheDisksDecideAndAreToldTheDecision() {
+    void surveysForceRemovesDecidesAndAnnouncesInOrder() {
         recover(ORDER);
         assertThat(outcomes).singleElement().isInstanceOf(Report.class);
         assertThat(cluster.asked(cluster.second, Request.class)).hasExactlyElementsOfTypes(SurveySlots.class,
@@ -60,14 +60,14 @@ class RecoveryStepsTest {
     }
 
     @Test
-    void aMissingDiskThatTheOrderDoesNotNameStopsItBeforeAnyIsGivenUp() {
+    void aMissingDiskThatTheOrderDoesNotNameStopsItBeforeAnyIsForceRemoved() {
         recover(new RecoveryOrder(Set.of(LOST), Intent.ACT));
         assertThat(refusal()).contains("not listed as lost", ALSO_LOST.disk().hex());
         assertThat(cluster.asked(cluster.second, ForceRemoveDisks.class)).isEmpty();
     }
 
     @Test
-    void aNodeThatDoesNotAnswerStopsItAndIsNamed() {
+    void aNodeThatDoesNotRespondStopsItAndIsNamed() {
         cluster.silence(cluster.third);
         recover(ORDER);
         assertThat(refusal()).contains("third", cluster.third.disk().hex(), "does not respond");
@@ -81,7 +81,7 @@ class RecoveryStepsTest {
     }
 
     @Test
-    void aSecondOrderIsRefusedWhileTheFirstIsUnderWay() {
+    void aSecondOrderIsRefusedWhileTheFirstIsInProgress() {
         recovery.run(ORDER, _ -> {});
         recover(ORDER);
         assertThat(refusal()).contains("another recovery is in progress");

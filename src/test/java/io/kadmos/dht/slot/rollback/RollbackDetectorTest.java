@@ -37,7 +37,7 @@ class RollbackDetectorTest {
     private final RollbackFixture node = new RollbackFixture();
 
     @Test
-    void asksEachOtherMemberUntilItHasAnswered() {
+    void asksEachOtherMemberUntilItHasResponded() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, new Response.Busy());
         assertThat(node.nextRequests()).isEqualTo(Map.of(ONE.disk(), STARTED_WITH, TWO.disk(), STARTED_WITH));
@@ -48,7 +48,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void oneThatSawMoreIsReportedAndNobodyIsAskedAnyMore() {
+    void reportsAHigherWatermarkAndStopsAsking() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, new Response.DiskSeen(STARTED_WITH + 1));
         node.nextRequests();
@@ -66,7 +66,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void tellsTheMembersThatConfirmedItHowManyEditsItHasByNow() {
+    void sendsItsWriteSequenceNumberToItsVerifiers() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, SAW_NO_MORE);
         node.nextRequests();
@@ -78,7 +78,7 @@ class RollbackDetectorTest {
 
     /** Otherwise, two nodes would write forever, each in response to the other's write. */
     @Test
-    void doesNotTellThatItWroteMarksOfOtherDisks() {
+    void doesNotAnnounceWritesOfPeerWatermarks() {
         begin(SELF, ONE);
         node.reply(ONE, SAW_NO_MORE);
         node.nextRequests();
@@ -91,7 +91,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aMarkAboveTheOwnCountIsARollbackAtAnyTime() {
+    void aWatermarkAboveItsOwnSequenceNumberIsARollbackAtAnyTime() {
         begin(SELF, ONE);
         node.reply(ONE, SAW_NO_MORE);
         node.nextRequests();
@@ -122,7 +122,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aNodeThatWasAloneDoesNotWaitForItsFirstNewcomer() {
+    void aNodeThatWasAloneDoesNotWaitForItsFirstJoiner() {
         begin(SELF);
         node.trust.trustAsSoleReplica();
         change(0, SELF, JOINER);
@@ -144,7 +144,7 @@ class RollbackDetectorTest {
 
     /** Too few members respond to the node, and then the unresponsive members are replaced. */
     @Test
-    void isConfirmedWhenNoSlotNeedsMoreAnswers() {
+    void isConfirmedWhenNoSlotNeedsMoreResponses() {
         begin(SELF, ONE, TWO, member("three", 5));
         node.reply(ONE, SAW_NO_MORE);
         node.nextRequests();
@@ -174,7 +174,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aNewcomerWaitsForTheMembersThatItJoins() {
+    void aJoinerWaitsForTheMembersThatItJoins() {
         node.trust.trustAsSoleReplica();
         begin(ONE, TWO);
         change(0, SELF, ONE, TWO);
@@ -182,7 +182,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aConfirmedDiskWaitsForStrangersWithWhomItIsSaidToHaveSharedASlot() {
+    void aConfirmedDiskWaitsForUnknownNodesWithWhomItIsSaidToHaveSharedASlot() {
         begin(SELF, ONE);
         node.reply(ONE, SAW_NO_MORE);
         node.nextRequests();
@@ -210,7 +210,7 @@ class RollbackDetectorTest {
 
     /** The member that confirmed may have been offline since the snapshot, and replaced long ago. */
     @Test
-    void amongThreeMembersANewcomerCountsOnlyWhenItHasConfirmed() {
+    void amongThreeMembersAJoinerCountsOnlyWhenItHasConfirmed() {
         begin(SELF, ONE, TWO);
         node.reply(ONE, SAW_NO_MORE);
         node.nextRequests();
@@ -222,7 +222,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void aDiskThatIsDoubtedInAnotherSlotWaitsForANewcomer() {
+    void aDiskThatIsDoubtedInAnotherSlotWaitsForAJoiner() {
         begin(SELF, ONE, TWO, member("three", 5));
         node.reply(ONE, SAW_NO_MORE);
         change(0, SELF, ONE);

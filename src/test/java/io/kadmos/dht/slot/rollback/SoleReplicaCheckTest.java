@@ -34,13 +34,13 @@ class SoleReplicaCheckTest {
             new ConfigurationGossip(context, List::of, (_, _, _, done) -> requests.add(done)));
 
     @Test
-    void aDiskThatKnowsOfNoOtherNodeIsBelievedAtOnce() {
+    void aDiskThatKnowsOfNoOtherNodeIsTrustedAtOnce() {
         solitude.start();
         assertThat(isTrustedAlone()).isTrue();
     }
 
     @Test
-    void aDiskThatKnowsOfOthersIsBelievedAfterASecondOfSilence() {
+    void aDiskThatKnowsOfOthersIsTrustedAfterASecondOfSilence() {
         startAmongOthers();
         trio.pass(ofMillis(999));
         assertThat(isTrustedAlone()).isFalse();
@@ -50,7 +50,7 @@ class SoleReplicaCheckTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ACTIVE", "DRAINING"})
-    void theAnswerOfANodeThatTakesPartEndsTheWait(NodeState state) {
+    void theResponseOfANodeThatIsActiveEndsTheWait(NodeState state) {
         startAmongOthers();
         solitude.entered(PEER, state);
         assertThat(isTrustedAlone()).isFalse();

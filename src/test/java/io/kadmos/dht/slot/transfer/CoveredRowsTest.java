@@ -44,7 +44,7 @@ class CoveredRowsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void noWarmUpTakeoverOrAcceptanceStoresARowAboveTheCeiling(long seed) {
+    void noPreCopyStateTransferOrAcceptanceStoresARowAboveTheCeiling(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         new PreCopies(joiner.context, new TransferProgress()).register(joiner);
         joiner.context.table().onChange(new StateTransfers(joiner.context, new TransferProgress(), _ -> {})::changed);

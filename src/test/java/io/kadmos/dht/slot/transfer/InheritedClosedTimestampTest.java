@@ -36,7 +36,7 @@ class InheritedClosedTimestampTest {
     private final long now = joiner.context.clock().latest();
 
     @Test
-    void theNewcomerAcceptsNothingLongBeforeThePosition() {
+    void theJoinerAcceptsNothingLongBeforeThePosition() {
         long position = positionOfTheGiver();
         moveTheSlot();
         assertThat(accept(position - HybridClock.span(ChangePoint.LATENESS) - 1)).isInstanceOf(Response.Preempted.class);
@@ -44,7 +44,7 @@ class InheritedClosedTimestampTest {
     }
 
     @Test
-    void aNewcomerThatIsFarBehindThePositionTakesWritesAndListsThem() {
+    void aJoinerThatIsFarBehindThePositionTakesWritesAndListsThem() {
         handover.giver.context.clock().resume(now + HybridClock.span(Duration.ofDays(17)));
         long position = positionOfTheGiver();
         moveTheSlot();

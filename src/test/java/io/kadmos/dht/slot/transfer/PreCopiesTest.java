@@ -32,7 +32,7 @@ class PreCopiesTest {
     private final PreCopies preCopies = new PreCopies(replica.context, new TransferProgress());
 
     @Test
-    void aNewcomerIsWarmWhenItHasTheRowsAndNotAnyMoreWhenItDrains() {
+    void aJoinerReportsItsPreCopyAsCompleteUntilItDrains() {
         replica.context.table().adopt(WITHOUT_IT);
         assertThat(copied(1, LoneReplica.OTHER)).isEmpty();
         replica.pass();
@@ -53,7 +53,7 @@ class PreCopiesTest {
     }
 
     @Test
-    void whoHasTheRowsFromTheEpochBeforeIsWarmAtOnce() {
+    void aPreviousMemberNeedsNoPreCopy() {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         ConfigurationTransition second = new ConfigurationTransition(
                 new Configuration(1, List.of(LoneReplica.SELF, LoneReplica.OTHER)),
@@ -64,7 +64,7 @@ class PreCopiesTest {
 
     /** The joining replica must not leave before it knows the decision. */
     @Test
-    void aNewcomerThatIsWarmExpectsASlotUntilItHearsOfADecision() {
+    void aPreCopiedJoinerExpectsASlotUntilTheDecision() {
         replica.context.table().adopt(WITHOUT_IT);
         copied(1, LoneReplica.OTHER);
         assertThat(preCopies.expected()).isZero();
@@ -77,7 +77,7 @@ class PreCopiesTest {
 
     /** The proposer would keep a lost disk in the slot's configuration instead of this disk. */
     @Test
-    void aMemberIsNoNewcomerOfItsSlot() {
+    void aMemberDoesNotPreCopyItsOwnSlot() {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         assertThat(copied(1, LoneReplica.SELF, LoneReplica.OTHER)).isEmpty();
     }

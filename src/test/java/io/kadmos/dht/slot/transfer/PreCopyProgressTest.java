@@ -41,14 +41,14 @@ class PreCopyProgressTest {
     }
 
     @Test
-    void smallSlotsWarmUpTogether() {
+    void smallSlotsPreCopyTogether() {
         preCopySlotsOf(1);
         trio.pass(ofSeconds(1));
         assertThat(handover.mostSlotsAtOnce()).isGreaterThan(1);
     }
 
     @Test
-    void slotsWithTheLargestValuesWarmUpAboutFourAtATime() {
+    void slotsWithTheLargestValuesPreCopyAboutFourAtATime() {
         Handover dense = new Handover(new SlotSpace(4));
         PreCopies many = new PreCopies(dense.joiner.context, progress);
         many.register(dense.joiner);
@@ -63,7 +63,7 @@ class PreCopyProgressTest {
      * Otherwise, the source is asked for more data than its channel can carry, and fetches wait until they time out.
      */
     @Test
-    void aFewEmptySlotsBetweenLargeOnesDoNotLetManyWarmUpTogether() {
+    void aFewEmptySlotsBetweenLargeOnesDoNotLetManyPreCopyTogether() {
         Handover sparse = new Handover(new SlotSpace(6));
         PreCopies many = new PreCopies(sparse.joiner.context, progress);
         many.register(sparse.joiner);
@@ -75,7 +75,7 @@ class PreCopyProgressTest {
     }
 
     @Test
-    void behindALargeSlotSmallOnesWarmUpManyAtATimeAgain() {
+    void afterALargeSlotSmallOnesPreCopyManyAtATimeAgain() {
         Handover mixed = new Handover(new SlotSpace(7));
         new PreCopies(mixed.joiner.context, progress).register(mixed.joiner);
         mixed.offer(SLOT, 200_000);

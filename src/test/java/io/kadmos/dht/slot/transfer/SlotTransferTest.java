@@ -47,7 +47,7 @@ class SlotTransferTest {
 
     /** One page of the source spans several pages of the receiver. */
     @Test
-    void overManyPagesOnlyWhatIsMissingIsFetchedAndOnlyWhatTheGiverLacksIsObsolete() {
+    void overManyPagesOnlyWhatIsMissingIsFetchedAndOnlyWhatTheSourceLacksIsObsolete() {
         List<Key> keys = ThreeReplicaFixture.keys(4 * Response.Rows.MAX_ROWS);
         List<Key> given = IntStream.range(0, keys.size()).filter(i -> i % 3 == 0).mapToObj(keys::get).toList();
         List<Key> missing = List.of(given.getFirst(), given.getLast());
@@ -61,7 +61,7 @@ class SlotTransferTest {
     }
 
     @Test
-    void aNewcomerTakesTheRecordsOfTheGiverEvenInPlaceOfNewerOnes() {
+    void aJoinerTakesTheRecordsOfTheSourceEvenInPlaceOfNewerOnes() {
         eachIsAheadInOneKey();
         assertThat(transfer(withoutTaker)).contains(Set.of());
         assertThat(taker.held(KEY)).contains(newer);
@@ -78,7 +78,7 @@ class SlotTransferTest {
     }
 
     @Test
-    void aValueOfAnOlderEpochThatTheGiverLacksIsReportedAsDiscarded() {
+    void aValueOfAnOlderEpochThatTheSourceLacksIsReportedAsDiscarded() {
         taker.hold(KEY, older);
         taker.hold(OTHER_KEY, trio.tombstone(1));
         assertThat(transfer(new Configuration(2, withTaker.members()))).contains(Set.of(KEY, OTHER_KEY));
@@ -86,13 +86,13 @@ class SlotTransferTest {
     }
 
     @Test
-    void aDamagedRowThatTheGiverLacksIsObsolete() {
+    void aCorruptRowThatTheSourceLacksIsObsolete() {
         taker.holdCorrupt(KEY, older);
         assertThat(transfer(withoutTaker)).contains(Set.of(KEY));
     }
 
     @Test
-    void aDamagedRowThatTheGiverHasIsMended() {
+    void aCorruptRowThatTheSourceHasIsRepaired() {
         taker.holdCorrupt(KEY, older);
         giver.hold(KEY, older);
         assertThat(transfer(withTaker)).contains(Set.of());
@@ -118,19 +118,19 @@ class SlotTransferTest {
     }
 
     @Test
-    void aRangeThatTheTakerCannotReadFailsTheTransfer() {
+    void aRangeThatTheReceiverCannotReadFailsTheTransfer() {
         taker.disk.unreadable(true);
         assertThat(transfer(withoutTaker)).isEmpty();
     }
 
     @Test
-    void aRowThatTheOnlyGiverCannotReadFailsTheTransfer() {
+    void aRowThatTheOnlySourceCannotReadFailsTheTransfer() {
         giver.holdCorrupt(KEY, older);
         assertThat(transfer(withoutTaker)).isEmpty();
     }
 
     @Test
-    void theTakerLearnsOfANewerEpochFromTheGiver() {
+    void theReceiverLearnsOfANewerEpochFromTheSource() {
         Configuration next = new Configuration(2, withoutTaker.members());
         giver.context.table().learn(SLOT, new ConfigurationTransition(withoutTaker, next));
         assertThat(transfer(withoutTaker)).isEmpty();
@@ -138,7 +138,7 @@ class SlotTransferTest {
     }
 
     @Test
-    void aTransferThatIsNotWantedFailsWithoutAQuestion() {
+    void aTransferThatIsNotWantedFailsWithoutARequest() {
         isWanted = false;
         assertThat(transfer(withoutTaker)).isEmpty();
         assertThat(giver.asked).isEmpty();

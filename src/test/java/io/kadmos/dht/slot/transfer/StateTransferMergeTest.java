@@ -82,7 +82,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void aKeyThatIsDamagedSomewhereNeedsAQuorumOfTheOthers() {
+    void aKeyThatIsCorruptSomewhereNeedsAQuorumOfTheOthers() {
         merge.add(A, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE));
         assertThat(merge.add(B, page(row(FIRST, EPOCH - 1, 3)))).isEmpty();
         assertThat(merge.add(C, page(row(FIRST, EPOCH - 1, 3)))).map(Merged::winners).get().asInstanceOf(LIST)
@@ -90,7 +90,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void ofTwoMembersOneIsEnoughForWhatIsDamagedAtTheOther() {
+    void oneOfTwoMembersSufficesForAKeyCorruptAtTheOther() {
         StateTransferMerge both = new StateTransferMerge(JOINER, new Configuration(EPOCH, List.of(A, B)), 2);
         assertThat(both.add(A, page(row(FIRST, EPOCH, 1), row(SECOND, EPOCH, 1)))).isEmpty();
         assertThat(both.add(B,
@@ -100,7 +100,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void behindARecoveryEverySurvivorHandsOverItsPage() {
+    void afterARecoveryEverySurvivorHandsOverItsPage() {
         StateTransferMerge recovering = new StateTransferMerge(JOINER, PREVIOUS, PREVIOUS.members().size());
         assertThat(recovering.add(A, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE))).isEmpty();
         assertThat(recovering.add(B, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE))).isEmpty();
@@ -115,7 +115,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void whatIsDamagedAtOneActiveMemberIsTakenFromAnother() {
+    void whatIsCorruptAtOneActiveMemberIsTakenFromAnother() {
         assertThat(merge.add(A,
                 new StateTransferPage(true, List.of(row(SECOND, EPOCH, 1)), List.of(FIRST), false, ClosedTimestamp.NONE)))
                 .isEmpty();
@@ -136,7 +136,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void whatNobodyCanReadStaysDamagedUnlessAMemberIsNew() {
+    void whatNobodyCanReadStaysCorruptUnlessAMemberIsNew() {
         StateTransferPage page = corrupt(FIRST, row(SECOND, EPOCH, 1));
         StateTransferMerge stuck = stuck(page, page, page);
         assertThat(stuck.keepingCorruption(List.of(A, B)))
@@ -145,20 +145,20 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void noDamageIsKeptWithoutEveryPageOrWithoutASealedOwnOne() {
+    void noCorruptionIsKeptWithoutEveryPageOrWithoutASealedOwnOne() {
         assertThat(stuck(corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A))).isEmpty();
         assertThat(stuck(active(corrupt(FIRST)), corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A))).isEmpty();
     }
 
     @Test
-    void noDamageIsKeptWhereOneMemberHasTheKeyOrLacksIt() {
+    void noCorruptionIsKeptWhereOneMemberHasTheKeyOrLacksIt() {
         for (StateTransferPage intact : List.of(page(row(FIRST, EPOCH, 1)), page())) {
             assertThat(stuck(corrupt(FIRST), corrupt(FIRST), intact).keepingCorruption(List.of(A))).isEmpty();
         }
     }
 
     @Test
-    void besideKeptDamageAllThatAnActiveMemberHoldsSurvivesUpToTheShortestPage() {
+    void despiteKeptCorruptionAllThatAnActiveMemberHoldsSurvivesUpToTheShortestPage() {
         RowDigest old = row(FIRST, EPOCH - 1, 1);
         StateTransferMerge stuck = stuck(corrupt(SECOND), active(corrupt(SECOND, old, row(THIRD, EPOCH, 1))),
                 new StateTransferPage(false, List.of(), List.of(SECOND), true, ClosedTimestamp.NONE));
@@ -167,7 +167,7 @@ class StateTransferMergeTest {
     }
 
     @Test
-    void besideKeptDamageEnoughSealedMembersStandInForAnActiveOne() {
+    void despiteKeptCorruptionEnoughSealedMembersStandInForAnActiveOne() {
         StateTransferPage sealed = corrupt(FIRST, row(SECOND, EPOCH, 1));
         StateTransferPage worse = new StateTransferPage(true, List.of(), List.of(FIRST, SECOND), false, ClosedTimestamp.NONE);
         assertThat(stuck(sealed, sealed, worse).keepingCorruption(PREVIOUS.members()))

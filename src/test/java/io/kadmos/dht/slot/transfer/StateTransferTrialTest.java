@@ -34,13 +34,13 @@ class StateTransferTrialTest {
     private final PlayedCluster cluster = new PlayedCluster();
 
     @Test
-    void soundPagesBlockNothing() {
+    void intactPagesBlockNothing() {
         assertThat(isBlocked(cluster.successors, new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE)))
                 .isFalse();
     }
 
     @Test
-    void damageOnALaterPageBlocksOnlyWhereAMemberIsNew() {
+    void corruptionOnALaterPageBlocksOnlyWhereAMemberIsNew() {
         assertThat(isBlocked(cluster.successors, CORRUPT)).isTrue();
         assertThat(isBlocked(cluster.present, CORRUPT)).isFalse();
     }

@@ -58,7 +58,7 @@ class StateTransfersTest {
     }
 
     @Test
-    void aDiskThatIsNotBelievedTakesNothingOver() {
+    void aDiskThatIsNotTrustedTakesNothingOver() {
         joiner.context.table().trust().contested("a copy");
         handover.appoint(SLOT, 2);
         handover.trio.pass(ofSeconds(1));
@@ -67,7 +67,7 @@ class StateTransfersTest {
     }
 
     @Test
-    void thousandsOfWaitingTakeoversThatCannotBeginDoNotFillTheStack() {
+    void thousandsOfWaitingStateTransfersThatCannotBeginDoNotFillTheStack() {
         Handover large = new Handover(SlotSpace.DEFAULT);
         StateTransfers many = new StateTransfers(large.joiner.context, new TransferProgress(), _ -> {});
         large.joiner.context.table().onChange(many::changed);

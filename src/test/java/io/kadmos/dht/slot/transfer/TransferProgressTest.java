@@ -22,7 +22,7 @@ class TransferProgressTest {
     }
 
     @Test
-    void beginsAnewWhenSomethingMovesAgain() {
+    void beginsAgainWhenSomethingMovesAgain() {
         progress.moved(3, 300);
         progress.slotDone(0);
         progress.moved(1, 7);
@@ -33,7 +33,7 @@ class TransferProgressTest {
     }
 
     @Test
-    void aWarmUpRestsAsLongAsItWaitsAndATakeoverNever() {
+    void throttlesAPreCopyButNeverAStateTransfer() {
         Duration took = Duration.ofMillis(30);
         assertThat(Pace.BELOW_CLIENTS.rest(took)).isEqualTo(took);
         assertThat(Pace.AT_ONCE.rest(took)).isZero();

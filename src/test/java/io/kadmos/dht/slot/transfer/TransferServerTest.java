@@ -120,7 +120,7 @@ class TransferServerTest {
     }
 
     @Test
-    void handsOverNothingFromADiskThatWasPutBack() {
+    void handsOverNothingFromADiskThatWasRolledBack() {
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         replica.context.table().trust().seen(LoneReplica.OTHER, 1);
         ask(RPC_METHOD);
@@ -133,7 +133,7 @@ class TransferServerTest {
      * its rows as rows of their own epoch, and the rows that it lacks as deleted.
      */
     @Test
-    void handsOverNothingIfItHearsOfItsClusterWhileItAnswers() {
+    void handsOverNothingIfItBootstrapsDuringTheRequest() {
         ask(RPC_METHOD);
         replica.context.table().adopt(LoneReplica.BOOTSTRAP_RECORD);
         replica.pass();
