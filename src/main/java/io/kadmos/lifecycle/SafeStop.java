@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.http.cluster.StopCheck;
-import io.kadmos.http.problem.Problem;
 import io.kadmos.kubernetes.StopTurn;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.StopCheck;
 
 /**
  * Decides how long a pod that will return keeps serving after SIGTERM: until its stop costs no slot its majority, for

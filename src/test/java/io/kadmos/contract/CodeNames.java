@@ -16,7 +16,7 @@ import io.kadmos.config.startup.CommandLine;
 import io.kadmos.dht.message.RequestType;
 import io.kadmos.dht.node.Readiness;
 import io.kadmos.dht.register.KeyChange;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.problem.Problem;
 
 /** The public names that a healthy node does not show, from the types and the source code that define them. */
 final class CodeNames {

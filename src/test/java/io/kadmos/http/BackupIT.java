@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import io.kadmos.http.kv.Spools;
+import io.kadmos.http.common.Spools;
 
 /** Tests backup and restore from one single-node cluster to another, and back. */
 final class BackupIT {

@@ -266,4 +266,14 @@ final class BatchIT {
         assertThat(reply.headers().firstValue("Content-Type")).contains("application/x-ndjson");
         return reply.body().lines().map(json::readTree).toList();
     }
+
+    @Test
+    void everyLineButTheFirstCountsAgainstTheRateLimit() {
+        try (RunningGateway limited = RunningGateway.start("--kadmos.http.rate-limit=1")) {
+            List<String> results = limited.send("POST", "/kv/", "{\"get\":\"k\"}\n".repeat(100),
+                    "Content-Type: application/x-ndjson").body().lines().toList();
+            assertThat(results.getFirst()).doesNotContain("rate-limited");
+            assertThat(results).hasSize(100).anyMatch(line -> line.contains("rate-limited"));
+        }
+    }
 }

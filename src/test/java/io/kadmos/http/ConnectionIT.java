@@ -30,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import io.kadmos.http.common.RequestTracing;
 import io.kadmos.http.events.EventFeed;
 
 /** Tests that connections are closed on time for slow clients, excess clients of one address and departed clients. */

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.DigestUtils;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.OpId;
@@ -37,7 +36,13 @@ import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.Written;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.ChunkBudget;
+import io.kadmos.service.limits.ValueLimit;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.NodeCalls;
 
 /** Tests values above 1 MiB through one gateway. */
 final class LargeValueIT {
@@ -59,7 +64,7 @@ final class LargeValueIT {
     @AfterEach
     void noMemoryStaysReserved() {
         await().atMost(TIMEOUT).until(() -> gateway.admission().bytes() == 0
-                && gateway.bean(LargeValues.class).chunksInMemory() == 0);
+                && gateway.bean(LargeValues.class).memory().chunksInMemory() == 0);
     }
 
     @AfterAll
@@ -110,17 +115,16 @@ final class LargeValueIT {
     @Test
     void aLengthThatExceedsTheFreeAndReclaimableSpaceGets507() {
         try (RunningGateway empty = RunningGateway.start("--kadmos.http.request-deadline=20s")) {
-            Operations operations = empty.bean(Operations.class);
-            LargeValues nearlyFull = new LargeValues(empty.bean(Node.class), empty.bean(ValueLimit.class), 2,
+            LargeValues nearlyFull = new LargeValues(empty.bean(Node.class), empty.bean(NodeCalls.class), empty.bean(ValueLimit.class), new ChunkBudget(2),
                     () -> MIB);
-            nearlyFull.requireSpace(MIB, operations);
-            assertThatThrownBy(() -> nearlyFull.requireSpace(MIB + 1, operations))
+            nearlyFull.requireSpace(MIB);
+            assertThatThrownBy(() -> nearlyFull.requireSpace(MIB + 1))
                     .isInstanceOfSatisfying(Problem.class, problem -> assertThat(problem.status()).isEqualTo(507));
 
             empty.put("/kv/replaced", VALUE);
             empty.put("/kv/replaced", "small");
             await().atMost(TIMEOUT).ignoreException(Problem.class)
-                    .untilAsserted(() -> nearlyFull.requireSpace(MIB + 1, operations));
+                    .untilAsserted(() -> nearlyFull.requireSpace(MIB + 1));
         }
     }
 
@@ -190,10 +194,10 @@ final class LargeValueIT {
     @Test
     void aMissingChunkFailsTheTransfer() {
         gateway.put("/kv/broken", VALUE, "Content-Encoding: x-test");
-        Operations operations = gateway.bean(Operations.class);
-        Manifest manifest = Manifest.of(((Read) operations.get(Key.of("broken"), Consistency.LINEARIZABLE)).value()
+        KeyOperations operations = gateway.bean(KeyOperations.class);
+        Manifest manifest = Manifest.of(((Read) operations.readUnlimited(Requester.NODE, Key.of("broken"))).value()
                 .orElseThrow().body()).orElseThrow();
-        assertThat(operations.write(manifest.upload().chunkKey(2),
+        assertThat(operations.writeUnlimited(manifest.upload().chunkKey(2),
                 new Mutation(OpId.once(1), Conditions.NONE, new Mutation.Effect.Delete()))).isInstanceOf(Written.class);
 
         assertThatThrownBy(() -> gateway.get("/kv/broken")).isInstanceOf(UncheckedIOException.class);
@@ -205,18 +209,16 @@ final class LargeValueIT {
 
     @Test
     void moreStreamsThanPermitsWaitForTheirTurn() {
-        LargeValues scarce = new LargeValues(gateway.bean(Node.class), gateway.bean(ValueLimit.class), 2, () -> 0);
+        LargeValues scarce = new LargeValues(gateway.bean(Node.class), gateway.bean(NodeCalls.class), gateway.bean(ValueLimit.class), new ChunkBudget(2), () -> 0);
         assertThat(IntStream.range(0, 4).boxed().gather(Gatherers.mapConcurrent(4, i -> {
             try {
-                return scarce.write(Key.of("queued/" + i), new ByteArrayInputStream(new byte[2 * MIB]),
-                        () -> new Commit(OpId.once(1), Conditions.NONE, "a/b", "", null),
-                        gateway.bean(Operations.class),
-                        () -> {});
+                return scarce.write(Requester.NODE, Key.of("queued/" + i), -1, new ByteArrayInputStream(new byte[2 * MIB]),
+                        () -> new Commit(OpId.once(1), Conditions.NONE, "a/b", "", null));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }))).hasSize(4).hasOnlyElementsOfType(Written.class);
-        assertThat(scarce.chunksInMemory()).isZero();
+        assertThat(scarce.memory().chunksInMemory()).isZero();
     }
 
     private static String firstStatus(String path, int length, String headers) throws IOException {

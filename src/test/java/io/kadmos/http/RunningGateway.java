@@ -35,6 +35,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import io.kadmos.Kadmos;
 import io.kadmos.dht.runtime.EventLoop;
 import io.kadmos.http.events.EventFeed;
+import io.kadmos.service.limits.Admission;
 
 /** A single-node cluster in this process, with free ports and in-memory storage, and an HTTP client for it. */
 public final class RunningGateway implements AutoCloseable {

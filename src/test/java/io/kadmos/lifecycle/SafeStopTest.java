@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.http.cluster.StopCheck;
 import io.kadmos.kubernetes.Pod;
 import io.kadmos.kubernetes.StopTurn;
+import io.kadmos.service.StopCheck;
 
 final class SafeStopTest {
 

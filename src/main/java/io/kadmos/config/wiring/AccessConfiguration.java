@@ -2,25 +2,23 @@ package io.kadmos.config.wiring;
 
 import java.nio.file.Path;
 import java.util.Objects;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
+import io.kadmos.access.AccessTokens;
+import io.kadmos.access.Authenticator;
+import io.kadmos.access.RateLimit;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.KeyringSource;
 import io.kadmos.config.settings.ReloadTimer;
 import io.kadmos.config.settings.Reloaded;
 import io.kadmos.config.settings.SettingFiles;
 import io.kadmos.dht.node.Node;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.access.AccessTokens;
 import io.kadmos.http.access.BrowserRules;
 import io.kadmos.http.access.BrowserRules.Authentication;
-import io.kadmos.http.access.KeyAccess;
-import io.kadmos.http.access.RateLimit;
-import io.kadmos.http.access.TokenAuthorization;
+import io.kadmos.service.limits.GatewaySettings;
 
 /** Wires client authorization, and reloads the tokens and the cluster keyring when their files change. */
 @Configuration(proxyBeanMethods = false)
@@ -45,11 +43,6 @@ class AccessConfiguration {
         return new RateLimit(gateway.requestsPerSecond());
     }
 
-    @Bean
-    KeyAccess keyAccess(RateLimit limit, ObjectProvider<TokenAuthorization> authorization) {
-        return new KeyAccess(limit, authorization.getIfAvailable());
-    }
-
     /** Starts watching after the node has started. A change made during startup is picked up then. */
     @Bean
     SmartInitializingSingleton keyringChanges(KeyringSource keyring, ReloadTimer timer, Node node) {
@@ -58,12 +51,12 @@ class AccessConfiguration {
 
     @Bean
     @ConditionalOnProperty(name = "kadmos.http.auth.mode", havingValue = "token")
-    TokenAuthorization tokenAuthorization(KadmosSettings settings, GatewaySettings gateway, ReloadTimer timer) {
+    Authenticator authenticator(KadmosSettings settings, ReloadTimer timer) {
         Path file = Path.of(Objects.requireNonNull(settings.http().auth().tokensFile(), "checked with the settings"));
         var tokens = Reloaded.read("kadmos.http.auth.tokens-file=" + file,
                 () -> SettingFiles.text(file, MAX_FILE_BYTES), AccessTokens::parse);
-        var authorization = new TokenAuthorization(tokens.first(), gateway);
-        timer.watch(tokens, authorization::replace);
-        return authorization;
+        var authenticator = new Authenticator(tokens.first());
+        timer.watch(tokens, authenticator::replace);
+        return authenticator;
     }
 }

@@ -1,12 +1,12 @@
 package io.kadmos.config.wiring;
 
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
-import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.web.filter.RequestContextFilter;
 import tools.jackson.databind.json.JsonMapper;
@@ -17,34 +17,34 @@ import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.startup.WebServerSettings;
 import io.kadmos.dht.node.Node;
-import io.kadmos.http.Admission;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.LargeValues;
-import io.kadmos.http.OperationListener;
-import io.kadmos.http.Operations;
-import io.kadmos.http.RequestTracing;
-import io.kadmos.http.ValueLimit;
-import io.kadmos.http.access.KeyAccess;
-import io.kadmos.http.backup.BackupFormat;
-import io.kadmos.http.backup.Backups;
-import io.kadmos.http.backup.RetryPolicy;
 import io.kadmos.http.batch.BatchLimits;
-import io.kadmos.http.kv.KeyHandlers;
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.kv.KeyValueServlet;
-import io.kadmos.http.kv.Spools;
-import io.kadmos.http.listing.Folders;
-import io.kadmos.http.listing.Listings;
-import io.kadmos.http.listing.Pages;
+import io.kadmos.http.common.BodyReader;
+import io.kadmos.http.common.FrontEnd;
+import io.kadmos.http.common.FrontEndServlet;
+import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.ListingStreams;
+import io.kadmos.http.common.RequestTracing;
+import io.kadmos.http.common.Spools;
 import io.kadmos.http.problem.ProblemWriter;
 import io.kadmos.http.tomcat.ShutdownDelay;
 import io.kadmos.http.watch.SubscriberQuota;
 import io.kadmos.http.watch.Watches;
 import io.kadmos.observability.NodeMeters;
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.backup.BackupFormat;
+import io.kadmos.service.backup.Backups;
+import io.kadmos.service.backup.RetryPolicy;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.ChunkBudget;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.ValueLimit;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.NodeCalls;
 
 /** Wires the parts of the gateway that need the node and its settings. */
 @Configuration(proxyBeanMethods = false)
-@Import(KeyHandlers.class)
 class GatewayConfiguration {
 
     /** Checks the web server settings before any bean creates files that a failed startup would leave behind. */
@@ -54,19 +54,14 @@ class GatewayConfiguration {
     }
 
     @Bean
-    Operations operations(Node node, GatewaySettings settings, OperationListener listener) {
-        return new Operations(node, settings.requestDeadline(), listener);
-    }
-
-    @Bean
     ShutdownDelay shutdownDelay(KadmosSettings settings) {
         return new ShutdownDelay(settings.node().stopDelay());
     }
 
     @Bean
-    Backups backups(GatewaySettings settings, HeapShares shares, Operations operations, LargeValues large,
-            JsonMapper json) {
-        return new Backups(operations, large, new BackupFormat(json, settings), new RetryPolicy(Backups.RETRY_TIMEOUT),
+    Backups backups(GatewaySettings settings, HeapShares shares, KeyOperations operations, LargeValues large,
+            ClusterService cluster, JsonMapper json) {
+        return new Backups(cluster, operations, large, new BackupFormat(json, settings), new RetryPolicy(Backups.RETRY_TIMEOUT),
                 shares.backupValues());
     }
 
@@ -97,28 +92,14 @@ class GatewayConfiguration {
     }
 
     @Bean
-    Pages pages(KadmosSettings settings, KeyAccess access, Admission admission, Spools spools) {
-        return new Pages(settings.http().maxPageKeys(), request -> access.of(request).readable(), admission, spools);
+    ListingStreams pages(KadmosSettings settings, KeyValueService service, Spools spools) {
+        return new ListingStreams(settings.http().maxPageKeys(), service, spools);
     }
 
     @Bean
-    KeyHandlers.Handler listings(Pages pages, JsonMapper json) {
-        return new Listings(pages, json);
-    }
-
-    @Bean
-    KeyHandlers.Handler folders(Pages pages, GatewaySettings settings, Admission admission) {
-        return new Folders(pages, settings, admission);
-    }
-
-    @Bean
-    LargeValues largeValues(Node node, ValueLimit limit, HeapShares shares, NodeStorage storage) {
-        return new LargeValues(node, limit, shares.streamedChunks(), () -> storage.disk().usage().freeBytes());
-    }
-
-    @Bean
-    KeyHandlers.Permissions permissions(KeyAccess access) {
-        return (request, method, key) -> access.of(request).require(method, key);
+    LargeValues largeValues(Node node, NodeCalls calls, ValueLimit limit, HeapShares shares, NodeStorage storage) {
+        return new LargeValues(node, calls, limit, new ChunkBudget(shares.streamedChunks()),
+                () -> storage.disk().usage().freeBytes());
     }
 
     /** Disables Spring's per-thread request context: key requests do not need it, and the dispatcher sets its own. */
@@ -130,12 +111,24 @@ class GatewayConfiguration {
     }
 
     @Bean
-    ServletRegistrationBean<KeyValueServlet> keyValueServlet(GatewaySettings settings, Operations operations,
-            ObjectProvider<RequestTracing> tracing, Admission admission, KeyHandlers handlers, ProblemWriter problems) {
-        var servlet = new KeyValueServlet(settings, operations,
-                tracing.getIfAvailable(() -> RequestTracing.PASSING), admission, handlers, problems);
-        var registration = new ServletRegistrationBean<>(servlet, KeyPath.PREFIX + "*");
-        registration.setLoadOnStartup(1);
-        return registration;
+    KeyPath keyPath(GatewaySettings settings) {
+        return new KeyPath(settings.maxKeyBytes());
+    }
+
+    @Bean
+    BodyReader bodyReader(GatewaySettings settings, Admission admission) {
+        return new BodyReader(settings.maxValueBytes(), admission);
+    }
+
+    @Bean
+    ServletContextInitializer frontEndServlets(List<FrontEnd> frontEnds, ObjectProvider<RequestTracing> tracing,
+            ProblemWriter problems) {
+        return context -> frontEnds.forEach(each -> {
+            var registration = context.addServlet(each.paths().prefix(),
+                    new FrontEndServlet(each, tracing.getIfAvailable(() -> RequestTracing.PASSING), problems));
+            registration.addMapping(each.paths().prefix() + "*");
+            registration.setAsyncSupported(true);
+            registration.setLoadOnStartup(1);
+        });
     }
 }

@@ -11,12 +11,12 @@ import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.SettingException;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.node.NodeIdentity;
-import io.kadmos.http.cluster.StopChecks;
 import io.kadmos.kubernetes.ApiServer;
 import io.kadmos.kubernetes.Pod;
 import io.kadmos.lifecycle.ApiServers;
 import io.kadmos.lifecycle.PodDrain;
 import io.kadmos.lifecycle.SafeStop;
+import io.kadmos.service.ClusterService;
 
 /** Wires the automatic drain of a node whose StatefulSet is scaled down, and the safe stop of other pods. */
 @Configuration(proxyBeanMethods = false)
@@ -27,14 +27,14 @@ class KubernetesConfiguration {
     private static final Duration API_PATIENCE = Duration.ofSeconds(30);
 
     @Bean
-    PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, StopChecks checks,
+    PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, ClusterService checks,
             Environment environment) {
         Pod pod = Pod.named(identity.nodeName()).orElseThrow(() -> new SettingException(DETECTION
                 + "kadmos.node.name to be the name of a StatefulSet pod, such as kadmos-0, not "
                 + identity.nodeName()));
         ApiServer server = ApiServers.of(settings.kubernetes(), environment, DETECTION);
         SafeStop safeStop = new SafeStop(() -> server.turnOf(pod),
-                turn -> checks.check(identity.nodeName(), turn::isLeaving), InstantSource.system());
+                turn -> checks.checkStop(identity.nodeName(), turn::isLeaving), InstantSource.system());
         return new PodDrain(node, () -> server.terminationKindOf(pod, API_PATIENCE), () -> server.isTornDown(pod),
                 safeStop, settings.kubernetes().drainTimeout());
     }

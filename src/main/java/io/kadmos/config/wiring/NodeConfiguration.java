@@ -46,11 +46,6 @@ import io.kadmos.dht.routing.KademliaSettings;
 import io.kadmos.dht.runtime.AesGcm;
 import io.kadmos.dht.slot.SlotSettings;
 import io.kadmos.dht.storage.BodyTable;
-import io.kadmos.http.Admission;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.OperationListener;
-import io.kadmos.http.ValueLimit;
-import io.kadmos.http.WriteWindow;
 import io.kadmos.http.batch.BatchListener;
 import io.kadmos.http.events.EventFeed;
 import io.kadmos.http.tomcat.RequestListener;
@@ -66,6 +61,11 @@ import io.kadmos.platform.net.NativeAesGcm;
 import io.kadmos.platform.net.SeedAddress;
 import io.kadmos.platform.net.UdpTransport;
 import io.kadmos.platform.net.VertxEventLoop;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.ValueLimit;
+import io.kadmos.service.limits.WriteWindow;
+import io.kadmos.service.store.OperationListener;
 
 /** Wires a node. Spring closes these beans in reverse: node, socket, storage, event loop. */
 @Configuration(proxyBeanMethods = false)

@@ -7,7 +7,7 @@ import org.springframework.context.annotation.Configuration;
 import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.KadmosSettings.Storage.Engine;
-import io.kadmos.http.kv.Spools;
+import io.kadmos.http.common.Spools;
 
 /** Chooses where HTTP/1.0 responses are spooled. */
 @Configuration(proxyBeanMethods = false)

@@ -20,7 +20,7 @@ import org.springframework.util.StringUtils;
 
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.dht.node.NodeIdentity;
-import io.kadmos.http.RequestTracing;
+import io.kadmos.http.common.RequestTracing;
 import io.kadmos.observability.RequestSpan;
 import io.kadmos.observability.Tracing;
 import io.kadmos.observability.TracingSettings;
@@ -41,7 +41,7 @@ class TracingConfiguration {
     RequestTracing requestTracing(Tracing tracing) {
         return (method, parent) -> {
             RequestSpan span = tracing.begin(method, parent);
-            return new RequestTracing.Followed(span.trace(), span::responded);
+            return new RequestTracing.Traced(span.trace(), span::responded);
         };
     }
 

@@ -14,6 +14,8 @@ public record Conditions(@Nullable Tags ifMatch, @Nullable Tags ifNoneMatch) {
 
     /** Always true. */
     public static final Conditions NONE = new Conditions(null, null);
+    /** Always false. A write with these conditions succeeds only as the retry of a write that was applied. */
+    public static final Conditions NEVER = new Conditions(new Tags.OneOf(Set.of()), null);
 
     /** The versions that a condition names, or any version at all. */
     public sealed interface Tags {
@@ -45,5 +47,15 @@ public record Conditions(@Nullable Tags ifMatch, @Nullable Tags ifNoneMatch) {
     /** Whether both conditions hold for the current version, which is empty if the key holds no value. */
     public boolean hold(Optional<Version> current) {
         return (ifMatch == null || ifMatch.match(current)) && (ifNoneMatch == null || !ifNoneMatch.match(current));
+    }
+
+    /** Conditions that hold if these do, and the key still has the version that was read, or is still absent. */
+    public Conditions andUnchanged(Optional<Version> read) {
+        if (!hold(read)) {
+            return NEVER;
+        }
+        return read.isPresent()
+                ? new Conditions(new Tags.OneOf(Set.of(read.get())), null)
+                : new Conditions(null, new Tags.Any());
     }
 }

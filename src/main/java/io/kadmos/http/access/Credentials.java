@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Extracts the token from the Authorization header: a bearer token (RFC 6750), or the password of Basic authentication
@@ -31,14 +31,14 @@ final class Credentials {
         List<String> headers = Collections.list(request.getHeaders("Authorization"));
         if (headers.isEmpty()) {
             throw unauthenticated("the request must have the header \"Authorization: Bearer <token>\", or the token as"
-                    + " the password of Basic authentication", "Bearer");
+                    + " the password of Basic authentication");
         }
         String header = headers.size() == 1 ? headers.getFirst() : "";
         return group(BEARER, header)
                 .or(() -> group(BASIC, header).flatMap(Credentials::decode)
                         .flatMap(pair -> group(USER_AND_PASSWORD, pair)))
                 .orElseThrow(() -> unauthenticated("the request must have exactly one Authorization header: \"Bearer"
-                        + " <token>\", or Basic with the token as the password", "Bearer"));
+                        + " <token>\", or Basic with the token as the password"));
     }
 
     private static Optional<String> group(Pattern pattern, String text) {
@@ -55,7 +55,7 @@ final class Credentials {
     }
 
     /** A 401 with a Bearer challenge. The problem writer adds the Basic challenge, which depends on the client. */
-    static Problem unauthenticated(String detail, String challenge) {
-        return new Problem(Kind.UNAUTHENTICATED, detail).withHeader("WWW-Authenticate", challenge);
+    private static Problem unauthenticated(String detail) {
+        return new Problem(Kind.UNAUTHENTICATED, detail).withHeader("WWW-Authenticate", "Bearer");
     }
 }

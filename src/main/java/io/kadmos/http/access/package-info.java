@@ -1,7 +1,4 @@
-/**
- * Access control: {@code TokenAuthorization}, {@code RateLimit}, {@code BrowserRules} for origins and hosts, and
- * {@code ClientQuota} for long-lived clients. Runs on the request thread.
- */
+/** Authenticates requests, and applies the rules for browsers. */
 @NullMarked
 package io.kadmos.http.access;
 

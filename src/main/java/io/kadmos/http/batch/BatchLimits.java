@@ -1,7 +1,7 @@
 package io.kadmos.http.batch;
 
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * The limits of a batch.

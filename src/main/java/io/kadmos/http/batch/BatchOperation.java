@@ -1,10 +1,11 @@
 package io.kadmos.http.batch;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.register.Mutation;
-import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.record.Body;
+import io.kadmos.service.api.WriteOptions;
 
 /** The operation of one batch line. */
 sealed interface BatchOperation {
@@ -16,9 +17,7 @@ sealed interface BatchOperation {
 
     /** The size of the value that the operation holds in memory. */
     default int valueBytes() {
-        return this instanceof Write write && write.mutation().effect() instanceof Effect.Put put
-                ? put.body().value().length()
-                : 0;
+        return this instanceof Write write && write.value != null ? write.value.value().length() : 0;
     }
 
     /** To read a key. */
@@ -33,10 +32,11 @@ sealed interface BatchOperation {
     /**
      * A put or delete.
      *
-     * @param isKeyed whether the line has an idempotency key
+     * @param value null for a delete
      * @param ifMatch the condition as the client wrote it
      */
-    record Write(Key key, Mutation mutation, boolean isKeyed, Optional<String> ifMatch) implements BatchOperation {
+    record Write(Key key, @Nullable Body value, WriteOptions options,
+            Optional<String> ifMatch) implements BatchOperation {
 
         @Override
         public String method() {
@@ -44,7 +44,7 @@ sealed interface BatchOperation {
         }
 
         boolean isDelete() {
-            return mutation.effect() instanceof Effect.Delete;
+            return value == null;
         }
     }
 }

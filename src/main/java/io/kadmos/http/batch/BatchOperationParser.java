@@ -4,7 +4,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -12,17 +12,15 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.register.Conditions;
-import io.kadmos.dht.register.Mutation;
-import io.kadmos.dht.register.Mutation.Effect;
-import io.kadmos.http.EntityTags;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.kv.BodyReader;
-import io.kadmos.http.kv.ContentEncodings;
-import io.kadmos.http.kv.ContentTypes;
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.kv.OperationIds;
-import io.kadmos.http.kv.TimeToLive;
-import io.kadmos.http.kv.ValueMembers;
+import io.kadmos.http.common.BodyReader;
+import io.kadmos.http.common.EntityTags;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.value.ContentEncodings;
+import io.kadmos.service.value.ContentTypes;
+import io.kadmos.service.value.KeyNames;
+import io.kadmos.service.value.TimeToLive;
+import io.kadmos.service.value.ValueMembers;
 
 /**
  * Parses batch lines: {@code {"get":"k"}}, {@code {"put":"k","value":"aGk="}} or {@code "text":"hi"}, and
@@ -35,15 +33,13 @@ final class BatchOperationParser {
     private static final String TEXT = "text/plain;charset=utf-8";
 
     private final JsonMapper json;
-    private final KeyPath keys;
+    private final KeyNames keys;
     private final int maxValueBytes;
-    private final OperationIds operationIds;
 
-    BatchOperationParser(JsonMapper json, GatewaySettings settings, RandomGenerator random) {
+    BatchOperationParser(JsonMapper json, GatewaySettings settings) {
         this.json = json;
-        this.keys = new KeyPath(settings.maxKeyBytes());
+        this.keys = new KeyNames(settings.maxKeyBytes());
         this.maxValueBytes = settings.maxValueBytes();
-        this.operationIds = new OperationIds(random);
     }
 
     /** The longest line, without its end. */
@@ -54,7 +50,7 @@ final class BatchOperationParser {
     /**
      * Parses a line.
      *
-     * @throws io.kadmos.http.problem.Problem if it is malformed
+     * @throws io.kadmos.problem.Problem if it is malformed
      */
     BatchOperation parse(InputStream line) {
         LineMembers members = LineMembers.read(json, line);
@@ -66,22 +62,21 @@ final class BatchOperationParser {
             throw LineMembers.bad("a line must have exactly one of \"get\", \"put\" and \"delete\"");
         }
         BatchOperation order = get.<BatchOperation>map(BatchOperation.Get::new)
-                .or(() -> put.map(key -> write(key, "PUT", value(members), members)))
-                .or(() -> delete.map(key -> write(key, "DELETE", new Effect.Delete(), members))).orElseThrow();
+                .or(() -> put.map(key -> write(key, value(members), members)))
+                .or(() -> delete.map(key -> write(key, null, members))).orElseThrow();
         members.requireNone();
         return order;
     }
 
-    private BatchOperation write(Key key, String kind, Effect effect, LineMembers members) {
-        Optional<String> idempotencyKey = members.text("idempotencyKey").map(OperationIds::checked);
+    private BatchOperation write(Key key, @Nullable Body value, LineMembers members) {
+        Duration timeToLive = value == null ? null : members.text("ttl").map(TimeToLive::parse).orElse(null);
+        Optional<String> idempotencyKey = members.text("idempotencyKey").map(WriteOptions::checked);
         Optional<String> ifMatch = members.text("ifMatch");
         Conditions conditions = EntityTags.conditions(ifMatch, members.text("ifNoneMatch"));
-        return new BatchOperation.Write(key,
-                new Mutation(operationIds.of(idempotencyKey, kind, key), conditions, effect),
-                idempotencyKey.isPresent(), ifMatch);
+        return new BatchOperation.Write(key, value, new WriteOptions(conditions, idempotencyKey, timeToLive), ifMatch);
     }
 
-    private Effect value(LineMembers members) {
+    private Body value(LineMembers members) {
         Optional<Bytes> value = members.value();
         Optional<Bytes> text = members.text("text").map(BatchOperationParser::utf8);
         if (value.isPresent() == text.isPresent()) {
@@ -95,8 +90,7 @@ final class BatchOperationParser {
                 .orElse(text.isPresent() ? TEXT : ContentTypes.DEFAULT);
         String contentEncoding = members.text("contentEncoding").map(ContentEncodings::checked)
                 .orElse(Body.NOT_ENCODED);
-        Duration timeToLive = members.text("ttl").map(TimeToLive::parse).orElse(null);
-        return new Effect.Put(new Body(contentType, contentEncoding, bytes), timeToLive);
+        return new Body(contentType, contentEncoding, bytes);
     }
 
     private static Bytes utf8(String text) {

@@ -3,22 +3,25 @@ package io.kadmos.http.batch;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.access.RateLimit;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.register.ReadOutcome;
-import io.kadmos.dht.register.WriteOutcome;
-import io.kadmos.http.Admission;
-import io.kadmos.http.LineReader;
-import io.kadmos.http.MemoryBudget;
-import io.kadmos.http.Operations;
-import io.kadmos.http.Operations.PendingOperation;
-import io.kadmos.http.access.KeyAccess;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.api.PendingOperation;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.MemoryBudget;
+import io.kadmos.service.value.LineReader;
 
 /**
  * Reads batch lines, checks each like a separate request, and schedules its operation. An operation starts when the
@@ -39,8 +42,8 @@ final class BatchOperationReader {
     private final MemoryBudget budget;
     private final BatchLimits limits;
     private final Parts parts;
-    private final Operations operations;
-    private final KeyAccess.Client client;
+    private final Requester requester;
+    private final ClientNetwork client;
     /** Completes when a result has been sent; indexed by the operation's number modulo the size. */
     private final CompletableFuture<?>[] taken = new CompletableFuture<?>[MAX_BEGUN];
     /** The completion of the latest operation on each key. Finished entries are removed periodically. */
@@ -50,20 +53,21 @@ final class BatchOperationReader {
 
     /** What all batches of a node share. */
     @Component
-    record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission) {
+    record Parts(BatchOperationParser parser, BatchResultFormat format, Admission admission,
+            KeyValueService service, RateLimit rate) {
 
         Parts below(String proxyPrefix) {
-            return new Parts(parser, new BatchResultFormat(format, proxyPrefix), admission);
+            return new Parts(parser, new BatchResultFormat(format, proxyPrefix), admission, service, rate);
         }
     }
 
-    BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Operations operations,
-            KeyAccess.Client client) {
+    BatchOperationReader(LineReader lines, MemoryBudget budget, BatchLimits limits, Parts parts, Requester requester,
+            ClientNetwork client) {
         this.lines = lines;
         this.budget = budget;
         this.limits = limits;
         this.parts = parts;
-        this.operations = operations;
+        this.requester = requester;
         this.client = client;
         Arrays.fill(taken, NOW);
     }
@@ -126,7 +130,9 @@ final class BatchOperationReader {
                 isOver = true;
                 throw limits.exceeded(REST_UNDONE);
             }
-            client.count();
+            if (count > 0) { // the first line was counted as the request
+                parts.rate().count(client);
+            }
             return handler.get();
         } catch (Problem problem) {
             return refusal("PUT", problem);
@@ -134,31 +140,31 @@ final class BatchOperationReader {
     }
 
     private Reply begin(BatchOperation order) {
+        CompletableFuture<?> turn = CompletableFuture.allOf(taken[count % MAX_BEGUN],
+                latest.getOrDefault(order.key(), NOW));
         try {
-            client.require(order.method(), order.key());
+            Reply reply = switch (order) {
+                case BatchOperation.Get get -> read(get, turn);
+                case BatchOperation.Write write -> write(write, turn);
+            };
+            latest.put(order.key(), reply.outcome());
+            return reply;
         } catch (Problem problem) {
             return refusal(order.method(), problem);
         }
-        CompletableFuture<?> turn = CompletableFuture.allOf(taken[count % MAX_BEGUN],
-                latest.getOrDefault(order.key(), NOW));
-        Reply reply = switch (order) {
-            case BatchOperation.Get get -> read(get, turn);
-            case BatchOperation.Write write -> write(write, turn);
-        };
-        latest.put(order.key(), reply.outcome());
-        return reply;
     }
 
     private Reply read(BatchOperation.Get order, CompletableFuture<?> turn) {
         CompletableFuture<?> next = taken[(count + MAX_BEGUN - 1) % MAX_BEGUN];
-        PendingOperation<ReadOutcome> reading = operations.begin(order.key(), parts.admission(), turn, next);
+        PendingOperation<Optional<Read.Value>> reading = parts.service().beginRead(requester, order.key(), turn, next);
         long line = lines.number();
         BatchResultFormat format = parts.format();
         return Reply.to(reading, out -> format.write(line, order, () -> format.members(reading.await()), out));
     }
 
     private Reply write(BatchOperation.Write order, CompletableFuture<?> turn) {
-        PendingOperation<WriteOutcome> writing = operations.begin(order.key(), order.mutation(), parts.admission(), turn);
+        PendingOperation<Written> writing = parts.service().beginWrite(requester, order.key(), order.value(),
+                order.options(), turn);
         long line = lines.number();
         BatchResultFormat format = parts.format();
         return Reply.to(writing, out -> format.write(line, order, () -> format.members(order, writing.await()), out));

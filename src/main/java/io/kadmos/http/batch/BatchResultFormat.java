@@ -26,19 +26,16 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Read.Value;
-import io.kadmos.dht.register.ReadOutcome;
-import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.http.EntityTags;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.kv.ContentTypes;
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.kv.Representation;
-import io.kadmos.http.kv.Results;
-import io.kadmos.http.kv.ValueMembers;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.common.EntityTags;
+import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.ContentTypes;
+import io.kadmos.service.value.Representation;
+import io.kadmos.service.value.ValueMembers;
 
 /**
  * Writes batch results: {@code {"status":200,"contentType","etag","text"}}, {@code {"status":201,"etag"}}, or a
@@ -53,15 +50,13 @@ final class BatchResultFormat {
 
     private final ObjectWriter json;
     private final ProblemWriter problems;
-    private final Results results;
     private final String proxyPrefix;
 
     @Autowired
-    BatchResultFormat(JsonMapper json, ProblemWriter problems, GatewaySettings settings) {
+    BatchResultFormat(JsonMapper json, ProblemWriter problems) {
         this.json = json.writer().withoutFeatures(StreamWriteFeature.AUTO_CLOSE_TARGET,
                 StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
         this.problems = problems;
-        this.results = new Results(settings.maxValueBytes());
         this.proxyPrefix = "";
     }
 
@@ -69,7 +64,6 @@ final class BatchResultFormat {
     BatchResultFormat(BatchResultFormat shared, String proxyPrefix) {
         this.json = shared.json;
         this.problems = shared.problems;
-        this.results = shared.results;
         this.proxyPrefix = proxyPrefix;
     }
 
@@ -94,9 +88,9 @@ final class BatchResultFormat {
         return problems.body(problem.with("line", line), method, proxyPrefix, KeyPath.PREFIX);
     }
 
-    /** The result of a read. @throws Problem if the key does not exist or the read failed */
-    SequencedMap<String, Object> members(ReadOutcome outcome) {
-        Value value = Results.found(outcome, Consistency.LINEARIZABLE);
+    /** The result of a read. @throws Problem if the key does not exist */
+    SequencedMap<String, Object> members(Optional<Value> found) {
+        Value value = found.orElseThrow(() -> Outcomes.notFound(Consistency.LINEARIZABLE));
         if (Manifest.isIn(value.body())) {
             throw new Problem(Kind.VALUE_TOO_LARGE, "a batch returns values of at most " + Body.MAX_VALUE_BYTES
                     + " bytes; read this key with GET").with("limit", Body.MAX_VALUE_BYTES)
@@ -112,9 +106,8 @@ final class BatchResultFormat {
         return members;
     }
 
-    /** The result of a write. @throws Problem if it was not applied or its outcome is unknown */
-    SequencedMap<String, Object> members(BatchOperation.Write order, WriteOutcome outcome) {
-        Written written = results.written(outcome, order.isKeyed());
+    /** The result of a write. */
+    SequencedMap<String, Object> members(BatchOperation.Write order, Written written) {
         Applied applied = written.applied();
         SequencedMap<String, Object> members = new LinkedHashMap<>();
         if (order.isDelete()) {

@@ -11,23 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-import io.kadmos.http.LineReader;
-import io.kadmos.http.MemoryBudget;
-import io.kadmos.http.Operations;
-import io.kadmos.http.access.KeyAccess;
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.http.common.BodyRules;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.Query;
+import io.kadmos.http.common.RequestHeaders;
+import io.kadmos.http.common.Spools;
 import io.kadmos.http.connection.ServedConnection;
-import io.kadmos.http.kv.BodyRules;
-import io.kadmos.http.kv.ContentTypes;
-import io.kadmos.http.kv.KeyHandlers;
-import io.kadmos.http.kv.Query;
-import io.kadmos.http.kv.Spools;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProxyPrefix;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.limits.MemoryBudget;
+import io.kadmos.service.value.LineReader;
 
 /** Handles batch requests, {@code POST /kv/}. Thread-safe; runs on the request thread. */
 @Component
-final class Batches implements KeyHandlers.Handler {
+public final class Batches {
 
     private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
     private static final String CONTENT_TYPE = "application/x-ndjson";
@@ -37,29 +36,28 @@ final class Batches implements KeyHandlers.Handler {
 
     private final BatchLimits limits;
     private final BatchOperationReader.Parts parts;
-    private final KeyAccess access;
     private final BatchListener listener;
     private final Spools spools;
 
-    Batches(BatchLimits limits, BatchOperationReader.Parts parts, KeyAccess access, BatchListener listener,
+    Batches(BatchLimits limits, BatchOperationReader.Parts parts,  BatchListener listener,
             Spools spools) {
         this.limits = limits;
         this.parts = parts;
         this.spools = spools;
-        this.access = access;
         this.listener = listener;
     }
 
-    @Override
-    public void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
-            throws IOException {
+    /** Writes the response. */
+    public void handle(Exchange exchange) throws IOException {
+        HttpServletRequest request = exchange.request();
+        HttpServletResponse response = exchange.response();
         check(request);
         MemoryBudget budget = parts.admission().newAccount();
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), budget,
                 System::nanoTime);
         CountDownLatch bodyRead = new CountDownLatch(request.getContentLengthLong() > 0 ? 1 : 0);
         Batch batch = new Batch(new BatchOperationReader(lines, budget, limits, parts.below(ProxyPrefix.of(request)),
-                traced, access.of(request)), client(request, lines, bodyRead));
+                exchange.requester(), ClientNetwork.of(request.getRemoteAddr())), client(request, lines, bodyRead));
         response.setContentType(CONTENT_TYPE);
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Accel-Buffering", "no"); // nginx would hold results back until its buffer is full
@@ -85,7 +83,7 @@ final class Batches implements KeyHandlers.Handler {
 
     private void check(HttpServletRequest request) {
         var _ = new Query(request.getQueryString()).of(Set.of()).linearizable();
-        if (!ContentTypes.is(CONTENT_TYPE, request) || request.getHeader("Content-Encoding") != null) {
+        if (!RequestHeaders.hasType(CONTENT_TYPE, request) || request.getHeader("Content-Encoding") != null) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "a batch must have \"Content-Type: " + CONTENT_TYPE
                     + "\", one operation per line, and no Content-Encoding").withHeader("Accept-Post", CONTENT_TYPE);
         }

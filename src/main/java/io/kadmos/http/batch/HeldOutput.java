@@ -6,7 +6,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 
-import io.kadmos.http.MemoryBudget;
+import io.kadmos.service.limits.MemoryBudget;
 
 /**
  * Holds a response back until the request body has been read: nginx stops sending a body once the response begins.

@@ -14,9 +14,9 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.http.JsonInput;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.JsonInput;
 
 /**
  * The members of a batch line that the parser has not consumed yet. A null is rejected, because a condition that a

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 
-import io.kadmos.http.Operations.PendingOperation;
+import io.kadmos.service.api.PendingOperation;
 
 /** The pending result of one batch line. Used by the thread that writes the response. */
 final class Reply {
@@ -30,7 +30,7 @@ final class Reply {
 
     /** The result of a running or scheduled operation. */
     static Reply to(PendingOperation<?> operation, Line line) {
-        return new Reply(operation.end(), line, operation::release);
+        return new Reply(operation.end(), line, operation::close);
     }
 
     /** The result of a rejected line. */

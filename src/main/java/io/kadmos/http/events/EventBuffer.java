@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.access.ClientNetwork;
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.http.access.ClientNetwork;
 
 /**
  * Buffers at most {@value #MAX_EVENTS} events for one subscriber of {@code /cluster/events}, and closes on overflow.

@@ -11,14 +11,14 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.access.ClientNetwork;
 import io.kadmos.dht.node.NodeStatus;
-import io.kadmos.http.Operations;
-import io.kadmos.http.access.ClientNetwork;
-import io.kadmos.http.cluster.ClusterView;
-import io.kadmos.http.cluster.NodesView;
+import io.kadmos.http.admin.ClusterView;
+import io.kadmos.http.admin.NodesView;
 import io.kadmos.http.connection.EventStreamWriter;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.ClusterService;
 
 /**
  * {@code GET /cluster/events}: streams this node's infrequent events until the subscriber disconnects or the node shuts
@@ -30,10 +30,10 @@ final class EventController {
     private static final Logger LOG = LoggerFactory.getLogger(EventController.class);
 
     private final EventFeed feed;
-    private final Operations operations;
+    private final ClusterService operations;
     private final JsonMapper json;
 
-    EventController(EventFeed feed, Operations operations, JsonMapper json) {
+    EventController(EventFeed feed, ClusterService operations, JsonMapper json) {
         this.feed = feed;
         this.operations = operations;
         this.json = json;

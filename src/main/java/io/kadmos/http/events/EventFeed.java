@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.access.ClientQuota;
 import io.kadmos.dht.event.NodeEvent;
-import io.kadmos.http.access.ClientNetwork;
-import io.kadmos.http.access.ClientQuota;
 
 /**
  * Distributes this node's infrequent events to at most {@value #MAX_FOLLOWERS} subscribers. It never blocks the event

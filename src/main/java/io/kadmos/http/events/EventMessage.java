@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.Direction;
-import io.kadmos.http.cluster.ClusterView;
-import io.kadmos.http.cluster.NodesView;
+import io.kadmos.http.admin.ClusterView;
+import io.kadmos.http.admin.NodesView;
 
 /** One message of {@code GET /cluster/events}: the name of its kind, and the content that is written as JSON. */
 record EventMessage(String name, Object content) {

@@ -3,40 +3,37 @@ package io.kadmos.http.kv;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.dht.record.OpId;
-import io.kadmos.dht.record.Version;
-import io.kadmos.dht.register.Applied;
-import io.kadmos.dht.register.Commit;
-import io.kadmos.dht.register.Conditions;
-import io.kadmos.dht.register.Mutation;
-import io.kadmos.dht.register.Mutation.Effect;
-import io.kadmos.dht.register.PreconditionFailed;
-import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
-import io.kadmos.http.Admission;
-import io.kadmos.http.EntityTags;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.LargeValues;
-import io.kadmos.http.Operations;
-import io.kadmos.http.WriteWindow;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.common.BodyReader;
+import io.kadmos.http.common.BodyRules;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Query;
+import io.kadmos.http.common.RequestBody;
+import io.kadmos.http.common.RequestHeaders;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.LockService;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.value.MergePatch;
+import io.kadmos.service.value.Update;
 
 /** Handles PUT, POST, PATCH and DELETE of one key, on the thread of the request. Thread-safe. */
-final class KeyWrites {
+@Component
+record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, BodyReader bodies) {
 
     private static final Set<String> PARAMETERS_OF_VALUES = Set.of("ttl");
     private static final Set<String> PARAMETERS_OF_UPDATES = Set.of("add", "append", "touch", "ttl", "initialTtl");
@@ -45,86 +42,25 @@ final class KeyWrites {
     private static final List<String> METHOD_OVERRIDES = List.of("X-HTTP-Method-Override", "X-HTTP-Method",
             "X-Method-Override");
 
-    private final KeyPath keys;
-    private final BodyReader bodies;
-    private final int maxValueBytes;
-    private final OperationIds operationIds = new OperationIds(new SecureRandom());
-    private final Results results;
-    private final Admission admission;
-    private final LargeValues large;
-    private final WriteWindow window;
-    private final Locks locks;
-    private final TerraformStates states;
-
-    KeyWrites(GatewaySettings settings, Admission admission, LargeValues large, WriteWindow window, Locks locks) {
-        this.locks = locks;
-        this.states = new TerraformStates(admission, large);
-        this.window = window;
-        this.large = large;
-        this.keys = new KeyPath(settings.maxKeyBytes());
-        this.maxValueBytes = settings.maxValueBytes();
-        this.bodies = new BodyReader(settings.maxValueBytes(), admission);
-        this.results = new Results(settings.maxValueBytes());
-        this.admission = admission;
+    void put(Exchange exchange, Key key) throws IOException {
+        store(exchange, key, null);
     }
 
-    void put(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
-        Key key = keys.parse(request.getRequestURI());
-        Query query = Query.checked(request, PARAMETERS_OF_VALUES);
-        Duration timeToLive = query.once("ttl").map(TimeToLive::parse).orElse(null);
-        Conditions conditions = locks.fenced(key, conditionsOfMutation(request), request, traced);
-        OpId op = operationIds.of(request, "PUT", key);
-        Commit commit = new Commit(op, conditions, ContentTypes.of(request), ContentEncodings.of(request), timeToLive);
-        BodyRules.requireLength(request);
-        WriteOutcome outcome;
-        try (RequestBody body = new RequestBody(request, large.limit().bytes(), large.limit()::exceeded, admission)) {
-            Optional<Bytes> small = body.readIfAtMost(maxValueBytes);
-            outcome = small.isPresent()
-                    ? store(key, small.get(), commit, request, traced)
-                    : upload(key, body, commit, request, traced);
+    private void store(Exchange exchange, Key key, @Nullable Problem ifEmpty) throws IOException {
+        Query query = Query.checked(exchange.request(), PARAMETERS_OF_VALUES);
+        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), query.once("ttl"));
+        Optional<String> lock = query.once("lockKey");
+        if (lock.isPresent() && query.once("ID").isPresent()) {
+            options = options.with(locks.fenced(exchange.requester(), key, options.conditions(),
+                    paths.names().of(lock.get()), query.once("ID").orElseThrow()));
         }
-        Written written = results.written(outcome, OperationIds.idempotencyKey(request).isPresent());
-        setWriteHeaders(written, response);
-        describe(written.applied(), response);
-    }
-
-    private WriteOutcome store(Key key, Bytes value, Commit commit, HttpServletRequest request, Operations traced)
-            throws IOException {
-        if (value.length() == 0 && request.getMethod().equals("POST")) {
-            throw new Problem(Kind.BAD_REQUEST, "POST on a key must have a body to store, or one of ?add=5, ?append"
-                    + " and ?touch&ttl=30s; use PUT to store an empty value");
-        }
-        try {
-            if (TerraformStates.isLock(value)) {
-                var _ = states.requireNoState(key, traced);
-            }
-            Effect put = new Effect.Put(new Body(commit.contentType(), commit.contentEncoding(), value),
-                    commit.timeToLive());
-            Mutation mutation = new Mutation(commit.op(), commit.conditions(), put);
-            return window.run(value.length(), () -> traced.write(key, mutation, admission));
-        } finally {
-            admission.release(value.length());
-        }
-    }
-
-    /** Rejects what it can before the body is read, so that a client that awaits 100 Continue sends nothing. */
-    private WriteOutcome upload(Key key, RequestBody body, Commit commit, HttpServletRequest request, Operations traced)
-            throws IOException {
-        // The condition of a retry may fail only because the first attempt was applied; the commit recognizes that.
-        if (!commit.conditions().equals(Conditions.NONE) && OperationIds.idempotencyKey(request).isEmpty()
-                && traced.get(key, Consistency.LINEARIZABLE) instanceof Read(var current)) {
-            Optional<Version> version = current.map(Read.Value::version);
-            if (!commit.conditions().hold(version)) {
-                return new PreconditionFailed(version);
-            }
-        }
-        large.requireSpace(request.getContentLengthLong(), traced);
-        return large.write(key, body, () -> commit, traced, body::renew);
+        Content content = RequestBody.content(exchange.request(), ifEmpty);
+        exchange.stored(service.put(exchange.requester(), key, content, options));
     }
 
     /** A POST without a function stores like PUT, unless anything suggests that the client meant something else. */
-    void post(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
-        var _ = keys.parse(request.getRequestURI());
+    void post(Exchange exchange, Key key) throws IOException {
+        HttpServletRequest request = exchange.request();
         for (String name : Query.checked(request, PARAMETERS_OF_UPDATES).names()) {
             if (!PARAMETERS_OF_PLAIN_POSTS.contains(name)) {
                 throw Problem.invalid(Kind.BAD_REQUEST, "a query parameter", name, "ttl, ID or lockKey in a POST that"
@@ -136,12 +72,12 @@ final class KeyWrites {
                 throw new Problem(Kind.BAD_REQUEST, name + " is not supported; send the request with that method");
             }
         }
-        put(request, response, traced);
+        store(exchange, key, new Problem(Kind.BAD_REQUEST, "POST on a key must have a body to store, or one of ?add=5,"
+                + " ?append and ?touch&ttl=30s; use PUT to store an empty value"));
     }
 
-    void update(HttpServletRequest request, HttpServletResponse response, Operations traced)
-            throws IOException {
-        Key key = keys.parse(request.getRequestURI());
+    void update(Exchange exchange, Key key) throws IOException {
+        HttpServletRequest request = exchange.request();
         Query query = Query.checked(request, PARAMETERS_OF_UPDATES);
         Optional<String> add = query.once("add");
         Optional<String> append = query.once("append");
@@ -157,48 +93,39 @@ final class KeyWrites {
         }
         if (append.isEmpty()) {
             BodyRules.refuseBody(request);
-            change(request, response, traced, key, add.<Update>map(Update.Add::parse).orElseGet(Update.Touch::new));
+            change(exchange, key, add.<Update>map(Update.Add::parse).orElseGet(Update.Touch::new));
             return;
         }
         BodyRules.requireLength(request);
-        String contentType = ContentTypes.of(request);
-        String contentEncoding = ContentEncodings.of(request);
-        Bytes more = bodies.read(request);
-        try {
-            change(request, response, traced, key,
-                    new Update.Append(new Body(contentType, contentEncoding, more), maxValueBytes));
-        } finally {
-            admission.release(more.length());
+        String contentType = RequestHeaders.contentType(request);
+        String contentEncoding = RequestHeaders.contentEncoding(request);
+        try (Reserved<Bytes> more = bodies.read(request)) {
+            change(exchange, key,
+                    new Update.Append(new Body(contentType, contentEncoding, more.get()), bodies.maxBytes()));
         }
     }
 
-    void patch(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
-        Key key = keys.parse(request.getRequestURI());
+    void patch(Exchange exchange, Key key) throws IOException {
+        HttpServletRequest request = exchange.request();
         var _ = Query.checked(request, PARAMETERS_OF_VALUES);
-        if (!ContentTypes.is(MergePatch.CONTENT_TYPE, request)) {
+        if (!RequestHeaders.hasType(MergePatch.CONTENT_TYPE, request)) {
             throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "PATCH must have \"Content-Type: " + MergePatch.CONTENT_TYPE
                     + "\"")
                     .withHeader("Accept-Patch", MergePatch.CONTENT_TYPE);
         }
         BodyRules.requireLength(request);
-        Bytes patch = bodies.read(request);
-        try {
-            change(request, response, traced, key, MergePatch.parse(patch, maxValueBytes));
-        } finally {
-            admission.release(patch.length());
+        try (Reserved<Bytes> patch = bodies.read(request)) {
+            change(exchange, key, MergePatch.parse(patch.get(), bodies.maxBytes()));
         }
     }
 
-    private void change(HttpServletRequest request, HttpServletResponse response, Operations traced, Key key,
-            Update change) throws IOException {
-        Query query = new Query(request.getQueryString());
+    private void change(Exchange exchange, Key key, Update change) throws IOException {
+        Query query = new Query(exchange.request().getQueryString());
         Optional<String> ttl = query.once("ttl");
-        Duration timeToLive = ttl.or(() -> query.once("initialTtl")).map(TimeToLive::parse).orElse(null);
-        OpId op = operationIds.of(request, change.kind(), key);
-        Written written = write(request, traced, key,
-                new Mutation(op, conditionsOfMutation(request), new Effect.Update(change, timeToLive, ttl.isEmpty())));
-        setWriteHeaders(written, response);
-        describe(written.applied(), response);
+        Written written = service.update(exchange.requester(), key, change, ttl.isEmpty(),
+                RequestHeaders.writeOptions(exchange.request(), ttl.or(() -> query.once("initialTtl"))));
+        exchange.stored(written);
+        HttpServletResponse response = exchange.response();
         Body value = written.applied().value();
         if (change instanceof Update.Add && value != null) {
             response.setStatus(HttpServletResponse.SC_OK);
@@ -208,53 +135,19 @@ final class KeyWrites {
         }
     }
 
-    static void setWriteHeaders(Written written, HttpServletResponse response) {
-        response.setStatus(written.applied().created()
-                ? HttpServletResponse.SC_CREATED
-                : HttpServletResponse.SC_NO_CONTENT);
-        response.setHeader("Kadmos-Replicas", written.durable() + "/" + written.replicas());
-        written.applied().fence().ifPresent(fence -> response.setHeader("Kadmos-Fence", Long.toString(fence)));
-    }
-
-    /** The value that is there now. */
-    static void describe(Applied applied, HttpServletResponse response) {
-        response.setHeader("ETag", EntityTags.of(applied.version()));
-        response.setHeader("Kadmos-Version", applied.version().text());
-        Optional.ofNullable(applied.expiresAt()).map(Instant::toString)
-                .ifPresent(time -> response.setHeader("Kadmos-Expires-At", time));
-    }
-
-    void delete(HttpServletRequest request, HttpServletResponse response, Operations traced) throws IOException {
-        Key key = keys.parse(request.getRequestURI());
+    void delete(Exchange exchange, Key key) throws IOException {
+        HttpServletRequest request = exchange.request();
         var _ = Query.checked(request, Set.of());
-        Conditions conditions = conditionsOfMutation(request);
-        OpId op = operationIds.of(request, "DELETE", key);
-        if (TerraformStates.isUnlock(request)) {
-            var _ = states.requireNoState(key, traced);
+        WriteOptions options = RequestHeaders.writeOptions(request, Optional.empty());
+        if (isUnlock(request)) {
+            locks.requireNoState(exchange.requester(), key);
         }
-        setWriteHeaders(write(request, traced, key, new Mutation(op, conditions, new Effect.Delete())), response);
-        response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+        exchange.written(service.delete(exchange.requester(), key, options), HttpServletResponse.SC_NO_CONTENT);
     }
 
-    private Written write(HttpServletRequest request, Operations traced, Key key, Mutation mutation) {
-        return results.written(traced.write(key, mutation, admission),
-                OperationIds.idempotencyKey(request).isPresent());
-    }
 
-    /**
-     * A condition that cannot be evaluated must not be ignored, as the write would be unconditional; unless there is an
-     * If-Match, in whose favor RFC 9110 §13.1.4 ignores it.
-     */
-    static Conditions conditionsOfMutation(HttpServletRequest request) {
-        if (request.getHeader("Content-Range") != null) {
-            throw new Problem(Kind.BAD_REQUEST, "Content-Range is not supported on " + request.getMethod());
-        }
-        Conditions conditions = EntityTags.conditions(request);
-        if (conditions.ifMatch() == null && request.getHeader("If-Unmodified-Since") != null) {
-            throw new Problem(Kind.BAD_REQUEST, "If-Unmodified-Since is not supported on writes because dates are too"
-                    + " coarse; use If-Match");
-        }
-        return conditions;
+    /** Whether a DELETE is what Terraform sends as its {@code unlock_method}: it describes a body, even if empty. */
+    private static boolean isUnlock(HttpServletRequest delete) {
+        return delete.getHeader("Content-MD5") != null && "application/json".equals(delete.getHeader("Content-Type"));
     }
-
 }

@@ -1,7 +1,4 @@
-/**
- * Requests for a single key: {@code KeyValueServlet}, and the parsers for paths, queries, headers and bodies. Runs on
- * the request thread.
- */
+/** The front end of {@code /kv/}, and its requests for a single key. */
 @NullMarked
 package io.kadmos.http.kv;
 

@@ -3,9 +3,9 @@ package io.kadmos.http.listing;
 import java.util.Set;
 
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.http.kv.Query;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.common.Query;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Which keys a client asks for.

@@ -1,7 +1,4 @@
-/**
- * Lists keys in order: {@code Listings} serves {@code GET /kv/} as pages or as a stream, and {@code Folders} serves
- * WebDAV's PROPFIND. Runs on the request thread.
- */
+/** Lists keys as JSON pages or lines. */
 @NullMarked
 package io.kadmos.http.listing;
 

@@ -6,6 +6,8 @@ import java.io.IOException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
+import io.kadmos.problem.Problem;
+
 /** Turns a {@link Problem} thrown by any controller, or by its interceptors, into the error response. */
 @RestControllerAdvice
 final class ProblemAdvice {

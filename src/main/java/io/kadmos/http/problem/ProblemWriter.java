@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Writes a problem as {@code application/problem+json}. For a write to keys, it adds the outcome and whether a retry is

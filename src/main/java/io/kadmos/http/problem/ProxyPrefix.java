@@ -5,7 +5,8 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * The path prefix that a reverse proxy has removed from a request, and that paths in the response need. Any client may

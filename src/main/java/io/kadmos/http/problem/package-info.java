@@ -1,4 +1,4 @@
-/** Problem details for HTTP APIs (RFC 9457). Runs on the thread of the request. */
+/** Writes problems as RFC 9457 responses, in the form that each client needs. */
 @NullMarked
 package io.kadmos.http.problem;
 

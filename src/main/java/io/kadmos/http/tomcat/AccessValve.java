@@ -6,21 +6,26 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.access.RateLimit;
 import io.kadmos.http.access.TokenAuthorization;
-import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Problem;
 
 /**
- * Rejects requests that their token does not allow, before a servlet sees them or their body is read. Runs after
- * {@link EdgeValve} and {@link RateLimitValve}.
+ * Rejects requests that exceed the rate limit or that their token does not allow, before a servlet sees them. The rate
+ * limit comes first, so it also limits token guessing. Console files are exempt, because a browser requests them all at
+ * once. The client address is that of the connection, or comes from a proxy header if Tomcat is configured to trust it.
  */
 final class AccessValve extends ValveBase {
 
+    private final RateLimit limit;
     private final TokenAuthorization authorization;
     private final ProblemWriter problems;
 
-    AccessValve(TokenAuthorization authorization, ProblemWriter problems) {
+    AccessValve(RateLimit limit, TokenAuthorization authorization, ProblemWriter problems) {
         super(true);
+        this.limit = limit;
         this.authorization = authorization;
         this.problems = problems;
     }
@@ -29,6 +34,9 @@ final class AccessValve extends ValveBase {
     public void invoke(Request request, Response response) throws IOException, ServletException {
         try {
             if (!response.isError()) { // else Tomcat has refused it already
+                if (limit.isOn() && !request.getRequestURI().startsWith("/console/")) {
+                    limit.count(ClientNetwork.of(request.getRemoteAddr()));
+                }
                 authorization.check(request);
             }
         } catch (Problem problem) {

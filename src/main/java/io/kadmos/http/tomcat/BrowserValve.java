@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.http.access.BrowserRules;
 import io.kadmos.http.access.Sender;
-import io.kadmos.http.kv.KeyValueServlet;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.common.Routes;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Enforces {@link BrowserRules} and serves CORS preflight requests. Runs after {@link EdgeValve} and before
- * {@link RateLimitValve} and the token check, because a preflight carries no token.
+ * {@link AccessValve}, because a preflight carries no token.
  */
 final class BrowserValve extends ValveBase {
 
@@ -34,11 +34,13 @@ final class BrowserValve extends ValveBase {
     private static final Pattern PAGES = Pattern.compile("/|/console|/console/.*");
 
     private final BrowserRules rules;
+    private final Routes routes;
     private final ProblemWriter problems;
 
-    BrowserValve(BrowserRules rules, ProblemWriter problems) {
+    BrowserValve(BrowserRules rules, Routes routes, ProblemWriter problems) {
         super(true);
         this.rules = rules;
+        this.routes = routes;
         this.problems = problems;
     }
 
@@ -85,9 +87,9 @@ final class BrowserValve extends ValveBase {
         return "OPTIONS".equals(request.getMethod()) && request.getHeader("Access-Control-Request-Method") != null;
     }
 
-    private static void handlePreflight(Request request, Response response) {
+    private void handlePreflight(Request request, Response response) {
         response.setStatus(Response.SC_NO_CONTENT);
-        response.setHeader("Access-Control-Allow-Methods", KeyValueServlet.METHODS);
+        response.setHeader("Access-Control-Allow-Methods", routes.methods(request.getRequestURI()));
         String wanted = request.getHeader("Access-Control-Request-Headers");
         if (wanted != null && NAMES.matcher(wanted).matches()) {
             response.setHeader("Access-Control-Allow-Headers", wanted);

@@ -2,17 +2,18 @@ package io.kadmos.http.tomcat;
 
 import jakarta.servlet.ServletException;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.AbstractProtocol;
 
 import io.kadmos.dht.register.NotApplied;
-import io.kadmos.http.Outcomes;
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.kv.KeyValueServlet;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.http.common.FrontEnd;
+import io.kadmos.http.common.Routes;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
 
 /**
  * The first valve that checks a request. It rejects paths that Tomcat would rewrite, and paths and queries that are not
@@ -21,26 +22,27 @@ import io.kadmos.http.problem.ProblemWriter;
 final class EdgeValve extends ValveBase {
 
     private final ProblemWriter problems;
-    private final KeyPath keys;
+    private final Routes routes;
 
-    EdgeValve(ProblemWriter problems, KeyPath keys) {
+    EdgeValve(ProblemWriter problems, Routes routes) {
         super(true);
         this.problems = problems;
-        this.keys = keys;
+        this.routes = routes;
     }
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
         String rawPath = request.getRequestURI();
+        Optional<FrontEnd> frontEnd = routes.frontEnd(rawPath);
         ResponseHeaders.set(rawPath, response);
-        if (!response.isError() && RequestRefusal.isMalformed(request)) {
+        if (!response.isError() && RequestRefusal.isMalformed(request, frontEnd.isPresent())) {
             response.sendError(Response.SC_BAD_REQUEST); // later valves pass errors through
         }
         getNext().invoke(request, response);
         if (response.isError() && !response.isCommitted()) {
             response.setSuspended(false);
             response.setAppCommitted(false);
-            problems.write(problem(request, response.getStatus()), request, response);
+            problems.write(problem(request, response.getStatus(), frontEnd), request, response);
         }
     }
 
@@ -50,27 +52,19 @@ final class EdgeValve extends ValveBase {
                 && protocol.isPaused();
     }
 
-    private Problem problem(Request request, int status) {
+    private static Problem problem(Request request, int status, Optional<FrontEnd> frontEnd) {
         if (status == Response.SC_SERVICE_UNAVAILABLE || (status == Response.SC_BAD_REQUEST && isClosing(request))) {
             return Outcomes.notApplied(NotApplied.Reason.CLOSED);
         }
-        String rawPath = request.getRequestURI();
-        boolean isKey = rawPath != null && rawPath.startsWith(KeyPath.PREFIX);
-        return switch (status) {
-            case Response.SC_BAD_REQUEST -> isKey ? badPath(request) : RequestRefusal.of(request, status);
-            case Response.SC_METHOD_NOT_ALLOWED -> isKey ? KeyValueServlet.notAllowed() : Problem.ofStatus(status);
-            default -> RequestRefusal.of(request, status);
-        };
-    }
-
-    /** The problem of a path that was refused; if the path is valid, another part of the request was malformed. */
-    private Problem badPath(Request request) {
-        if (request.getRequestURI().equals(KeyPath.PREFIX)) {
-            return RequestRefusal.of(request, Response.SC_BAD_REQUEST); // it names no key, and need not
+        if (frontEnd.isPresent() && status == Response.SC_METHOD_NOT_ALLOWED) {
+            return frontEnd.get().notAllowed();
         }
         try {
-            keys.parse(request.getRequestURI());
-            return RequestRefusal.of(request, Response.SC_BAD_REQUEST);
+            // If the key is valid, or the path names none, another part of the request was malformed.
+            frontEnd.map(FrontEnd::paths).filter(paths -> status == Response.SC_BAD_REQUEST
+                    && !paths.prefix().equals(request.getRequestURI()))
+                    .ifPresent(paths -> paths.parse(request.getRequestURI()));
+            return RequestRefusal.of(request, status, frontEnd.isPresent());
         } catch (Problem problem) {
             return problem;
         }

@@ -12,9 +12,8 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
-import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.common.Routes;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
@@ -28,16 +27,16 @@ final class ManagementEdge implements WebServerFactoryCustomizer<TomcatServletWe
     private static final int MAX_NAMES = 4;
 
     private final ProblemWriter problems;
-    private final GatewaySettings settings;
+    private final Routes routes;
     private final BrowserRules browsers;
     private final ShutdownDelay shutdownDelay;
     private final PathMappedEndpoints endpoints;
     private final ObjectProvider<HealthEndpointGroups> groups;
 
-    ManagementEdge(ProblemWriter problems, GatewaySettings settings, BrowserRules browsers,
+    ManagementEdge(ProblemWriter problems, Routes routes, BrowserRules browsers,
             ShutdownDelay shutdownDelay, PathMappedEndpoints endpoints, ObjectProvider<HealthEndpointGroups> groups) {
         this.problems = problems;
-        this.settings = settings;
+        this.routes = routes;
         this.browsers = browsers;
         this.shutdownDelay = shutdownDelay;
         this.endpoints = endpoints;
@@ -46,8 +45,8 @@ final class ManagementEdge implements WebServerFactoryCustomizer<TomcatServletWe
 
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
-        factory.addEngineValves(new EdgeValve(problems, new KeyPath(settings.maxKeyBytes())),
-                new BrowserValve(browsers, problems), new ManagementValve(paths(), problems));
+        factory.addEngineValves(new EdgeValve(problems, routes),
+                new BrowserValve(browsers, routes, problems), new ManagementValve(paths(), problems));
         TomcatEdge.guard(factory, problems);
         shutdownDelay.customize(factory);
     }

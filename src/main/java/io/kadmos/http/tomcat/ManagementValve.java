@@ -10,9 +10,9 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Allows only the management endpoints on the management port. Spring would also serve the console there, and some

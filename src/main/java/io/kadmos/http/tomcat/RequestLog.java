@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.HandlerMapping;
 
-import io.kadmos.http.kv.Routes;
+import io.kadmos.http.common.Routes;
 
 /**
  * Reports every request that was answered, by whichever part of the node: a servlet, the rate limit, or Tomcat itself.

@@ -7,10 +7,10 @@ import java.util.List;
 import org.apache.coyote.BadRequestException;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.kv.PercentEncoding;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.common.PercentEncoding;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.KeyNames;
 
 /**
  * Explains why Tomcat or Spring rejected a parsed request. They report only a status, so this class infers the cause
@@ -28,9 +28,9 @@ final class RequestRefusal {
     private RequestRefusal() {}
 
     /** The problem of a request that is for no key, or whose key is valid. */
-    static Problem of(HttpServletRequest request, int status) {
+    static Problem of(HttpServletRequest request, int status, boolean isKey) {
         return switch (status) {
-            case 400 -> Problem.ofStatus(status, badRequest(request));
+            case 400 -> Problem.ofStatus(status, badRequest(request, isKey));
             case 406 -> Problem.ofStatus(status, "this path cannot return any media type in the Accept header");
             case 415 -> Problem.ofStatus(status, "this path does not support the Content-Type of the request");
             case 417 -> Problem.ofStatus(status, "the Expect header must be 100-continue")
@@ -45,13 +45,13 @@ final class RequestRefusal {
     }
 
     /** Whether a proxy, Tomcat or Spring could misread the path, or the path or query is not UTF-8. */
-    static boolean isMalformed(HttpServletRequest request) {
+    static boolean isMalformed(HttpServletRequest request, boolean isKey) {
         String path = request.getRequestURI();
-        return isPathMalformed(path) || isAmbiguous(path) || !PercentEncoding.isUtf8(request.getQueryString());
+        return isPathMalformed(path) || (!isKey && isAmbiguous(path)) || !PercentEncoding.isUtf8(request.getQueryString());
     }
 
     private static boolean isPathMalformed(@Nullable String path) {
-        return path != null && (KeyPath.hasDotSegment(path) || PercentEncoding.isBroken(path)
+        return path != null && (KeyNames.hasDotSegment(path) || PercentEncoding.isBroken(path)
                 || !PercentEncoding.isUtf8(path));
     }
 
@@ -60,7 +60,7 @@ final class RequestRefusal {
      * {@code /cluster;x/drain}, {@code /%63luster/drain}, {@code //cluster/drain}.
      */
     private static boolean isAmbiguous(@Nullable String path) {
-        return path != null && path.startsWith("/") && !path.startsWith(KeyPath.PREFIX)
+        return path != null && path.startsWith("/")
                 && (path.contains("//") || !path.chars().allMatch(RequestRefusal::isPlain));
     }
 
@@ -68,15 +68,15 @@ final class RequestRefusal {
         return character < 0x80 && (Character.isLetterOrDigit(character) || "/-._~".indexOf(character) >= 0);
     }
 
-    private static String badRequest(HttpServletRequest request) {
+    private static String badRequest(HttpServletRequest request, boolean isKey) {
         String target = request.getRequestURI();
         if (isPathMalformed(target)) {
             return MALFORMED_PATH;
         }
-        if (isAmbiguous(target)) {
+        if (!isKey && isAmbiguous(target)) {
             return AMBIGUOUS_PATH;
         }
-        if (isMalformed(request)) {
+        if (isMalformed(request, isKey)) {
             return "the query must be valid UTF-8, percent-encoded";
         }
         if (request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) instanceof BadRequestException) {

@@ -16,8 +16,8 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.kadmos.http.problem.Problem;
 import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Problem;
 
 /**
  * Rejects anything that is not an HTTP/1.x request with an HTTP/1.1 problem response, and closes the connection. Tomcat

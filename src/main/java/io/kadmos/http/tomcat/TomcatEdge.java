@@ -9,17 +9,15 @@ import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.valves.ErrorReportValve;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.stereotype.Component;
 
-import io.kadmos.http.GatewaySettings;
+import io.kadmos.access.RateLimit;
 import io.kadmos.http.access.BrowserRules;
-import io.kadmos.http.access.RateLimit;
 import io.kadmos.http.access.TokenAuthorization;
-import io.kadmos.http.kv.BodyReader;
-import io.kadmos.http.kv.KeyPath;
+import io.kadmos.http.common.BodyReader;
+import io.kadmos.http.common.Routes;
 import io.kadmos.http.problem.ProblemWriter;
 
 /**
@@ -35,16 +33,16 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
     private static final String RELAXED = "\"<>[\\]^`{|}";
 
     private final ProblemWriter problems;
-    private final GatewaySettings settings;
+    private final Routes routes;
     private final RequestLog requests;
     private final BrowserRules browsers;
     private final RateLimit limit;
-    private final ObjectProvider<TokenAuthorization> authorization;
+    private final TokenAuthorization authorization;
 
-    TomcatEdge(ProblemWriter problems, GatewaySettings settings, RequestLog requests, BrowserRules browsers,
-            RateLimit limit, ObjectProvider<TokenAuthorization> authorization) {
+    TomcatEdge(ProblemWriter problems, Routes routes, RequestLog requests, BrowserRules browsers,
+            RateLimit limit, TokenAuthorization authorization) {
         this.problems = problems;
-        this.settings = settings;
+        this.routes = routes;
         this.requests = requests;
         this.browsers = browsers;
         this.limit = limit;
@@ -53,12 +51,8 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
 
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
-        factory.addEngineValves(requests, new EdgeValve(problems, new KeyPath(settings.maxKeyBytes())),
-                new BrowserValve(browsers, problems));
-        if (limit.isOn()) {
-            factory.addEngineValves(new RateLimitValve(limit, problems));
-        }
-        authorization.ifAvailable(each -> factory.addEngineValves(new AccessValve(each, problems)));
+        factory.addEngineValves(requests, new EdgeValve(problems, routes),
+                new BrowserValve(browsers, routes, problems), new AccessValve(limit, authorization, problems));
         factory.addConnectorCustomizers(TomcatEdge::leavePathsAlone);
         guard(factory, problems);
     }

@@ -9,7 +9,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
-import io.kadmos.http.kv.Representation;
+import io.kadmos.service.value.Representation;
 
 /**
  * The JSON of a change event: the key and, if it exists, its metadata.

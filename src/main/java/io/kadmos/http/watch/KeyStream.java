@@ -9,13 +9,13 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.access.Principal;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.http.Admission;
-import io.kadmos.http.access.ClientNetwork;
-import io.kadmos.http.access.KeyAccess;
 import io.kadmos.http.connection.EventStreamWriter;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.limits.Admission;
 
 /** Streams key changes to one subscriber. One virtual thread writes; any thread may end the stream. */
 final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Source {
@@ -31,7 +31,8 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     private final Parts parts;
     private final WatchedKeys keys;
     private final boolean hasValues;
-    private final KeyAccess.Client client;
+    private final ClientNetwork client;
+    private final Principal principal;
     private final List<String> readable;
 
     private final SubscriberBuffer buffer;
@@ -48,11 +49,13 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
      *
      * @param readable what the client may read; the stream ends when that is no longer so
      */
-    KeyStream(Parts parts, WatchedKeys keys, boolean hasValues, KeyAccess.Client client, List<String> readable) {
+    KeyStream(Parts parts, WatchedKeys keys, boolean hasValues, ClientNetwork client, Principal principal,
+            List<String> readable) {
         this.parts = parts;
         this.keys = keys;
         this.hasValues = hasValues;
         this.client = client;
+        this.principal = principal;
         this.readable = readable;
         this.buffer = new SubscriberBuffer(parts.budget(), parts.listener()::folded);
     }
@@ -70,7 +73,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     @Override
     public ClientNetwork network() {
-        return client.network();
+        return client;
     }
 
     @Override
@@ -113,7 +116,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
         requirePermissions();
         boolean isSent = true;
         if (hasValues) {
-            isSent = parts.messages().sendWithValue(changes.getFirst(), out);
+            isSent = parts.messages().sendWithValue(principal, changes.getFirst(), out);
         } else {
             out.write(parts.messages().of(changes));
         }
@@ -127,7 +130,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     /** Checks that the readable prefixes are unchanged. @throws Problem if they differ in any way */
     private void requirePermissions() {
-        if (!client.readable().equals(readable)) {
+        if (!principal.readable().equals(readable)) {
             throw new Problem(Problem.Kind.FORBIDDEN, "the permissions of the token have changed");
         }
     }

@@ -8,25 +8,25 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.access.ClientNetwork;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
 import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.http.Admission;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.Operations;
-import io.kadmos.http.access.ClientNetwork;
-import io.kadmos.http.access.KeyAccess;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.Query;
 import io.kadmos.http.connection.ServedConnection;
-import io.kadmos.http.kv.Durations;
-import io.kadmos.http.kv.KeyHandlers;
-import io.kadmos.http.kv.Query;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.value.Durations;
 
 /**
  * Long polling, {@code GET /kv/{key}?wait=30s}: delays the response until the key differs from the state that the
@@ -34,7 +34,7 @@ import io.kadmos.http.problem.Problem.Kind;
  * header. Thread-safe; holds no value while it waits on the request thread.
  */
 @Component
-final class LongPolls implements KeyHandlers.WaitingReads {
+public final class LongPolls {
 
     /** Proxies close most idle requests earlier. To wait longer, a client repeats the request. */
     static final Duration MAX = Duration.ofMinutes(5);
@@ -45,12 +45,12 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     private final SubscriberQuota followers;
     private final Admission admission;
     private final Duration deadline;
-    private final KeyAccess access;
+    private final KeyValueService service;
 
     LongPolls(Watches follows, @Qualifier("waitingFollowers") SubscriberQuota followers, Admission admission,
-            KeyAccess access,
+            KeyValueService service,
             GatewaySettings settings) {
-        this.access = access;
+        this.service = service;
         this.follows = follows;
         this.followers = followers;
         this.admission = admission;
@@ -66,28 +66,26 @@ final class LongPolls implements KeyHandlers.WaitingReads {
         }
     }
 
-    @Override
-    public ReadOutcome read(HttpServletRequest request, Key key, Conditions known, Operations traced) {
+    /** Waits until the key differs from what the client knows or the wait times out, and reads the key. */
+    public Reserved<Optional<Read.Value>> read(Exchange exchange, Key key, Conditions known) {
+        HttpServletRequest request = exchange.request();
+        Requester requester = exchange.requester();
         Duration timeout = timeout(new Query(request.getQueryString()));
-        ReadOutcome news = news(key, known, traced);
+        Reserved<Optional<Read.Value>> news = news(key, known, requester);
         if (news != null || timeout.isZero()) {
-            return news != null ? news : read(key, traced);
+            return news != null ? news : read(key, requester);
         }
-        KeyAccess.Client client = access.of(request);
-        Waiting waiting = new Waiting(client.network(),
+        Waiting waiting = new Waiting(ClientNetwork.of(request.getRemoteAddr()),
                 new SubscriberBuffer(admission, () -> {}));
         followers.enter(waiting);
         try {
-            news = waitForNews(waiting.changes(), () -> {
-                client.require("GET", key); // the permission may have been revoked
-                return news(key, known, traced);
-            }, new WaitLimit(request, key, System.nanoTime() + timeout.toNanos()));
+            news = waitForNews(waiting.changes(), () -> news(key, known, requester),
+                    new WaitLimit(request, key, System.nanoTime() + timeout.toNanos()));
         } finally {
             waiting.changes().end();
             followers.leave(waiting);
         }
-        client.require("GET", key);
-        return news != null ? news : read(key, traced);
+        return news != null ? news : read(key, requester);
     }
 
     /** The deadline of a wait, which also ends when the client disconnects. */
@@ -103,11 +101,11 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     }
 
     /** Returns the new state, or null if the key did not change in time. */
-    private @Nullable ReadOutcome waitForNews(SubscriberBuffer changes, Supplier<@Nullable ReadOutcome> look,
+    private @Nullable Reserved<Optional<Read.Value>> waitForNews(SubscriberBuffer changes, Supplier<@Nullable Reserved<Optional<Read.Value>>> look,
             WaitLimit timeout) {
         changes.begin(follows, new WatchedKeys.One(timeout.key()), WatchHandle.NOW);
         changes.awaitLive(deadline);
-        ReadOutcome news = look.get();
+        Reserved<Optional<Read.Value>> news = look.get();
         ServedConnection.markWaiting(timeout.request());
         while (news == null && !timeout.isOver() && !changes.hasEnded()) {
             news = changes.awaitChange(timeout.nextPollNanos()) ? look.get() : null;
@@ -116,17 +114,17 @@ final class LongPolls implements KeyHandlers.WaitingReads {
     }
 
     /** Reads the key. Returns null, and holds nothing, if the client knows it already. */
-    private @Nullable ReadOutcome news(Key key, Conditions known, Operations traced) {
-        ReadOutcome outcome = read(key, traced);
-        if (!(outcome instanceof Read(var value)) || !isKnown(value, known)) {
+    private @Nullable Reserved<Optional<Read.Value>> news(Key key, Conditions known, Requester requester) {
+        Reserved<Optional<Read.Value>> outcome = read(key, requester);
+        if (!isKnown(outcome.get(), known)) {
             return outcome;
         }
-        value.ifPresent(each -> admission.release(each.body().value().length()));
+        outcome.close();
         return null;
     }
 
-    private ReadOutcome read(Key key, Operations traced) {
-        return traced.get(key, Consistency.LINEARIZABLE, admission);
+    private Reserved<Optional<Read.Value>> read(Key key, Requester requester) {
+        return service.open(requester, key, Consistency.LINEARIZABLE);
     }
 
     private static boolean isKnown(Optional<Read.Value> value, Conditions known) {

@@ -6,22 +6,25 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.access.Principal;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.KeyChange.Kind;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
-import io.kadmos.dht.register.ReadOutcome;
-import io.kadmos.http.Admission;
-import io.kadmos.http.Operations;
-import io.kadmos.http.Outcomes;
 import io.kadmos.http.connection.EventStreamWriter;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.Reserved;
 
 /** Formats key changes as server-sent events. Thread-safe; blocks while it reads a value. */
 @Component
@@ -33,15 +36,15 @@ final class Messages {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LATER = Duration.ofSeconds(5);
 
-    private final Operations operations;
-    private final Admission admission;
+    private final ClusterService operations;
+    private final KeyValueService service;
     private final JsonMapper json;
     /** Cached: a node never changes its cluster. */
     private volatile @Nullable ResumeToken ids;
 
-    Messages(Operations operations, Admission admission, JsonMapper json) {
+    Messages(ClusterService operations, KeyValueService service, JsonMapper json) {
         this.operations = operations;
-        this.admission = admission;
+        this.service = service;
         this.json = json;
     }
 
@@ -92,29 +95,23 @@ final class Messages {
      * cannot be read now. Returns false and sends nothing if the key no longer exists: its next change reports whether
      * it was deleted or expired.
      */
-    boolean sendWithValue(KeyChange change, EventStreamWriter writer) throws IOException, InterruptedException {
+    boolean sendWithValue(Principal principal, KeyChange change, EventStreamWriter writer)
+            throws IOException, InterruptedException {
         Found found = change.value();
-        ReadOutcome outcome = found == null || found.bytes() > MAX_VALUE_BYTES ? null : read(change);
-        if (!(outcome instanceof Read(var value))) {
+        if (found == null || found.bytes() > MAX_VALUE_BYTES) {
             writer.write(message(change, true));
-        } else if (value.isEmpty()) {
-            return false;
-        } else {
-            try {
-                writer.write(message(Kind.PUT, ChangeView.of(change.key(), value.get(), MAX_VALUE_BYTES),
-                        change.position()));
-            } finally {
-                admission.release(value.get().body().value().length());
-            }
+            return true;
         }
-        return true;
-    }
-
-    private ReadOutcome read(KeyChange change) {
-        try {
-            return operations.get(change.key(), Consistency.LINEARIZABLE, admission);
-        } catch (Problem problem) { // the node is overloaded
-            return new NotApplied(NotApplied.Reason.OVERLOADED);
+        try (Reserved<Optional<Read.Value>> read = service.open(new Requester(principal), change.key(),
+                Consistency.LINEARIZABLE)) {
+            if (read.get().isPresent()) {
+                writer.write(message(Kind.PUT, ChangeView.of(change.key(), read.get().get(), MAX_VALUE_BYTES),
+                        change.position()));
+            }
+            return read.get().isPresent();
+        } catch (Problem _) { // the event says that the value is omitted
+            writer.write(message(change, true));
+            return true;
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.SequencedMap;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.Subscriber;
-import io.kadmos.http.MemoryBudget;
+import io.kadmos.service.limits.MemoryBudget;
 
 /**
  * The unsent changes of one subscriber, in arrival order, with only the latest change of each key. A client can resume

@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.register.WatchHandle;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Converts between resume positions and the event IDs of one cluster. An ID is opaque to clients: "1-" and an HLC

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.access.Principal;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.Operations;
-import io.kadmos.http.access.KeyAccess;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.connection.EventStreamWriter;
-import io.kadmos.http.kv.KeyHandlers;
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.limits.GatewaySettings;
 
 /**
  * Change streams: {@code GET /kv/{key}?follow} and {@code GET /kv/?follow}. The response begins once the subscription
@@ -25,33 +25,33 @@ import io.kadmos.http.problem.Problem.Kind;
  * thread is released when the stream has started.
  */
 @Component
-final class Streams implements KeyHandlers.Handler {
+public final class Streams {
 
     private final KeyPath keys;
-    private final KeyAccess access;
     private final Duration deadline;
     private final KeyStream.Parts parts;
 
-    Streams(GatewaySettings settings, KeyAccess access, KeyStream.Parts parts) {
+    Streams(GatewaySettings settings,  KeyStream.Parts parts) {
         this.keys = new KeyPath(settings.maxKeyBytes());
-        this.access = access;
         this.deadline = settings.requestDeadline();
         this.parts = parts;
     }
 
-    @Override
-    public void handle(HttpServletRequest request, HttpServletResponse response, Operations traced)
-            throws IOException {
+    /** Writes the response. */
+    public void handle(Exchange exchange) throws IOException {
+        HttpServletRequest request = exchange.request();
+        HttpServletResponse response = exchange.response();
         if (request.getMethod().equals("HEAD")) {
             throw new Problem(Kind.METHOD_NOT_ALLOWED, "a change stream must be requested with GET")
                     .withHeader("Allow", "GET");
         }
         WatchQuery query = WatchQuery.parse(request, keys);
-        KeyAccess.Client client = access.of(request);
-        List<String> readable = client.readable();
-        WatchedKeys followed = query.keys(readable);
+        Principal principal = exchange.requester().principal();
+        ClientNetwork client = ClientNetwork.of(request.getRemoteAddr());
+        List<String> readable = principal.readable();
+        WatchedKeys followed = query.keys(principal, readable);
         try {
-            resumeOrReset(query, () -> new KeyStream(parts, followed, query.hasValues(), client, readable), request,
+            resumeOrReset(query, () -> new KeyStream(parts, followed, query.hasValues(), client, principal, readable), request,
                     response);
         } catch (Problem problem) {
             if (problem.kind() != Kind.NOT_APPLIED || !isEventSource(request)) {

@@ -11,10 +11,10 @@ import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Subscriber;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.http.MemoryBudget;
-import io.kadmos.http.Outcomes;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.limits.MemoryBudget;
 
 /**
  * Buffers change events for one subscriber, starting at a resume position. Thread-safe.

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.springframework.context.SmartLifecycle;
 
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.access.ClientQuota;
 import io.kadmos.dht.register.NotApplied;
-import io.kadmos.http.Outcomes;
-import io.kadmos.http.access.ClientNetwork;
-import io.kadmos.http.access.ClientQuota;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * Limits one kind of subscriber with a {@link ClientQuota}. On shutdown it disconnects them all, but only after the

@@ -6,16 +6,18 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.access.Action;
+import io.kadmos.access.Principal;
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.register.WatchHandle;
 import io.kadmos.dht.register.WatchedKeys;
-import io.kadmos.http.EntityTags;
-import io.kadmos.http.kv.KeyPath;
-import io.kadmos.http.kv.Query;
-import io.kadmos.http.problem.Problem;
-import io.kadmos.http.problem.Problem.Kind;
+import io.kadmos.http.common.EntityTags;
+import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Query;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
 
 /**
  * The parameters of a change stream.
@@ -44,14 +46,14 @@ record WatchQuery(@Nullable Key key, String prefix, boolean hasValues, boolean w
     }
 
     /** The keys of a client that may read those with these prefixes. @throws Problem if it may read none */
-    WatchedKeys keys(List<String> readable) {
+    WatchedKeys keys(Principal principal, List<String> readable) {
         if (key != null) {
+            principal.require(Action.READ, key);
             return new WatchedKeys.One(key);
         }
         KeyRanges ranges = KeyRanges.of(KeyRange.of(prefix, ""), readable);
         if (ranges.isEmpty()) {
-            throw new Problem(Kind.FORBIDDEN, "the token does not allow reading any of these keys")
-                    .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
+            throw Principal.forbidden("the token does not allow reading any of these keys");
         }
         return new WatchedKeys.Many(ranges);
     }

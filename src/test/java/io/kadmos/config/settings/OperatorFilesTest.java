@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import io.kadmos.LogLines;
+import io.kadmos.access.AccessTokens;
 import io.kadmos.dht.channel.Keyring;
-import io.kadmos.http.access.AccessTokens;
 
 /** Tests token and secret files in the forms in which editors and shells save them. */
 @Isolated("it reads the log")

@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-import io.kadmos.http.RequestTracing;
+import io.kadmos.http.common.RequestTracing;
 import io.kadmos.observability.Tracing;
 
 /** Tests that no bean records traces unless a collector is configured. */

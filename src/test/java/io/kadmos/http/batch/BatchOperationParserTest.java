@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,15 +18,13 @@ import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
-import io.kadmos.dht.register.Mutation.Effect;
-import io.kadmos.http.GatewaySettings;
-import io.kadmos.http.kv.OperationIds;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.limits.GatewaySettings;
 
 final class BatchOperationParserTest {
 
     private final BatchOperationParser parser = new BatchOperationParser(new JsonMapper(),
-            new GatewaySettings(Duration.ofSeconds(1), 1, 0, 10, 8), new Random(1));
+            new GatewaySettings(Duration.ofSeconds(1), 1, 0, 10, 8));
 
     @Test
     void readsWhatARequestOfItsOwnWouldSay() {
@@ -37,24 +34,23 @@ final class BatchOperationParserTest {
                         + "\"ifMatch\":\"*\",\"idempotencyKey\":\"i\",\"put\":\"k\"}");
         assertThat(put.key()).isEqualTo(Key.of("k"));
         assertThat(put.method()).isEqualTo("PUT");
-        assertThat(put.isKeyed()).isTrue();
-        assertThat(put.mutation().op()).isEqualTo(OperationIds.hash("i", "PUT", Key.of("k")));
-        assertThat(put.mutation().conditions()).isEqualTo(new Conditions(new Tags.Any(), null));
-        assertThat(put.mutation().effect()).isEqualTo(new Effect.Put(
-                new Body("a/b", "gzip", Bytes.wrap(new byte[]{0, 1})), Duration.ofSeconds(5)));
+        assertThat(put.options().idempotencyKey()).contains("i");
+        assertThat(put.options().conditions()).isEqualTo(new Conditions(new Tags.Any(), null));
+        assertThat(put.value()).isEqualTo(new Body("a/b", "gzip", Bytes.wrap(new byte[]{0, 1})));
+        assertThat(put.options().timeToLive()).hasSeconds(5);
         BatchOperation.Write delete = write("{\"delete\":\"k\"}");
         assertThat(delete.method()).isEqualTo("DELETE");
-        assertThat(delete.isKeyed()).isFalse();
-        assertThat(delete.mutation().conditions()).isEqualTo(Conditions.NONE);
+        assertThat(delete.options().idempotencyKey()).isEmpty();
+        assertThat(delete.options().conditions()).isEqualTo(Conditions.NONE);
     }
 
     /** An ETag is unquoted in a batch result and quoted in a header. */
     @Test
     void takesATagInBothForms() {
         Version version = new Version(3, 4);
-        Conditions expected = write("{\"delete\":\"k\",\"ifMatch\":\"" + version.text() + "\"}").mutation()
+        Conditions expected = write("{\"delete\":\"k\",\"ifMatch\":\"" + version.text() + "\"}").options()
                 .conditions();
-        assertThat(write("{\"delete\":\"k\",\"ifMatch\":\"\\\"" + version.text() + "\\\"\"}").mutation().conditions())
+        assertThat(write("{\"delete\":\"k\",\"ifMatch\":\"\\\"" + version.text() + "\\\"\"}").options().conditions())
                 .isEqualTo(expected).isNotEqualTo(Conditions.NONE);
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.http.GatewaySettings;
 import io.kadmos.http.problem.ProblemWriter;
 
 final class BatchResultFormatTest {
@@ -22,8 +20,7 @@ final class BatchResultFormatTest {
     @ValueSource(ints = {10, 100_000})
     void reportsThatTheClientHasGone(int valueBytes) {
         JsonMapper json = new JsonMapper();
-        BatchResultFormat format = new BatchResultFormat(json, new ProblemWriter(json),
-                new GatewaySettings(Duration.ofSeconds(1), 1, 0, valueBytes, 8));
+        BatchResultFormat format = new BatchResultFormat(json, new ProblemWriter(json));
         IOException gone = new IOException("Broken pipe");
         OutputStream connection = new OutputStream() {
             @Override

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.http.RunningGateway;
+import io.kadmos.service.value.MergePatch;
 
 /** Tests atomic updates of a value over HTTP. */
 final class UpdateIT {

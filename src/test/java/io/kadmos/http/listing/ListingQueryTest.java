@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.record.KeyRange;
-import io.kadmos.http.kv.Query;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.http.common.Query;
+import io.kadmos.problem.Problem;
 
 final class ListingQueryTest {
 

@@ -9,7 +9,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.register.KeyChange;
 import io.kadmos.dht.register.KeyChange.Kind;
 import io.kadmos.dht.register.Subscriber;
-import io.kadmos.http.Admission;
+import io.kadmos.service.limits.Admission;
 
 final class PendingChangesTest {
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.dht.id.Id;
 import io.kadmos.dht.record.HybridClock;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.problem.Problem;
 
 final class ResumeTokenTest {
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-import io.kadmos.http.access.ClientNetwork;
-import io.kadmos.http.problem.Problem;
+import io.kadmos.access.ClientNetwork;
+import io.kadmos.problem.Problem;
 
 final class SubscriberQuotaTest {
 

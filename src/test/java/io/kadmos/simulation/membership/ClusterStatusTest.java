@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.dht.node.NodeStatus;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.RecoveryOrder;
-import io.kadmos.http.cluster.ClusterView;
+import io.kadmos.http.admin.ClusterView;
 import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.cluster.Topology;
 import io.kadmos.simulation.script.Scenario;

@@ -1,0 +1,27 @@
+package io.kadmos.access;
+
+import java.util.Set;
+
+import io.kadmos.dht.id.Key;
+
+/**
+ * Permissions for all keys with a prefix, compared character by character: {@code users/4} is a prefix of
+ * {@code users/42}. {@link Permission#ADMIN} does not apply to keys, so its prefix must be empty.
+ */
+record AccessRule(String prefix, Set<Permission> allowed) {
+
+    AccessRule {
+        allowed = Set.copyOf(allowed);
+        if (allowed.contains(Permission.BACKUP) && !prefix.isEmpty()) {
+            throw new IllegalArgumentException("the permission backup exports all keys, so its prefix must be \"\"");
+        }
+        if (allowed.contains(Permission.ADMIN) && !prefix.isEmpty()) {
+            throw new IllegalArgumentException("the permission admin applies to the whole cluster, so its prefix must"
+                    + " be \"\"");
+        }
+    }
+
+    boolean allows(Permission right, Key key) {
+        return allowed.contains(right) && key.text().startsWith(prefix);
+    }
+}

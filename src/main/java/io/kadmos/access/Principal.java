@@ -1,0 +1,70 @@
+package io.kadmos.access;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+
+/**
+ * An authenticated client. Every check uses the rules that are in force at that moment, so revoking a token also ends
+ * its batches and streams: each method then throws a {@link Problem}. Thread-safe.
+ */
+public final class Principal {
+
+    private static final AccessToken ALL = new AccessToken("", Bytes.EMPTY,
+            List.of(new AccessRule("", Set.of(Permission.values()))));
+    /** The node itself, and every client of a node without authentication. */
+    public static final Principal UNRESTRICTED = new Principal(() -> ALL);
+
+    private final Supplier<AccessToken> current;
+
+    Principal(Supplier<AccessToken> current) {
+        this.current = current;
+    }
+
+    /** Checks an action on a key. @throws Problem if a permission is missing */
+    public void require(Action action, Key key) {
+        AccessToken token = current.get();
+        for (Permission needed : action.permissions()) {
+            if (!token.allows(needed, key)) {
+                throw forbidden("the token does not allow this method for this key; missing permission: "
+                        + action.permissions().stream().filter(each -> !token.allows(each, key))
+                                .map(each -> each.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(", ")));
+            }
+        }
+    }
+
+    public boolean allows(Permission permission, Key key) {
+        return current.get().allows(permission, key);
+    }
+
+    /** A WebDAV client also visits the parents of its folder, so a permission anywhere inside a folder suffices. */
+    public void requireInFolder(Permission permission, Key name) {
+        String folder = name.text().endsWith("/") ? name.text() : name.text() + "/";
+        if (!allows(permission, name) && !current.get().allowsInside(permission, folder)) {
+            throw forbidden("the token does not allow this method for any key in this folder");
+        }
+    }
+
+    /** Whether any rule grants a permission. */
+    public boolean has(Permission permission) {
+        return current.get().has(permission);
+    }
+
+    /** The prefixes of all keys that may be read. */
+    public List<String> readable() {
+        return current.get().readable();
+    }
+
+    /** The problem of a missing permission. */
+    public static Problem forbidden(String detail) {
+        return new Problem(Kind.FORBIDDEN, detail)
+                .withHeader("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
+    }
+}

@@ -1,0 +1,138 @@
+package io.kadmos.http.admin;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StreamUtils;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.http.common.BodyRules;
+import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Query;
+import io.kadmos.http.common.RequestHeaders;
+import io.kadmos.http.common.Spools;
+import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.backup.BackupFormat;
+import io.kadmos.service.backup.BackupLine.End;
+import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.backup.Backups;
+import io.kadmos.service.backup.Import.Rules;
+import io.kadmos.service.backup.Import.Tally;
+
+/** {@code /cluster/export} and {@code /cluster/import}: backup and restore as a stream. */
+@RestController
+final class BackupController {
+
+    private final Backups backups;
+    private final RandomGenerator random;
+    private final Spools spools;
+
+    BackupController(Backups backups, RandomGenerator random, Spools spools) {
+        this.spools = spools;
+        this.backups = backups;
+        this.random = random;
+    }
+
+    @GetMapping("/cluster/export")
+    @Parameters({"partial", "prefix"})
+    void export(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        if (request.getMethod().equals("HEAD")) {
+            throw new Problem(Kind.METHOD_NOT_ALLOWED, "an export must be requested with GET").withHeader("Allow",
+                    "GET");
+        }
+        Query query = new Query(request.getQueryString());
+        boolean mayBePartial = query.flag("partial");
+        String prefix = query.partOfKey("prefix");
+        boolean succeeded = false;
+        try {
+            succeeded = spools.send(request, response,
+                    out -> backups.exportTo(prefix, header -> open(header, request, response, out)) || mayBePartial);
+        } catch (Problem problem) {
+            if (!response.isCommitted()) {
+                response.setHeader("Content-Encoding", null);
+                response.setHeader("Content-Disposition", null);
+                throw problem;
+            }
+        }
+        if (!succeeded) {
+            response.flushBuffer();
+            ServedConnection.abortResponse(request);
+        }
+    }
+
+    /** Closing the returned stream ends the backup, but not the response, which may still have to fail. */
+    private static OutputStream open(Header header, HttpServletRequest request, HttpServletResponse response,
+            OutputStream body) throws IOException {
+        ServedConnection.markStream(request, true);
+        boolean compressed = Compression.isAsked(request);
+        String time = header.startedAt().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
+        response.setContentType(BackupFormat.CONTENT_TYPE);
+        response.setHeader("Cache-Control", "no-store");
+        response.setHeader("Vary", "Accept-Encoding");
+        if (compressed) {
+            response.setHeader("Content-Encoding", Compression.GZIP);
+        }
+        response.setHeader("Content-Disposition", "attachment; filename=\"kadmos-" + time + ".ndjson\"");
+        body.flush();
+        OutputStream kept = StreamUtils.nonClosing(body);
+        return compressed ? Compression.compress(kept) : kept;
+    }
+
+    /** Reads the gzip header within the normal body time limit, then exempts the rest of the body from it. */
+    private static InputStream open(HttpServletRequest request) throws IOException {
+        InputStream plain = Compression.plain(request);
+        ServedConnection.markStream(request, true);
+        return plain;
+    }
+
+    /** The response to an import: the number of keys by outcome and, for a partial backup, what the file lacks. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Summary(long imported, long skipped, long failed, @Nullable Long missing, @Nullable List<String> damaged,
+            @Nullable List<Integer> gaps) {}
+
+    @PostMapping("/cluster/import")
+    @Parameters("existing")
+    Summary importBackup(HttpServletRequest request) throws IOException {
+        BodyRules.refuseForms(request, BackupFormat.CONTENT_TYPE);
+        BodyRules.requireLength(request);
+        Rules rules = new Rules(RequestHeaders.idempotencyKey(request).orElseGet(this::newName),
+                conditions(new Query(request.getQueryString())));
+        try {
+            Tally tally = backups.importFrom(() -> open(request), rules);
+            Optional<End> partial = tally.partial();
+            return new Summary(tally.imported(), tally.skipped(), tally.failed(),
+                    partial.map(End::missing).orElse(null),
+                    partial.map(End::damaged).orElse(null), partial.map(End::gaps).orElse(null));
+        } finally {
+            ServedConnection.markStream(request, false);
+        }
+    }
+
+    private static Conditions conditions(Query query) {
+        String existing = query.once("existing").orElse("replace");
+        return switch (existing) {
+            case "replace" -> Conditions.NONE;
+            case "keep" -> new Conditions(null, new Tags.Any());
+            default -> throw Problem.invalid(Kind.BAD_REQUEST, "existing", existing, "replace or keep");
+        };
+    }
+
+    private String newName() {
+        return HexFormat.of().toHexDigits(random.nextLong()) + HexFormat.of().toHexDigits(random.nextLong());
+    }
+}

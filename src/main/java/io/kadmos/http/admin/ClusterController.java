@@ -1,0 +1,107 @@
+package io.kadmos.http.admin;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Optional;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Query;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.StopCheck;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.value.KeyNames;
+
+/** {@code /cluster}: the cluster as this node knows it, the stop check, and the drain of this node. */
+@RestController
+final class ClusterController {
+
+    private final ClusterService operations;
+    private final RecentStatus status;
+    private final Admission admission;
+    private final KeyNames keys;
+
+    ClusterController(ClusterService operations, RecentStatus status, Admission admission,
+            GatewaySettings settings) {
+        this.operations = operations;
+        this.status = status;
+        this.admission = admission;
+        this.keys = new KeyNames(settings.maxKeyBytes());
+    }
+
+    @GetMapping("/cluster")
+    ClusterView cluster() {
+        return ClusterView.of(status.get());
+    }
+
+    @GetMapping("/cluster/nodes")
+    NodesView nodes() {
+        return NodesView.of(status.get());
+    }
+
+    @GetMapping("/cluster/routing-table")
+    @Parameters("node")
+    RoutingTableView routingTable(HttpServletRequest request) {
+        Optional<Id> other = new Query(request.getQueryString()).id("node");
+        return RoutingTableView.of(other.map(operations::routingTable).orElseGet(operations::routingTable));
+    }
+
+    @GetMapping("/cluster/placement")
+    @Parameters("key")
+    PlacementView placement(HttpServletRequest request) {
+        Key key = new Query(request.getQueryString()).once("key").map(keys::of)
+                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
+        admission.enter();
+        try {
+            return PlacementView.of(key, operations.placement(key));
+        } finally {
+            admission.leave();
+        }
+    }
+
+    @GetMapping("/cluster/stop-check")
+    @Parameters("node")
+    StopCheck stopCheck(HttpServletRequest request) {
+        String name = new Query(request.getQueryString()).once("node").orElseGet(() -> status.get().self().name());
+        admission.enter();
+        try {
+            return operations.checkStop(name, _ -> false);
+        } finally {
+            admission.leave();
+        }
+    }
+
+    @GetMapping("/cluster/drain")
+    @Parameters("node")
+    DrainView drainStatus(HttpServletRequest request) {
+        requireAddressed(request);
+        return DrainView.of(operations.drainStatus());
+    }
+
+    @PostMapping("/cluster/drain")
+    @ResponseStatus(HttpStatus.ACCEPTED)
+    @Parameters("node")
+    DrainView drain(HttpServletRequest request) {
+        requireAddressed(request);
+        return DrainView.of(operations.drain());
+    }
+
+    /** Behind a load balancer, a request may reach another node than the one that the operator means. */
+    private void requireAddressed(HttpServletRequest request) {
+        new Query(request.getQueryString()).once("node").ifPresent(name -> {
+            String self = operations.status().self().name();
+            if (!name.equals(self)) {
+                throw new Problem(Kind.BAD_REQUEST, "this request reached " + self + "; it must be sent directly to"
+                        + " the node that \"node\" names");
+            }
+        });
+    }
+}

@@ -1,0 +1,53 @@
+package io.kadmos.http.admin;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Optional;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.http.common.Parameters;
+import io.kadmos.http.common.Query;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.value.KeyNames;
+
+/** {@code /cluster/lookup} and {@code /cluster/explain}: runs a lookup or a read, and reports each of its steps. */
+@RestController
+final class IntrospectionController {
+
+    private final ClusterService operations;
+    private final KeyNames keys;
+
+    IntrospectionController(ClusterService operations, GatewaySettings settings) {
+        this.operations = operations;
+        this.keys = new KeyNames(settings.maxKeyBytes());
+    }
+
+    @GetMapping("/cluster/lookup")
+    @Parameters({"key", "id"})
+    LookupView lookup(HttpServletRequest request) {
+        Id target = target(new Query(request.getQueryString()));
+        return LookupView.of(operations.lookup(target));
+    }
+
+    @GetMapping("/cluster/explain")
+    @Parameters("key")
+    ExplainView explain(HttpServletRequest request) {
+        Key key = new Query(request.getQueryString()).once("key").map(keys::of)
+                .orElseThrow(() -> new Problem(Kind.BAD_REQUEST, "the query parameter \"key\" is required"));
+        return ExplainView.of(key, operations.explain(key));
+    }
+
+    private Id target(Query query) {
+        Optional<Id> ofKey = query.once("key").map(keys::of).map(Key::id);
+        Optional<Id> given = query.id("id");
+        if (ofKey.isPresent() == given.isPresent()) {
+            throw new Problem(Kind.BAD_REQUEST, "the query must have exactly one of the parameters \"key\" and \"id\"");
+        }
+        return ofKey.or(() -> given).orElseThrow();
+    }
+}

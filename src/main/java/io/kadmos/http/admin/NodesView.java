@@ -1,0 +1,47 @@
+package io.kadmos.http.admin;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.record.StorageReport;
+
+/** The JSON of {@code GET /cluster/nodes}. */
+public record NodesView(List<Node> nodes) {
+
+    /**
+     * A node.
+     *
+     * @param rttMillis the round-trip time; null for the node itself and before the first measurement
+     * @param storage null if the node is silent or runs a version before 0.4.0
+     */
+    public record Node(String name, String id, String disk, String address, String state, @Nullable Double rttMillis,
+            Instant lastSeen,
+            int slots, String version, @JsonProperty("self") boolean isSelf, @Nullable Storage storage) {}
+
+    /** The disk space of a node. */
+    public record Storage(long usedBytes, long reclaimableBytes, long freeBytes,
+            @JsonProperty("full") boolean isFull) {
+
+        static Storage of(StorageReport report) {
+            return new Storage(report.usedBytes(), report.reclaimableBytes(), report.freeBytes(), report.isFull());
+        }
+    }
+
+    /** The view of a node status. */
+    public static NodesView of(NodeStatus status) {
+        return new NodesView(status.nodes().stream().map(peer -> new Node(peer.name(), peer.id().hex(),
+                peer.disk().hex(), peer.endpoint().toString(), ClusterView.word(peer.state()),
+                peer.roundTrip().map(NodesView::millis).orElse(null), peer.lastSeen(), peer.slots(), peer.release(),
+                peer.isSelf(), peer.storage().map(Storage::of).orElse(null))).toList());
+    }
+
+    /** Milliseconds, to the microsecond. */
+    private static Double millis(Duration duration) {
+        return TimeUnit.NANOSECONDS.toMicros(duration.toNanos()) / 1000.0;
+    }
+}

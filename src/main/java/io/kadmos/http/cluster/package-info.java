@@ -1,5 +1,0 @@
-/** {@code /cluster}: status, introspection, stop check, drain and recovery. Runs on the thread of the request. */
-@NullMarked
-package io.kadmos.http.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.kadmos.http.common;
+
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Objects;
+
+import io.kadmos.access.Principal;
+import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.http.problem.ProblemWriter;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.api.Requester;
+
+/**
+ * Runs a {@link FrontEnd}. It is a servlet and not a controller, because the key is the raw path, and because a request
+ * needs nothing that Spring would do for it.
+ */
+public final class FrontEndServlet extends HttpServlet {
+
+    private final FrontEnd frontEnd;
+    private final RequestTracing tracing;
+    private final ProblemWriter problems;
+
+    public FrontEndServlet(FrontEnd frontEnd, RequestTracing tracing, ProblemWriter problems) {
+        this.frontEnd = frontEnd;
+        this.tracing = tracing;
+        this.problems = problems;
+    }
+
+    @Override
+    protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        Principal principal = (Principal) Objects.requireNonNull(request.getAttribute(Exchange.PRINCIPAL));
+        RequestTracing.Traced traced = tracing.begin(request);
+        int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
+        try {
+            frontEnd.handle(new Exchange(request, response,
+                    new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run())));
+            status = response.getStatus();
+        } catch (Problem problem) {
+            problems.write(EntityTags.explainWeakTag(problem, request), request, response);
+            status = response.getStatus();
+        } finally {
+            traced.responded().accept(status);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.kadmos.http.common;
+
+import java.util.Arrays;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.value.KeyNames;
+
+/** Parses the key from a raw request path: everything after a prefix, percent-decoded exactly once. Thread-safe. */
+public record KeyPath(String prefix, KeyNames names) {
+
+    public static final String PREFIX = "/kv/";
+
+    public KeyPath(int maxBytes) {
+        this(PREFIX, new KeyNames(maxBytes));
+    }
+
+    /** The key of a path. @throws Problem if the path names none */
+    public Key parse(String rawPath) {
+        if (!rawPath.startsWith(prefix)) {
+            throw bad("the path must begin with " + prefix);
+        }
+        return names.of(decode(rawPath, prefix.length()));
+    }
+
+    private static byte[] decode(String raw, int from) {
+        byte[] decoded = new byte[raw.length() - from];
+        int length = 0;
+        for (int i = from; i < raw.length(); i++) {
+            char c = raw.charAt(i);
+            if (c == '%') {
+                decoded[length++] = (byte) hexByte(raw, i + 1);
+                i += 2;
+            } else if (c < 0x100) {
+                decoded[length++] = (byte) c;
+            } else {
+                throw bad("non-ASCII characters in a key must be percent-encoded as UTF-8");
+            }
+        }
+        return Arrays.copyOf(decoded, length);
+    }
+
+    private static int hexByte(String raw, int from) {
+        int high = from + 1 < raw.length() ? Character.digit(raw.charAt(from), 16) : -1;
+        int low = high < 0 ? -1 : Character.digit(raw.charAt(from + 1), 16);
+        if (low < 0) {
+            throw bad("a percent sign must be followed by two hexadecimal digits");
+        }
+        return high << 4 | low;
+    }
+
+    private static Problem bad(String detail) {
+        return new Problem(Kind.BAD_KEY, detail);
+    }
+}

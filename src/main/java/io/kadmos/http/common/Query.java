@@ -1,0 +1,144 @@
+package io.kadmos.http.common;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+
+/** The query string of a request, decoded as HTML forms are ({@code +} is a space). */
+public record Query(@Nullable String raw) {
+
+    private static final Set<String> FUNCTIONS = Set.of("add", "append", "touch");
+
+    /**
+     * The checked query of a request for one key. A repeated "ttl" or an unknown consistency is rejected even where it
+     * would be ignored.
+     */
+    public static Query checked(HttpServletRequest request, Set<String> supported) {
+        Query query = new Query(request.getQueryString()).of(supported);
+        var _ = query.once("ttl");
+        var _ = query.consistency();
+        return query;
+    }
+
+    /** The names of all parameters. @throws Problem if one cannot be decoded */
+    public List<String> names() {
+        return raw == null
+                ? List.of()
+                : Stream.of(raw.split("&")).filter(pair -> !pair.isEmpty()).map(Query::name).toList();
+    }
+
+    /** Whether a POST with this query updates the current value instead of replacing it. */
+    public boolean hasFunction() {
+        return names().stream().anyMatch(FUNCTIONS::contains);
+    }
+
+    /** The value of a parameter, if it is there. @throws Problem if it is there twice or cannot be decoded */
+    public Optional<String> once(String name) {
+        if (raw == null) {
+            return Optional.empty();
+        }
+        String found = null;
+        for (String pair : raw.split("&", -1)) {
+            if (name(pair).equals(name)) {
+                int equals = pair.indexOf('=');
+                if (found != null) {
+                    throw new Problem(Kind.BAD_REQUEST, "the query parameter \"" + name + "\" must appear only once");
+                }
+                found = equals < 0 ? "" : decode(pair.substring(equals + 1));
+            }
+        }
+        return Optional.ofNullable(found);
+    }
+
+    /**
+     * The same query, checked for an operation that supports these parameters. Other names are ignored: browsers,
+     * caches and client libraries add their own.
+     *
+     * @throws Problem if a name is a near miss of a supported one, or asks for an effect of another operation
+     */
+    public Query of(Set<String> supported) {
+        names().forEach(name -> ParameterNames.check(name, supported));
+        return this;
+    }
+
+    /** Whether a parameter stands alone or is {@code true}. @throws Problem if it is not that, or {@code false} */
+    public boolean flag(String name) {
+        return switch (once(name).orElse("false")) {
+            case "", "true" -> true;
+            case "false" -> false;
+            default -> throw Problem.invalid(Kind.BAD_REQUEST, name, once(name).orElseThrow(), "true, false or have"
+                    + " no value");
+        };
+    }
+
+    /** The consistency that a read asks for. @throws Problem if it is unknown */
+    public Consistency consistency() {
+        return switch (once("consistency").orElse("linearizable")) {
+            case "linearizable" -> Consistency.LINEARIZABLE;
+            case "local" -> Consistency.LOCAL;
+            default -> throw Problem.invalid(Kind.BAD_REQUEST, "consistency", once("consistency").orElseThrow(),
+                    "linearizable or local");
+        };
+    }
+
+    /** The same query, for a read that always needs a quorum. @throws Problem if it asks for a local read */
+    public Query linearizable() {
+        if (consistency() == Consistency.LOCAL) {
+            throw new Problem(Kind.BAD_REQUEST, "consistency=local is supported only for reading a single key");
+        }
+        return this;
+    }
+
+    /** The part of a key in a parameter, empty if it is not there. @throws Problem if no key can have it */
+    public String partOfKey(String name) {
+        String text = atMostAKey(name);
+        if (text.chars().anyMatch(Character::isISOControl)) {
+            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must not contain control characters");
+        }
+        return text;
+    }
+
+    /** The text of a parameter, empty if it is not there. @throws Problem if it is longer than any key */
+    public String atMostAKey(String name) {
+        String text = once(name).orElse("");
+        if (text.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BYTES) {
+            throw new Problem(Kind.BAD_REQUEST, "\"" + name + "\" must be at most " + Key.MAX_BYTES + " bytes");
+        }
+        return text;
+    }
+
+    /** The id in a parameter, if it is there. @throws Problem if it is no id, or is there twice */
+    public Optional<Id> id(String name) {
+        return once(name).map(text -> {
+            try {
+                return Id.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw Problem.invalid(Kind.BAD_REQUEST, name, text, "40 hexadecimal digits");
+            }
+        });
+    }
+
+    private static String name(String pair) {
+        int equals = pair.indexOf('=');
+        return decode(equals < 0 ? pair : pair.substring(0, equals));
+    }
+
+    private static String decode(String text) {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new Problem(Kind.BAD_REQUEST, "the query has an invalid percent-encoding");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.kadmos.http.common;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+
+/**
+ * Maps paths to their front ends, and to their labels
+ * in metrics: a fixed set, whatever paths clients request. Spring knows the paths of
+ * controllers only when it has made all of them, so they are looked up at the first use. Callable from any thread.
+ */
+@Component
+public final class Routes {
+
+    private final SingletonSupplier<List<FrontEnd>> frontEnds;
+
+    private final SingletonSupplier<Set<String>> controllers;
+
+    Routes(ObjectProvider<FrontEnd> frontEnds,
+            @Qualifier("requestMappingHandlerMapping") ObjectProvider<RequestMappingHandlerMapping> mapping) {
+        this.frontEnds = SingletonSupplier.of(() -> frontEnds.stream().toList());
+        this.controllers = SingletonSupplier.of(() -> paths(mapping.getObject()));
+    }
+
+    /** The front end that serves a raw path. */
+    public Optional<FrontEnd> frontEnd(@Nullable String rawPath) {
+        for (FrontEnd each : frontEnds.obtain()) {
+            if (rawPath != null && rawPath.startsWith(each.paths().prefix())) {
+                return Optional.of(each);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The methods of a path's front end, or for other paths those of keys. */
+    public String methods(String rawPath) {
+        return frontEnd(rawPath).or(() -> frontEnd(KeyPath.PREFIX)).orElseThrow().methods();
+    }
+
+    /** The route of a raw path; null if there is none. */
+    public @Nullable String of(@Nullable String rawPath) {
+        if (rawPath == null) {
+            return null;
+        }
+        String prefix = frontEnd(rawPath).map(each -> each.paths().prefix()).orElse(null);
+        if (prefix != null) {
+            return rawPath.equals(prefix) ? prefix : prefix + "{key}"; // without a key: a listing or a batch
+        }
+        return controllers.obtain().contains(rawPath) ? rawPath : null;
+    }
+
+    private static Set<String> paths(RequestMappingHandlerMapping mapping) {
+        return mapping.getHandlerMethods().keySet().stream().flatMap(each -> each.getPatternValues().stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}

@@ -1,0 +1,132 @@
+package io.kadmos.http.kv;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Action;
+import io.kadmos.access.Permission;
+import io.kadmos.access.Principal;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Read;
+import io.kadmos.http.batch.Batches;
+import io.kadmos.http.common.EntityTags;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.FrontEnd;
+import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.Query;
+import io.kadmos.http.common.ResponseBody;
+import io.kadmos.http.common.ValueResponse;
+import io.kadmos.http.listing.Listings;
+import io.kadmos.http.watch.LongPolls;
+import io.kadmos.http.watch.Streams;
+import io.kadmos.http.webdav.Folders;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.limits.Reserved;
+
+/** {@code /kv/}: passes each request to its handler, and handles the reads of one key. */
+@Component
+record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes, Locks locks, Listings listings,
+        Batches batches, Streams streams, LongPolls waits, Folders folders) implements FrontEnd {
+
+    private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, OPTIONS";
+    /** A read ignores "ttl", so that a client can use one URL to write a key and to read it. */
+    private static final Set<String> PARAMETERS_OF_READS = Set.of("consistency", "wait", "follow", "ttl");
+    /** Without a key, the service layer checks each key of a batch and filters listings. */
+    private static final Set<String> METHODS_OF_ROOT = Set.of("GET", "HEAD", "POST", "PROPFIND", "MKCOL");
+
+    @Override
+    public String methods() {
+        return METHODS;
+    }
+
+    @Override
+    public void authorize(Principal principal, HttpServletRequest request) {
+        String path = request.getRequestURI();
+        if (path.equals(paths.prefix()) && METHODS_OF_ROOT.contains(request.getMethod())) {
+            return;
+        }
+        switch (request.getMethod()) {
+            case "GET", "HEAD" -> principal.require(Action.READ, paths.parse(path));
+            case "PUT" -> principal.require(Action.PUT, paths.parse(path));
+            case "POST" -> principal.require(isUpdate(request) ? Action.UPDATE : Action.PUT, paths.parse(path));
+            case "PATCH", "LOCK", "UNLOCK" -> principal.require(Action.UPDATE, paths.parse(path));
+            case "DELETE" -> principal.require(Action.DELETE, paths.parse(path));
+            case "PROPFIND" -> principal.requireInFolder(Permission.READ, paths.parse(path));
+            case "MKCOL" -> principal.requireInFolder(Permission.WRITE, paths.parse(path));
+            case "OPTIONS" -> {}
+            default -> throw notAllowed();
+        }
+    }
+
+    @Override
+    public void handle(Exchange exchange) throws IOException {
+        String path = exchange.request().getRequestURI();
+        switch (exchange.request().getMethod()) {
+            case "GET", "HEAD" -> get(exchange, path);
+            case "PUT" -> writes.put(exchange, paths.parse(path));
+            case "POST" -> post(exchange, path);
+            case "PATCH" -> writes.patch(exchange, paths.parse(path));
+            case "DELETE" -> writes.delete(exchange, paths.parse(path));
+            case "LOCK" -> locks.lock(exchange, paths.parse(path));
+            case "UNLOCK" -> locks.unlock(exchange, paths.parse(path));
+            case "PROPFIND", "MKCOL" -> folders.handle(exchange);
+            case "OPTIONS" -> options(exchange.response());
+            default -> throw notAllowed();
+        }
+    }
+
+    private void get(Exchange exchange, String path) throws IOException {
+        if (new Query(exchange.request().getQueryString()).once("follow").isPresent()) {
+            streams.handle(exchange);
+        } else if (path.equals(paths.prefix())) {
+            listings.handle(exchange);
+        } else {
+            read(exchange, paths.parse(path));
+        }
+    }
+
+    private void read(Exchange exchange, Key key) throws IOException {
+        Query query = Query.checked(exchange.request(), PARAMETERS_OF_READS);
+        Consistency consistency = query.consistency();
+        Conditions conditions = EntityTags.conditions(exchange.request());
+        if (consistency == Consistency.LOCAL) {
+            exchange.response().setHeader("Kadmos-Consistency", "local");
+        }
+        try (Reserved<Optional<Read.Value>> found = query.once("wait").isPresent()
+                ? waits.read(exchange, key, conditions)
+                : service.open(exchange.requester(), key, consistency)) {
+            Read.Value value = found.get().orElseThrow(() -> Outcomes.notFound(consistency));
+            new ValueResponse(value, exchange.request(), exchange.response(), Instant.now()).write(conditions,
+                    ResponseBody.Downloads.of(service, exchange.requester()));
+        }
+    }
+
+    private void post(Exchange exchange, String path) throws IOException {
+        if (path.equals(paths.prefix())) {
+            batches.handle(exchange);
+        } else if (isUpdate(exchange.request())) {
+            writes.update(exchange, paths.parse(path));
+        } else {
+            writes.post(exchange, paths.parse(path));
+        }
+    }
+
+    private static boolean isUpdate(HttpServletRequest request) {
+        return new Query(request.getQueryString()).hasFunction();
+    }
+
+    /** Class 1 is WebDAV without locking (RFC 4918 §18): LOCK and UNLOCK have the meaning that Terraform gives them. */
+    private static void options(HttpServletResponse response) {
+        response.setHeader("Allow", METHODS);
+        response.setHeader("DAV", "1");
+        response.setContentLength(0);
+    }
+}

@@ -1,0 +1,167 @@
+package io.kadmos.http.webdav;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Permission;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.register.RangePage.Entry;
+import io.kadmos.dht.register.RangePage.Folder;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.dht.register.Read;
+import io.kadmos.http.common.BodyReader;
+import io.kadmos.http.common.EntityTags;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.ListingStreams;
+import io.kadmos.http.common.Query;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.KeyValueService;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.value.Representation;
+
+/**
+ * The part of WebDAV (RFC 4918) that file synchronization needs: PROPFIND with depth 0 and 1, and MKCOL. A folder is a
+ * key prefix that ends with a slash. It exists while it contains a key, so MKCOL has nothing to do. Thread-safe.
+ */
+@Component
+public record Folders(KeyValueService service, ListingStreams pages, KeyPath keys, Admission admission) {
+
+    private static final int SC_MULTI_STATUS = 207;
+    private static final int MAX_BODY_BYTES = 16 << 10;
+    private static final String SLASH = "/";
+
+
+    /** Writes the response. */
+    public void handle(Exchange exchange) throws IOException {
+        HttpServletRequest request = exchange.request();
+        HttpServletResponse response = exchange.response();
+        String path = request.getRequestURI();
+        String name = path.equals(KeyPath.PREFIX) ? "" : keys.parse(path).text();
+        var _ = new Query(request.getQueryString()).of(Set.of());
+        EntityTags.refuseConditions(request);
+        try (Reserved<Bytes> body = new BodyReader(MAX_BODY_BYTES, admission).read(request)) {
+            if (request.getMethod().equals("PROPFIND")) {
+                find(name, PropertyRequest.parse(body.get()), request, response, exchange.requester());
+            } else if (body.get().length() == 0) {
+                response.setStatus(HttpServletResponse.SC_CREATED);
+            } else {
+                throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "MKCOL must not have a body");
+            }
+        }
+    }
+
+    /** A name without a final slash is a key if that key exists, and otherwise a folder. */
+    private void find(String name, PropertyRequest wanted, HttpServletRequest request, HttpServletResponse response,
+            Requester requester) throws IOException {
+        String depth = depth(request);
+        MultiStatus.Links links = MultiStatus.Links.of(name, request);
+        response.setStatus(SC_MULTI_STATUS);
+        response.setContentType("application/xml");
+        response.setHeader("Cache-Control", "no-store");
+        boolean isFolder = name.isEmpty() || name.endsWith(SLASH);
+        Optional<Found> key = isFolder ? Optional.empty() : read(keys.names().of(name), requester);
+        if (key.isPresent()) {
+            respond(key.get(), wanted, links, response);
+            return;
+        }
+        String folder = isFolder ? name : name + SLASH;
+        if (folder.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BYTES) {
+            throw notFound();
+        }
+        switch (depth) {
+            case "0" -> {
+                requireFolder(folder, requester);
+                respond(new Folder(folder), wanted, links, response);
+            }
+            case "1" -> pages.stream(request, response, out -> {
+                list(folder, new MultiStatus(wanted, links, out), requester);
+                return true;
+            });
+            default -> throw new Problem(Kind.FORBIDDEN, "PROPFIND of a folder must have \"Depth: 0\" or \"Depth: 1\"");
+        }
+    }
+
+    private static String depth(HttpServletRequest request) {
+        String depth = Objects.requireNonNullElse(request.getHeader("Depth"), "infinity").strip();
+        if (!depth.equals("0") && !depth.equals("1") && !depth.equalsIgnoreCase("infinity")) {
+            throw Problem.invalid(Kind.BAD_REQUEST, "Depth", depth, "0 or 1");
+        }
+        return depth;
+    }
+
+    private Optional<Found> read(Key key, Requester requester) {
+        if (!requester.principal().allows(Permission.READ, key)) {
+            return Optional.empty();
+        }
+        try (Reserved<Optional<Read.Value>> found = service.open(requester, key, Consistency.LINEARIZABLE)) {
+            return found.get().map(value -> {
+                Representation content = Representation.of(value.body());
+                return new Found(key, value.version(), content.contentType(), content.length(), value.expiresAt());
+            });
+        }
+    }
+
+    /** The root always exists. */
+    private void requireFolder(String folder, Requester requester) throws IOException {
+        List<Entry> first = new ArrayList<>();
+        if (!folder.isEmpty()) {
+            pages.sendAll(KeyRange.of(folder, ""), 1, requester, page -> first.addAll(page.entries()));
+            if (first.isEmpty()) {
+                throw notFound();
+            }
+        }
+    }
+
+    /** Writes nothing before the first entry, because a folder without entries gets 404. */
+    private void list(String folder, MultiStatus document, Requester requester)
+            throws IOException {
+        if (folder.isEmpty()) {
+            document.add(new Folder(folder));
+        }
+        pages.sendAll(KeyRange.of(folder, SLASH), Long.MAX_VALUE, requester, page -> {
+            for (Entry entry : page.entries()) {
+                if (document.isEmpty()) {
+                    document.add(new Folder(folder));
+                }
+                // The keys "a/" and "a//b" have an empty name in the folder "a/", which a client cannot address.
+                if (!entry.name().equals(folder) && !entry.name().equals(folder + SLASH)) {
+                    document.add(entry);
+                }
+            }
+        });
+        if (document.isEmpty()) {
+            throw notFound();
+        }
+        document.end();
+    }
+
+    private static void respond(Entry entry, PropertyRequest wanted, MultiStatus.Links links,
+            HttpServletResponse response) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        MultiStatus document = new MultiStatus(wanted, links, body);
+        document.add(entry);
+        document.end();
+        response.setContentLength(body.size());
+        body.writeTo(response.getOutputStream());
+    }
+
+    private static Problem notFound() {
+        return new Problem(Kind.NOT_FOUND, "no key has this name, and no folder with this name contains a key");
+    }
+}

@@ -1,0 +1,83 @@
+package io.kadmos.problem;
+
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.OutcomeUnknown;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.Refused;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Problem.Kind;
+
+/** Maps operation outcomes to metric labels, and failures to problems. Stateless. */
+public final class Outcomes {
+
+    private Outcomes() {}
+
+    public static String word(ReadOutcome outcome) {
+        return switch (outcome) {
+            case Read(var value) -> value.isPresent() ? "found" : "absent";
+            case NotApplied _ -> "not-applied";
+        };
+    }
+
+    public static String word(WriteOutcome outcome) {
+        return switch (outcome) {
+            case Written _ -> "written";
+            case PreconditionFailed _ -> "precondition-failed";
+            case Refused _ -> "refused";
+            case NotApplied _ -> "not-applied";
+            case OutcomeUnknown _ -> "unknown";
+        };
+    }
+
+    /** The node did not apply the operation; the client may repeat it. */
+    public static Problem notApplied(NotApplied.Reason reason) {
+        Kind kind = reason == NotApplied.Reason.STORAGE_FULL ? Kind.STORAGE_FULL : Kind.NOT_APPLIED;
+        return new Problem(kind, switch (reason) {
+            case NO_QUORUM -> "no majority of the key's replicas responded in time";
+            case NO_INDEX -> "some nodes are still building the key index that listings require; see the metric"
+                    + " kadmos_storage_indexed";
+            case NO_CONFIGURATION -> "no reachable node knows the replicas of the key's slot";
+            case NOT_JOINED -> "this node has not joined its cluster yet";
+            case OVERLOADED -> "too many operations are queued for this key or on this node";
+            case NO_MEMORY -> "this node's memory budget for client data is exhausted; smaller requests still work";
+            case STORAGE_FULL -> "the replicas have too little free disk space; delete keys or add disk space";
+            case CLOCK_SKEW ->
+                "this node rejects writes with a TTL while its clock is skewed or no other node has confirmed the time";
+            case UPLOAD_CLOSED -> "the upload was interrupted for too long; send the value again";
+            case CLOSED -> "this node is shutting down";
+        }).withHeader("Retry-After", "1").with("retryable", true);
+    }
+
+    /** A retry is safe only with the same operation id, which a client determines by an Idempotency-Key. */
+    public static Problem unknown(OpId op, OutcomeUnknown.Cause cause, boolean retryable) {
+        String detail = "the write was sent, but " + switch (cause) {
+            case TIMEOUT -> "not confirmed by a majority in time";
+            case OVERTAKEN -> "many other writes of the key overtook it before a majority confirmed it";
+            case RECONFIGURED -> "the key's slot was reconfigured before a majority confirmed it";
+        };
+        return new Problem(Kind.OUTCOME_UNKNOWN, detail)
+                .with("retryable", retryable).with("opId", op.hex());
+    }
+
+    /** The condition of a write does not hold: {@code 412}, with the tag of the current version if there is one. */
+    public static Problem preconditionFailed(PreconditionFailed failed) {
+        Problem problem = new Problem(Kind.PRECONDITION_FAILED, failed.current().isPresent()
+                ? "the current ETag does not satisfy If-Match or If-None-Match"
+                : "the key does not exist");
+        failed.current().ifPresent(current -> problem.withHeader("ETag", '"' + current.text() + '"')
+                .with("etag", current.text()));
+        return problem;
+    }
+
+    /** The key of a read does not exist. */
+    public static Problem notFound(Consistency consistency) {
+        return new Problem(Kind.NOT_FOUND, consistency == Consistency.LOCAL
+                ? "the key was not found on one replica, which may be stale"
+                : "a majority of the replicas confirmed that the key does not exist");
+    }
+}

@@ -1,0 +1,158 @@
+package io.kadmos.service;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.LookupReport;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.node.NodeStatus.Peer;
+import io.kadmos.dht.node.Placement;
+import io.kadmos.dht.node.ReadReport;
+import io.kadmos.dht.record.ConfigurationTransition;
+import io.kadmos.dht.record.RecoveryOrder;
+import io.kadmos.dht.record.RecoveryOutcome;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.ListOutcome;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.status.DrainStatus;
+import io.kadmos.dht.status.RoutingReport;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.store.NodeCalls;
+
+/** Inspects and administers the cluster. Each method throws a {@link Problem} after the deadline. Thread-safe. */
+@Component
+public final class ClusterService {
+
+    /** Longer than it takes to suspect a node that has just died. */
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(50);
+
+    private final Node node;
+    private final NodeCalls calls;
+    private final Call call;
+
+    ClusterService(Node node, NodeCalls calls) {
+        this.node = node;
+        this.calls = calls;
+        this.call = calls.of(Requester.NODE);
+    }
+
+    public ListOutcome list(Slot slot, @Nullable Key after) {
+        return calls.await(node.list(slot, after, call));
+    }
+
+    /** The time by which the node expires keys. @throws Problem if the node's clock is not trusted */
+    public Instant time() {
+        return calls.await(node.time()).instant()
+                .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.CLOCK_SKEW));
+    }
+
+    /** Discards the corrupt copies of a key on an operator's request. */
+    public ReadOutcome discardCorruptCopies(Key key) {
+        return calls.await(node.discardCorruptCopies(key, call));
+    }
+
+    public NodeStatus status() {
+        return calls.await(node.status());
+    }
+
+    public List<ConfigurationTransition> configurations() {
+        return calls.await(node.configurations());
+    }
+
+    /** Those of the nodes that respond within the deadline. Sends a request that every version understands. */
+    public Set<Id> responding(List<Id> nodes) {
+        Map<Id, CompletableFuture<Boolean>> probes = new HashMap<>();
+        nodes.forEach(id -> probes.put(id, node.routingTable(id, call).thenApply(Optional::isPresent)));
+        return nodes.stream().filter(id -> calls.await(Objects.requireNonNull(probes.get(id)), call)).collect(Collectors.toSet());
+    }
+
+    public RoutingReport routingTable() {
+        return calls.await(node.routingTable());
+    }
+
+    /** The routing table of another node. @throws Problem if that node is unknown or does not respond */
+    public RoutingReport routingTable(Id other) {
+        return calls.await(node.routingTable(other, call))
+                .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND, "node " + other + " is unknown to this node or does"
+                        + " not respond; see /cluster/nodes"));
+    }
+
+    /**
+     * Runs a recovery, with a timeout that suffices if every node responds. After the timeout this method throws a
+     * {@link Problem}, and the recovery continues in the node.
+     */
+    public RecoveryOutcome recover(RecoveryOrder order) {
+        return calls.await(node.recover(order), LONGEST_RECOVERY, () -> new Problem(Kind.RECOVERY_REFUSED,
+                "the recovery is still running after " + LONGEST_RECOVERY.toSeconds() + " seconds; repeat the"
+                        + " request later"));
+    }
+
+    /** Raises the fencing tokens of the cluster for a restore. Returns whether all live nodes confirmed it in time. */
+    public boolean announceRestore() {
+        return calls.await(node.announceRestore(RESTORE_TIMEOUT), Call.within(RESTORE_TIMEOUT));
+    }
+
+    public Placement placement(Key key) {
+        return calls.await(node.placement(key, call))
+                .orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED));
+    }
+
+    /** Runs a lookup. @throws Problem if too many lookups are under way */
+    public LookupReport lookup(Id target) {
+        LookupReport report = calls.await(calls.admitted(() -> node.lookup(target)));
+        if (report.end() == LookupReport.End.OVERLOAD) {
+            throw NodeCalls.overloaded();
+        }
+        return report;
+    }
+
+    public ReadReport explain(Key key) {
+        return calls.await(calls.admitted(() -> node.explain(key, call)));
+    }
+
+    public DrainStatus drain() {
+        return calls.await(node.drain());
+    }
+
+    public DrainStatus drainStatus() {
+        return calls.await(node.drainStatus());
+    }
+
+    /**
+     * Checks whether a node can stop now. Failure detection needs several seconds to notice a dead node, so a node
+     * counts as available only if it responds to a request during the check.
+     *
+     * @param isLeaving whether the node with a given name is about to stop, although it still responds
+     * @throws Problem if the name is unknown, or if this node does not respond
+     */
+    public StopCheck checkStop(String name, Predicate<String> isLeaving) {
+        Set<Id> responding = responding(status().nodes().stream()
+                .filter(node -> node.state().serves()).map(Peer::id).toList());
+        List<Peer> nodes = status().nodes();
+        Peer target = nodes.stream().filter(node -> node.name().equals(name)).findFirst()
+                .orElseThrow(() -> new Problem(Kind.NODE_NOT_FOUND,
+                        "\"node\" must be the name of a node in /cluster/nodes"));
+        return StopCheck.of(target, nodes, configurations(),
+                node -> responding.contains(node.id()) && !isLeaving.test(node.name()));
+    }
+}

@@ -1,0 +1,121 @@
+package io.kadmos.service;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Action;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.KeyRange;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Written;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.api.PendingOperation;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.ValueSink;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.IncomingBody;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.Results;
+import io.kadmos.service.store.Write;
+import io.kadmos.service.value.Representation;
+import io.kadmos.service.value.Update;
+
+/**
+ * The operations on keys for all front ends. Each checks the principal's permissions, hides whether a value is stored
+ * in chunks, and reports a failure as a {@link Problem}. Thread-safe; blocks.
+ */
+@Component
+public final class KeyValueService {
+
+    private final KeyOperations store;
+    private final LargeValues large;
+    private final Admission admission;
+    private final TerraformStates states;
+    private final Results results;
+
+    KeyValueService(KeyOperations store, LargeValues large, Admission admission, GatewaySettings settings) {
+        this.store = store;
+        this.large = large;
+        this.admission = admission;
+        this.states = new TerraformStates(store, large);
+        this.results = new Results(settings.maxValueBytes());
+    }
+
+    /** Stores a value of any size. */
+    public Written put(Requester requester, Key key, Content content, WriteOptions options) throws IOException {
+        requester.principal().require(Action.PUT, key);
+        try (IncomingBody body = new IncomingBody(content.bytes(), content.length(), large.limit().bytes(),
+                large.limit()::exceeded, admission)) {
+            Optional<Bytes> small = body.readIfAtMost(results.maxValueBytes());
+            if (small.filter(TerraformStates::isLock).isPresent()) {
+                var _ = states.requireNoState(requester, key);
+            }
+            return write(new Write(requester, key, "PUT", options, small.isPresent()
+                    ? new Write.Put(new Body(content.contentType(), content.contentEncoding(), small.get()))
+                    : new Write.Upload(
+                            new Content(content.contentType(), content.contentEncoding(), content.length(), body))));
+        }
+    }
+
+    /** Changes a value atomically. If the update keeps the expiry, the TTL applies only to a new key. */
+    public Written update(Requester requester, Key key, Update update, boolean keepsExpiry, WriteOptions options)
+            throws IOException {
+        requester.principal().require(Action.UPDATE, key);
+        return write(new Write(requester, key, update.kind(), options, new Write.Apply(update, keepsExpiry)));
+    }
+
+    /** Deletes a key, which need not exist. */
+    public Written delete(Requester requester, Key key, WriteOptions options) throws IOException {
+        requester.principal().require(Action.DELETE, key);
+        return write(new Write(requester, key, "DELETE", options, new Write.Delete()));
+    }
+
+    private Written write(Write write) throws IOException {
+        return results.written(store.write(write), write.options().idempotencyKey().isPresent());
+    }
+
+    /** Starts a put, or without a value a delete, when {@code turn} completes. Does not block. */
+    public PendingOperation<Written> beginWrite(Requester requester, Key key, @Nullable Body value,
+            WriteOptions options, CompletableFuture<?> turn) {
+        requester.principal().require(value == null ? Action.DELETE : Action.PUT, key);
+        Write write = value == null
+                ? new Write(requester, key, "DELETE", options, new Write.Delete())
+                : new Write(requester, key, "PUT", options, new Write.Put(value));
+        return store.begin(write, turn).map(outcome -> results.written(outcome, options.idempotencyKey().isPresent()));
+    }
+
+    /** Reads a key. {@link Representation} describes the value, and {@link #transfer} delivers its bytes. */
+    public Reserved<Optional<Read.Value>> open(Requester requester, Key key, Consistency consistency) {
+        requester.principal().require(Action.READ, key);
+        return store.read(requester, key, consistency);
+    }
+
+    /** Passes a range of an open value to a sink, which has received only a part if this throws. */
+    public void transfer(Requester requester, Body value, int start, int end, ValueSink sink) throws IOException {
+        large.read(requester, value, start, end, sink);
+    }
+
+    /** Starts a read when {@code turn} completes or, if memory is short, when {@code next} does. Does not block. */
+    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
+            CompletableFuture<?> next) {
+        requester.principal().require(Action.READ, key);
+        return store.beginRead(requester, key, turn, next);
+    }
+
+    /** Lists one page of those keys of a range that the principal may read. */
+    public Reserved<RangePage> list(Requester requester, KeyRange range, int limit) {
+        return store.list(requester, KeyRanges.of(range, requester.principal().readable()), limit);
+    }
+}

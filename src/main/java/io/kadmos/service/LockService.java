@@ -1,0 +1,211 @@
+package io.kadmos.service;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.access.Action;
+import io.kadmos.access.Permission;
+import io.kadmos.access.Principal;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Refused;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.Results;
+import io.kadmos.service.store.Write;
+import io.kadmos.service.value.LiteralJson;
+import io.kadmos.service.value.LockMark;
+
+/**
+ * Locks as Terraform's HTTP backend uses them. A lock is an ordinary value with a {@link LockMark}. Acquiring it is one
+ * atomic update. Releasing it reads the value, and deletes it if its version is unchanged. Thread-safe; blocks.
+ */
+@Component
+public final class LockService {
+
+    /** The status of a request for a lock that has another holder. */
+    public static final int LOCKED = 423;
+    /** A release starts again only if the key was written between its read and its delete. */
+    private static final int MAX_ATTEMPTS = 16;
+
+    private final KeyOperations store;
+    private final Admission admission;
+    private final TerraformStates states;
+    private final Results results;
+
+    LockService(KeyOperations store, LargeValues large, Admission admission, GatewaySettings settings) {
+        this.store = store;
+        this.admission = admission;
+        this.states = new TerraformStates(store, large);
+        this.results = new Results(settings.maxValueBytes());
+    }
+
+    /** The result of a lock request. */
+    public sealed interface Result {}
+
+    /** The lock was acquired or released. */
+    public record Done(Written written) implements Result {}
+
+    /** There was no lock to release. */
+    public record Absent() implements Result {}
+
+    /** The key has another value. */
+    public record Held(Body holder) implements Result, Refused.Reason {}
+
+    /** Creates the lock, or writes it again for its holder, who thereby gets a fencing token after a lost response. */
+    private record Acquire(Body lock) implements Mutation.Function {
+
+        @Override
+        public Mutation.Next apply(@Nullable Body present) {
+            return present == null || (LockMark.isOn(present) && present.value().equals(lock.value()))
+                    ? new Mutation.Next.Value(lock)
+                    : new Mutation.Next.None(new Held(present));
+        }
+    }
+
+    /** Acquires a lock for the holder that a value identifies. */
+    public Reserved<Result> acquire(Requester requester, Key key, Body holder, WriteOptions options)
+            throws IOException {
+        requester.principal().require(Action.UPDATE, key);
+        Body lock = new Body(LockMark.addTo(holder.contentType()), holder.contentEncoding(), holder.value());
+        WriteOutcome outcome = store.write(new Write(requester, key, "LOCK", options,
+                new Write.Apply(new Acquire(lock), options.timeToLive() == null)));
+        return reserve(requester,
+                outcome instanceof Refused(Held held) ? held : new Done(results.written(outcome, true)));
+    }
+
+    /** Releases the lock of the holder that a claim identifies, or any lock if the claim is empty. */
+    public Reserved<Result> release(Requester requester, Key key, Bytes claim, WriteOptions options)
+            throws IOException {
+        requester.principal().require(Action.UPDATE, key);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Result result = claim.length() == 0
+                    ? tryForce(requester, key, options)
+                    : tryRelease(requester, key, claim, options.conditions());
+            if (result != null) {
+                return reserve(requester, result);
+            }
+        }
+        throw Outcomes.notApplied(NotApplied.Reason.OVERLOADED);
+    }
+
+    /** Sends the delete even if a condition is false, because only the write recognizes a retry. */
+    private @Nullable Result tryForce(Requester requester, Key key, WriteOptions options) throws IOException {
+        requireDelete(requester, key, "an UNLOCK without a body is a forced unlock");
+        WriteOutcome outcome = delete(requester, key, options, states.requireNoState(requester, key));
+        return outcome instanceof PreconditionFailed(var current) && options.conditions().hold(current)
+                ? null
+                : new Done(results.written(outcome, options.idempotencyKey().isPresent()));
+    }
+
+    /** Returns null if the key changed after it was read. */
+    private @Nullable Result tryRelease(Requester requester, Key key, Bytes claim, Conditions conditions)
+            throws IOException {
+        try (Reserved<Optional<Read.Value>> found = store.read(requester, key, Consistency.LINEARIZABLE)) {
+            Optional<Version> version = found.get().map(Read.Value::version);
+            if (!conditions.hold(version)) {
+                throw Outcomes.preconditionFailed(new PreconditionFailed(version));
+            }
+            if (version.isEmpty()) {
+                return new Absent();
+            }
+            Body stored = found.get().orElseThrow().body();
+            if (!LockMark.isOn(stored)) {
+                requireDelete(requester, key, "the value was not created by LOCK");
+            }
+            if (Manifest.isIn(stored) || !isSameHolder(claim, stored.value())) {
+                return new Held(stored);
+            }
+            WriteOutcome outcome = delete(requester, key, WriteOptions.NONE, version);
+            return outcome instanceof PreconditionFailed ? null : new Done(results.written(outcome, true));
+        }
+    }
+
+    private WriteOutcome delete(Requester requester, Key key, WriteOptions options, Optional<Version> read)
+            throws IOException {
+        return store.write(new Write(requester, key, "UNLOCK", options.with(options.conditions().andUnchanged(read)),
+                new Write.Delete()));
+    }
+
+    private Reserved<Result> reserve(Requester requester, Result result) throws IOException {
+        if (result instanceof Held(var holder) && states.isState(holder, requester)) {
+            throw TerraformStates.visible(Problem.ofStatus(LOCKED, TerraformStates.MISCONFIGURATION));
+        }
+        return admission.single().hold(result, result instanceof Held(var holder) ? holder.value().length() : 0);
+    }
+
+    /** Checks a key before a delete that is meant to release a lock. @throws Problem if it holds a Terraform state */
+    public void requireNoState(Requester requester, Key key) throws IOException {
+        requester.principal().require(Action.DELETE, key);
+        var _ = states.requireNoState(requester, key);
+    }
+
+    /**
+     * The conditions of a write that must hold a lock. The write requires the version that the key had before the lock
+     * was checked, so it cannot replace the value of a later holder, however long it takes.
+     *
+     * @throws Problem if the lock is not held with that ID
+     */
+    public Conditions fenced(Requester requester, Key key, Conditions conditions, Key lock, String holderId) {
+        requester.principal().require(Action.READ, lock);
+        Bytes claim = Bytes.wrap(JsonMapper.shared().writeValueAsBytes(Map.of("ID", holderId)));
+        try (Reserved<Optional<Read.Value>> before = store.read(requester, key, Consistency.LINEARIZABLE);
+                Reserved<Optional<Read.Value>> held = store.read(requester, lock, Consistency.LINEARIZABLE)) {
+            if (held.get().filter(value -> isSameHolder(claim, value.body().value())).isEmpty()) {
+                throw new Problem(Kind.PRECONDITION_FAILED, "the lock in \"lockKey\" must be held with this \"ID\"; the"
+                        + " lock was released, or \"lockKey\" is not the key of lock_address");
+            }
+            return conditions.andUnchanged(before.get().map(Read.Value::version));
+        }
+    }
+
+    private static boolean isSameHolder(Bytes claim, Bytes stored) {
+        return claim.equals(stored) || id(claim).filter(id -> id(stored).equals(Optional.of(id))).isPresent();
+    }
+
+    /** The JSON text of the member {@code ID}, if the value is an object and has a number or text there. */
+    private static Optional<Bytes> id(Bytes value) {
+        return LiteralJson.rewrite(value, (in, out) -> {
+            if (in.isExpectedStartObjectToken()) {
+                for (String name = in.nextName(); name != null; name = in.nextName()) {
+                    JsonToken token = in.nextToken();
+                    if (name.equals("ID")
+                            && (token.isNumeric() || (token == JsonToken.VALUE_STRING && in.getStringLength() > 0))) {
+                        LiteralJson.copy(in, out);
+                    }
+                    in.skipChildren();
+                }
+            }
+        }).filter(id -> id.length() > 0);
+    }
+
+    private static void requireDelete(Requester requester, Key key, String reason) {
+        if (!requester.principal().allows(Permission.DELETE, key)) {
+            throw Principal.forbidden(reason + ", so the token must have the delete permission for this key");
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.kadmos.service;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.node.NodeStatus.Peer;
+import io.kadmos.dht.record.Configuration;
+import io.kadmos.dht.record.ConfigurationTransition;
+import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.NodeState;
+
+/**
+ * Whether a node can stop without costing any slot its majority; the JSON of {@code GET /cluster/stop-check}. A slot
+ * that has no majority even with the node is not at risk, so the check never blocks the repair of a cluster that is
+ * down.
+ *
+ * @param slotsAtRisk the number of slots that have a majority with the node, and none without it
+ * @param waitingHelps whether some of those slots have at least three replicas, so that they can spare one later
+ * @param waitingFor the sorted names of the other replicas of those slots that are down or about to stop
+ */
+public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean waitingHelps, List<String> waitingFor,
+        String detail) {
+
+    /**
+     * Evaluates the stop of {@code target}.
+     *
+     * @param staying whether a node certainly remains available. Only those nodes count after the stop, whereas every
+     *     node that may be serving counts before it, so that any doubt makes the stop unsafe
+     */
+    public static StopCheck of(Peer target, List<Peer> nodes, List<ConfigurationTransition> slots, Predicate<Peer> staying) {
+        Map<Id, String> names = new HashMap<>();
+        Set<Member> before = new HashSet<>();
+        Set<Member> after = new HashSet<>();
+        for (Peer node : nodes) {
+            names.put(node.id(), node.name());
+            if (node.state().serves()) {
+                before.add(member(node));
+            }
+            if (node.state().serves() && staying.test(node) && !node.id().equals(target.id())) {
+                after.add(member(node));
+            }
+        }
+        if (target.state() == NodeState.SUSPECT) { // it may be this node that is cut off
+            before.add(member(target));
+        }
+        int atRisk = 0;
+        boolean waitingHelps = false;
+        SortedSet<String> absent = new TreeSet<>();
+        for (ConfigurationTransition slot : slots) {
+            List<Configuration> lost = Stream.of(slot.current(), slot.previous()).filter(Objects::nonNull)
+                    .filter(each -> before.contains(member(target)) && each.contains(member(target))
+                            && hasMajority(each, before) && !hasMajority(each, after))
+                    .toList();
+            atRisk += lost.isEmpty() ? 0 : 1;
+            waitingHelps |= !lost.isEmpty() && !Configuration.needsAll(slot.current().members());
+            lost.stream().flatMap(each -> each.members().stream())
+                    .filter(each -> !after.contains(each) && !each.node().equals(target.id()))
+                    .forEach(each -> absent.add(names.getOrDefault(each.node(), each.node().hex())));
+        }
+        return new StopCheck(target.name(), atRisk == 0, atRisk, waitingHelps, List.copyOf(absent),
+                detail(target.name(), atRisk, waitingHelps, absent));
+    }
+
+    private static Member member(Peer node) {
+        return new Member(node.id(), node.disk());
+    }
+
+    private static boolean hasMajority(Configuration configuration, Set<Member> available) {
+        return configuration.members().stream().filter(available::contains).count() >= configuration.quorum();
+    }
+
+    private static String detail(String node, int atRisk, boolean waitingHelps, Set<String> absent) {
+        if (atRisk == 0) {
+            return "no slot loses its majority if " + node + " stops";
+        }
+        String risk = atRisk + " slots would lose their majority if " + node + " stopped, because ";
+        if (!waitingHelps) {
+            return risk + "they have fewer than three replicas";
+        }
+        return risk + (absent.isEmpty()
+                ? "they are still being copied to a new replica"
+                : "these replicas are down, stopping or not yet restored: " + String.join(", ", absent));
+    }
+}

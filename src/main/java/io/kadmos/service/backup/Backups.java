@@ -1,0 +1,199 @@
+package io.kadmos.service.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import io.kadmos.dht.id.Id;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.Read.Value;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.ValueSink;
+import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.Results;
+
+/**
+ * Backs the cluster up and restores it. A node runs one export and one import at a time, and refuses a second with a
+ * {@link Problem}. Callable from any thread; blocks until the backup ends.
+ */
+public final class Backups {
+
+    /** The retry timeout of one operation: longer than a node restart or a reconfiguration. */
+    public static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
+    private final ClusterService cluster;
+    private final KeyOperations operations;
+    private final LargeValues largeValues;
+    private final BackupFormat format;
+    private final RetryPolicy retries;
+    private final int values;
+    private final Semaphore exports = new Semaphore(1);
+    private final Semaphore imports = new Semaphore(1);
+
+    /** Backs up through these operations; {@code values} is the most values in memory at once. */
+    public Backups(ClusterService cluster, KeyOperations operations, LargeValues largeValues, BackupFormat format, RetryPolicy retries,
+            int values) {
+        this.largeValues = largeValues;
+        this.operations = operations;
+        this.cluster = cluster;
+        this.format = format;
+        this.retries = retries;
+        this.values = values;
+    }
+
+    /** Opens the stream that an export writes to. */
+    @FunctionalInterface
+    public interface Opening {
+
+        /** Opens the stream of a backup with this header. */
+        OutputStream open(Header header) throws IOException;
+    }
+
+    /**
+     * Writes a backup of the keys with a prefix to a stream, which is opened after all checks have passed, and closed
+     * after the last line.
+     *
+     * @return whether the backup has every key; if not, its last line says what is missing
+     * @throws Problem if the export failed before its last line
+     */
+    public boolean exportTo(String prefix, Opening opening) throws IOException {
+        enter(exports, "export");
+        try {
+            NodeStatus status = cluster.status();
+            Header header = new Header(status.clusterName(), clusterId(status).toString(), Instant.now());
+            LOG.debug("export started");
+            OutputStream out = opening.open(header);
+            Export export = new Export(source(prefix), format, values, out);
+            long keys = export.write(header, status.slots().total());
+            out.close();
+            boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
+            if (!isWhole) {
+                LOG.warn(
+                        "export is partial because values are corrupt: missingKeys={} incompleteSlots={}; see GET"
+                                + " /cluster/damaged",
+                        export.missing(), export.gaps().size());
+            }
+            LOG.debug("export complete: keys={}", keys); // an export changes nothing
+            return isWhole;
+        } catch (Problem problem) {
+            LOG.warn("export failed: {}", problem.getMessage());
+            throw problem;
+        } finally {
+            exports.release();
+        }
+    }
+
+    /** Opens the stream that an import reads from. */
+    @FunctionalInterface
+    public interface Intake {
+
+        /** Opens the stream, which may already need bytes and memory. */
+        InputStream open() throws IOException;
+    }
+
+    /** Reads a backup and writes its keys. @throws Problem if not all of them were written */
+    public Import.Tally importFrom(Intake intake, Import.Rules rules) throws IOException {
+        enter(imports, "import");
+        Import running = new Import(rules, operations::writeUnlimited,
+                (key, length, value, commit) -> largeValues.write(Requester.NODE, key, length, value, commit),
+                retries, values, cluster::time);
+        try {
+            Id own = clusterId(cluster.status());
+            LOG.debug("import started");
+            running.read(new BackupReader(intake.open(), format), header -> raiseFences(header, own));
+            return complete(running.tally());
+        } catch (Problem problem) {
+            Import.Tally tally = running.tally();
+            // A body that is no backup changes nothing, so it is nothing that an operator needs to know.
+            LOG.atLevel(tally.isEmpty() ? Level.DEBUG : Level.INFO).log(
+                    "import failed: {} imported={} skipped={} failed={}", problem.getMessage(), tally.imported(),
+                    tally.skipped(), tally.failed());
+            tally.partial().ifPresent(end -> problem.with("missing", end.missing()).with("damaged", end.damaged())
+                    .with("gaps", end.gaps()));
+            throw problem.with("imported", tally.imported()).with("skipped", tally.skipped())
+                    .with("failed", tally.failed());
+        } finally {
+            imports.release();
+        }
+    }
+
+    /** Resources that the other cluster protected reject every token below its own (protocol.md R24). */
+    private void raiseFences(Header header, Id ownCluster) {
+        if (!header.clusterId().equals(ownCluster.toString()) && !cluster.announceRestore()) {
+            LOG.warn("not all nodes confirmed the restore in time: a node older than 0.3.0, or one that this node"
+                    + " cannot reach, may issue fencing tokens below those of the cluster that wrote the backup");
+        }
+    }
+
+    private static Import.Tally complete(Import.Tally tally) {
+        tally.firstFailure().ifPresent(why -> {
+            throw new Problem(Kind.INCOMPLETE, tally.failed() + " keys could not be written; first failure: " + why);
+        });
+        LOG.info("import complete: imported={} skipped={}", tally.imported(), tally.skipped());
+        tally.partial().ifPresent(end -> LOG.warn("imported backup is partial because values were corrupt:"
+                + " missingKeys={} incompleteSlots={}", end.missing(), end.gaps().size()));
+        return tally;
+    }
+
+    private Export.Source source(String prefix) {
+        return new Export.Source() {
+
+            @Override
+            public KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException {
+                return retries.retry(() -> switch (cluster.list(slot, after)) {
+                    case KeyPage page -> new KeyPage(
+                            page.keys().stream().filter(key -> key.text().startsWith(prefix)).toList(), page.corrupt(),
+                            page.hasGaps(), page.last());
+                    case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
+                });
+            }
+
+            @Override
+            public Optional<Value> get(Key key) throws InterruptedException {
+                return retries.retry(() -> getDamaged(key));
+            }
+
+            @Override
+            public Optional<Value> getDamaged(Key key) {
+                return Results.read(operations.readUnlimited(Requester.NODE, key));
+            }
+
+            @Override
+            public void download(Manifest manifest, ValueSink sink) throws IOException {
+                largeValues.read(Requester.NODE, manifest.body(), 0, manifest.length(), sink);
+            }
+        };
+    }
+
+    private static Id clusterId(NodeStatus status) {
+        return status.clusterId().orElseThrow(() -> Outcomes.notApplied(NotApplied.Reason.NOT_JOINED));
+    }
+
+    private static void enter(Semaphore one, String what) {
+        if (!one.tryAcquire()) {
+            throw new Problem(Kind.NOT_APPLIED, "another " + what + " is running on this node")
+                    .withHeader("Retry-After", "10");
+        }
+    }
+}

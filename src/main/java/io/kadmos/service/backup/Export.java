@@ -1,0 +1,184 @@
+package io.kadmos.service.backup;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.Read.Value;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.api.ValueSink;
+import io.kadmos.service.backup.BackupLine.Broken;
+import io.kadmos.service.backup.BackupLine.End;
+import io.kadmos.service.backup.BackupLine.Header;
+
+/**
+ * Writes a backup. For each slot it lists the keys of a majority of the replicas, then reads each key as a client does.
+ * Every value was current at some moment of the export; keys written concurrently may be missing. Corrupt keys are
+ * omitted and reported in the last line. Only values in flight are held in memory, so a slow reader slows the export
+ * down. Not thread-safe.
+ */
+final class Export {
+
+    /** Enough to hide round trips. */
+    private static final int PAGES_IN_FLIGHT = 16;
+
+    private final Source source;
+    private final BackupFormat format;
+    /** The most values in memory at once. */
+    private final int most;
+    private final OutputStream out;
+    private long written;
+    private long missing;
+    private boolean hasLargeValues;
+    private final List<String> damaged = new ArrayList<>();
+    private final Set<Integer> gaps = new TreeSet<>();
+
+    Export(Source source, BackupFormat format, int values, OutputStream out) {
+        this.source = source;
+        this.format = format;
+        this.most = values;
+        this.out = out;
+    }
+
+    /** What the export reads. Callable from many threads. */
+    interface Source {
+
+        /** The keys of a slot after a key, or from the start. @throws Problem if they cannot be listed */
+        KeyPage list(Slot slot, @Nullable Key after) throws InterruptedException;
+
+        /** The value of a key, if it has one. @throws Problem if it cannot be read */
+        Optional<Value> get(Key key) throws InterruptedException;
+
+        /** Reads a key that has a corrupt copy, without retries. @throws Problem if it cannot be read */
+        Optional<Value> getDamaged(Key key);
+
+        /** Passes the chunks of a large value to a sink. @throws Problem if one cannot be read */
+        void download(Manifest manifest, ValueSink sink) throws IOException;
+    }
+
+    /** Writes the whole backup and returns the number of keys. @throws Problem of an operation that failed */
+    long write(Header header, int slots) throws IOException {
+        out.write(format.header(header));
+        try (Pipeline<Found> values = new Pipeline<>(most, this::write);
+                Pipeline<Page> pages = new Pipeline<>(PAGES_IN_FLIGHT, page -> read(page, values))) {
+            for (int i = 0; i < slots; i++) {
+                Slot slot = new Slot(i);
+                pages.add(() -> new Page(slot, source.list(slot, null)));
+            }
+            pages.finish();
+            values.finish();
+            out.write(format.end(new End(written, missing, damaged, List.copyOf(gaps))));
+        } catch (Problem problem) {
+            out.write(format.broken(new Broken(String.valueOf(problem.getMessage()))));
+            out.flush();
+            throw problem;
+        }
+        return written;
+    }
+
+    /** Slots that may have had more keys, in corrupt disk blocks. */
+    Set<Integer> gaps() {
+        return gaps;
+    }
+
+    /** The number of keys omitted because too many copies are corrupt, or a chunk is unreadable. */
+    long missing() {
+        return missing;
+    }
+
+    private record Page(Slot slot, KeyPage keys) {}
+
+    private record Found(Key key, Optional<Value> value, boolean isDamaged) {}
+
+    private void read(Page page, Pipeline<Found> values) throws IOException {
+        KeyPage keys = page.keys();
+        boolean hasGaps = keys.hasGaps();
+        read(keys, values);
+        while (keys.more()) {
+            keys = next(page.slot(), keys.last());
+            hasGaps |= keys.hasGaps();
+            read(keys, values);
+        }
+        if (hasGaps) {
+            gaps.add(page.slot().index());
+        }
+    }
+
+    private void read(KeyPage page, Pipeline<Found> values) throws IOException {
+        for (Key key : page.keys()) {
+            boolean isDamaged = page.corrupt().contains(key);
+            values.add(() -> isDamaged ? readDamaged(key) : new Found(key, source.get(key), false));
+        }
+    }
+
+    private Found readDamaged(Key key) {
+        try {
+            return new Found(key, source.getDamaged(key), false);
+        } catch (Problem _) { // reported in the last line
+            return new Found(key, Optional.empty(), true);
+        }
+    }
+
+    private KeyPage next(Slot slot, @Nullable Key after) {
+        try {
+            return source.list(slot, after);
+        } catch (InterruptedException e) {
+            throw Pipeline.interrupted();
+        }
+    }
+
+    private void write(Found found) throws IOException {
+        if (found.isDamaged()) {
+            omit(found.key());
+        }
+        boolean isLarge = found.value().filter(value -> Manifest.isIn(value.body())).isPresent();
+        Optional<Value> value = isLarge ? readAgain(found.key()) : found.value();
+        Optional<Manifest> manifest = value.flatMap(each -> Manifest.of(each.body()));
+        if (manifest.isPresent()) {
+            writeLarge(found.key(), value.orElseThrow(), manifest.get());
+        } else if (value.isPresent()) {
+            out.write(format.entry(found.key(), value.get()));
+            written++;
+        }
+    }
+
+    /** A large value may have been replaced and collected while it waited for the earlier values to be sent. */
+    private Optional<Value> readAgain(Key key) {
+        try {
+            return source.get(key);
+        } catch (InterruptedException e) {
+            throw Pipeline.interrupted();
+        }
+    }
+
+    private void writeLarge(Key key, Value value, Manifest manifest) throws IOException {
+        if (!hasLargeValues) {
+            out.write(format.secondVersion());
+            hasLargeValues = true;
+        }
+        out.write(format.largeEntry(key, value, manifest));
+        try {
+            source.download(manifest, (bytes, offset, length) -> out.write(format.chunk(bytes, offset, length)));
+            written++;
+        } catch (Problem problem) {
+            out.write(format.aborted(String.valueOf(problem.getMessage())));
+            omit(key);
+        }
+    }
+
+    private void omit(Key key) {
+        missing++;
+        if (damaged.size() < End.MAX_DAMAGED) {
+            damaged.add(key.text());
+        }
+    }
+}

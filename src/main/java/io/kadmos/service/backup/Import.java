@@ -1,0 +1,302 @@
+package io.kadmos.service.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.register.Commit;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.OutcomeUnknown;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.Refused;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.backup.BackupLine.Aborted;
+import io.kadmos.service.backup.BackupLine.Broken;
+import io.kadmos.service.backup.BackupLine.Chunk;
+import io.kadmos.service.backup.BackupLine.End;
+import io.kadmos.service.backup.BackupLine.Entry;
+import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.backup.BackupLine.LargeEntry;
+import io.kadmos.service.backup.BackupLine.SecondVersion;
+import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.value.TimeToLive;
+
+/**
+ * Streams a backup into the cluster, writing each key independently and with its expiry. Keys before a malformed line
+ * stay written. One thread reads and counts; the writes run on other threads.
+ */
+public final class Import {
+
+    /** The number of failed keys at which the import stops. */
+    static final int MAX_FAILURES = 100;
+    /** Enough small writes to share datagrams and disk syncs. */
+    static final int MAX_IN_FLIGHT = 128;
+    /** The memory of a write besides its value: the key, a thread and the messages. */
+    private static final int WRITE_BYTES = 8 << 10;
+    private static final Duration CLOCK_DIFFERENCE = Duration.ofDays(1);
+
+    private final Rules rules;
+    private final Target target;
+    private final Uploads uploads;
+    private final RetryPolicy retries;
+    /** The memory for values, in values of 1 MiB, besides the one that is being read. */
+    private final int values;
+    private final InstantSource clock;
+    private final Tally tally = new Tally();
+
+    Import(Rules rules, Target target, Uploads uploads, RetryPolicy retries, int values, InstantSource clock) {
+        this.rules = rules;
+        this.target = target;
+        this.uploads = uploads;
+        this.retries = retries;
+        this.values = values;
+        this.clock = clock;
+    }
+
+    /**
+     * How keys are written.
+     *
+     * @param name of this import: a key that is written again under the same name is written once
+     */
+    public record Rules(String name, Conditions conditions) {}
+
+    /** What the import writes to. Callable from many threads. */
+    @FunctionalInterface
+    interface Target {
+
+        /** Applies a mutation once. */
+        WriteOutcome write(Key key, Mutation mutation);
+    }
+
+    /** Where the import stores large values. */
+    @FunctionalInterface
+    interface Uploads {
+
+        /**
+         * Stores all bytes of a stream, and then applies the commit.
+         *
+         * @throws Problem of kind {@code VALUE_TOO_LARGE} if the length exceeds the limit, or if the upload fails
+         */
+        WriteOutcome write(Key key, int length, InputStream value, Supplier<Commit> commit) throws IOException;
+    }
+
+    /** The number of keys by outcome. */
+    public static final class Tally {
+
+        private long imported;
+        private long skipped;
+        private long failed;
+        private @Nullable String firstFailure;
+        private @Nullable End end;
+
+        public long imported() {
+            return imported;
+        }
+
+        public long skipped() {
+            return skipped;
+        }
+
+        public long failed() {
+            return failed;
+        }
+
+        /** The last line of the backup, if it says that the export left keys out. */
+        public Optional<End> partial() {
+            return Optional.ofNullable(end).filter(last -> last.missing() > 0 || !last.gaps().isEmpty());
+        }
+
+        /** Whether no key was reached. */
+        boolean isEmpty() {
+            return imported + skipped + failed == 0;
+        }
+
+        /** The reason why the first failed key was not written. */
+        Optional<String> firstFailure() {
+            return Optional.ofNullable(firstFailure);
+        }
+
+        private void count(Ending ending) {
+            switch (ending) {
+                case Ending.Imported() -> imported++;
+                case Ending.Skipped() -> skipped++;
+                case Ending.Failed(var why) -> {
+                    failed++;
+                    firstFailure = firstFailure == null ? why : firstFailure;
+                }
+            }
+        }
+    }
+
+    /** The outcome of one key. */
+    private sealed interface Ending {
+
+        record Imported() implements Ending {}
+
+        record Skipped() implements Ending {}
+
+        record Failed(String why) implements Ending {}
+    }
+
+    /** The numbers so far. */
+    Tally tally() {
+        return tally;
+    }
+
+    /**
+     * Reads to the end, or until {@link #MAX_FAILURES} keys have failed.
+     *
+     * @param beforeWrites receives the header before the first key is written
+     * @throws Problem that names the line if one is malformed, or if the end is missing
+     */
+    void read(BackupReader lines, Consumer<Header> beforeWrites) throws IOException {
+        if (!(lines.next() instanceof Header header)) {
+            throw lines.bad("a backup must begin with its header");
+        }
+        beforeWrites.accept(header);
+        try (Pipeline<Ending> writes = new Pipeline<>(values * Body.MAX_VALUE_BYTES, tally::count)) {
+            try {
+                readKeys(lines, writes);
+            } finally {
+                writes.finish();
+            }
+        }
+    }
+
+    private void readKeys(BackupReader lines, Pipeline<Ending> writes) throws IOException {
+        long keys = 0;
+        BackupLine line = lines.next();
+        while (tally.failed < MAX_FAILURES) {
+            if (line instanceof Entry entry) {
+                checkExpiry(entry.expiresAt(), lines);
+                keys++;
+                writes.add(weight(entry), () -> write(entry));
+            } else if (line instanceof LargeEntry entry) {
+                checkExpiry(entry.expiresAt(), lines);
+                keys += upload(entry, lines) ? 1 : 0;
+            } else if (!(line instanceof SecondVersion)) {
+                break;
+            }
+            line = lines.next();
+        }
+        switch (line) {
+            case Entry _, LargeEntry _, SecondVersion _ -> {} // too many failures
+            case Chunk _, Aborted _ -> throw lines.bad("a chunk must follow the key of a large value");
+            case End end -> {
+                end(lines, keys, end.keys());
+                tally.end = end;
+            }
+            case Header _ -> throw lines.bad("a backup must have only one header");
+            case Broken(var error) -> throw lines.bad("the export failed here: " + error);
+            case null -> throw lines.bad("the backup is truncated after " + keys + " keys");
+        }
+    }
+
+    private int weight(Entry entry) {
+        int bytes = Math.min(entry.body().value().length() + WRITE_BYTES, Body.MAX_VALUE_BYTES);
+        return Math.max(bytes, values * Body.MAX_VALUE_BYTES / MAX_IN_FLIGHT);
+    }
+
+    /** Rejects an expiry that exceeds the maximum TTL, allowing for clock differences between clusters. */
+    private void checkExpiry(@Nullable Instant expiresAt, BackupReader lines) {
+        if (expiresAt != null && expiresAt.isAfter(clock.instant().plus(TimeToLive.MAX).plus(CLOCK_DIFFERENCE))) {
+            throw lines.bad("\"expiresAt\" must be at most 10 years in the future");
+        }
+    }
+
+    /** Stores a large value on this thread, as its lines arrive. Returns false if the export aborted the value. */
+    private boolean upload(LargeEntry entry, BackupReader lines) throws IOException {
+        OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
+        ChunkLines value = new ChunkLines(lines, entry.length());
+        Ending ending;
+        try {
+            ending = ending(uploads.write(entry.key(), entry.length(), value, () -> commit(entry, op)), op);
+        } catch (ExpiredException _) {
+            ending = new Ending.Skipped();
+        } catch (Problem problem) {
+            if (value.isMalformed()) {
+                throw problem;
+            }
+            if (problem.kind() == Problem.Kind.VALUE_TOO_LARGE) {
+                throw lines.bad(String.valueOf(problem.getMessage()));
+            }
+            ending = new Ending.Failed(String.valueOf(problem.getMessage()));
+        }
+        value.skipRest();
+        if (!value.isAborted()) {
+            tally.count(ending);
+        }
+        return !value.isAborted();
+    }
+
+    /** Runs after the last chunk, so that the duration of the upload does not extend the TTL. */
+    private Commit commit(LargeEntry entry, OpId op) {
+        Duration left = timeLeft(entry.expiresAt());
+        if (left != null && !left.isPositive()) {
+            throw new ExpiredException();
+        }
+        return new Commit(op, rules.conditions(), entry.contentType(), entry.contentEncoding(), left);
+    }
+
+    /** Abandons the upload of a value that has expired. */
+    private static final class ExpiredException extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+    }
+
+    private @Nullable Duration timeLeft(@Nullable Instant expiresAt) {
+        return expiresAt == null ? null : Duration.between(clock.instant(), expiresAt);
+    }
+
+    private static void end(BackupReader lines, long keys, long count) {
+        if (count != keys) {
+            throw lines.bad("the last line says that the backup has " + count + " keys, but it has " + keys);
+        }
+        if (lines.next() != null) {
+            throw lines.bad("nothing must follow the last line of a backup");
+        }
+    }
+
+    private Ending write(Entry entry) throws InterruptedException {
+        OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
+        try {
+            return retries.retry(() -> write(entry, op));
+        } catch (Problem problem) {
+            return new Ending.Failed(String.valueOf(problem.getMessage()));
+        }
+    }
+
+    private Ending write(Entry entry, OpId op) {
+        Duration left = timeLeft(entry.expiresAt());
+        if (left != null && !left.isPositive()) {
+            return new Ending.Skipped();
+        }
+        Mutation mutation = new Mutation(op, rules.conditions(), new Effect.Put(entry.body(), left));
+        return ending(target.write(entry.key(), mutation), op);
+    }
+
+    private static Ending ending(WriteOutcome outcome, OpId op) {
+        return switch (outcome) {
+            case Written _ -> new Ending.Imported();
+            case PreconditionFailed _ -> new Ending.Skipped();
+            case Refused _ -> throw new IllegalStateException("an import must not apply an update function");
+            case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
+            case OutcomeUnknown unknown -> throw Outcomes.unknown(op, unknown.cause(), true);
+        };
+    }
+}

@@ -1,0 +1,5 @@
+/** Exports and imports backups. */
+@NullMarked
+package io.kadmos.service.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+package io.kadmos.service.limits;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** A stream that implements only the reading of arrays. */
+public abstract class BulkInputStream extends InputStream {
+
+    @Override
+    public final int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public abstract int read(byte[] into, int offset, int length) throws IOException;
+}

@@ -1,0 +1,104 @@
+package io.kadmos.service.limits;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+
+/**
+ * The memory of uploads and downloads, counted in chunks, so that they cannot starve other requests. A stream waits for
+ * its first chunk, because build tools send bursts and rarely retry, and never lacks memory afterwards. Uploads cannot
+ * take the last chunks, so stalled uploads block no download. Thread-safe.
+ */
+public final class ChunkBudget {
+
+    /** As many as a node with 256 MiB of heap can be sending to one peer. */
+    private static final int MAX_WINDOW = 3;
+    /** Shorter than the 30 s after which a connection without progress is closed. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(25);
+    private static final int SHARE_OF_DOWNLOADS = 8;
+
+    private final int maxChunks;
+    private final Semaphore shared;
+    private final Semaphore ofDownloads;
+    private final WaitQueue uploads = new WaitQueue(Integer.MAX_VALUE, ChronoUnit.YEARS.getDuration(), MAX_WAIT);
+    private final WaitQueue downloads = new WaitQueue(Integer.MAX_VALUE, ChronoUnit.YEARS.getDuration(), MAX_WAIT);
+
+    /** Downloads may hold an eighth more than {@code maxChunks}. */
+    public ChunkBudget(int maxChunks) {
+        this.maxChunks = maxChunks;
+        this.shared = new Semaphore(maxChunks);
+        this.ofDownloads = new Semaphore(Math.max(1, maxChunks / SHARE_OF_DOWNLOADS));
+    }
+
+    /** The number of shared chunks for which streams hold memory now. */
+    public int chunksInMemory() {
+        return maxChunks - shared.availablePermits();
+    }
+
+    /** Waits for the memory of one chunk. @throws Problem if none becomes available */
+    public <T> Window<T> admit(boolean isDownload) {
+        Window<T> window = new Window<>();
+        if (!(isDownload ? downloads : uploads)
+                .await(() -> window.take(shared) || (isDownload && window.take(ofDownloads)))) {
+            throw new Problem(Kind.NOT_APPLIED, "this node's heap allows " + maxChunks + " concurrent transfers of"
+                    + " large values, and none has ended within " + MAX_WAIT.toSeconds() + " seconds")
+                    .withHeader("Retry-After", "1").with("retryable", true);
+        }
+        return window;
+    }
+
+    /** The chunks of one stream. It holds more than one only while half of the budget is free. Not thread-safe. */
+    public final class Window<T> implements AutoCloseable {
+
+        private final Deque<CompletableFuture<T>> chunks = new ArrayDeque<>();
+        private final Deque<Semaphore> held = new ArrayDeque<>();
+
+        private boolean take(Semaphore pool) {
+            return pool.tryAcquire() && held.add(pool);
+        }
+
+        private void keep(int count) {
+            while (held.size() > count) {
+                held.removeLast().release();
+                uploads.signal();
+                downloads.signal();
+            }
+        }
+
+        /** Whether another chunk may be added. Always true for an empty window. */
+        public boolean tryGrow() {
+            int needed = chunks.size() + 1;
+            boolean mayBorrow = needed <= MAX_WINDOW
+                    && shared.availablePermits() + held.size() - needed >= Math.ceilDiv(maxChunks, 2);
+            boolean fits = needed == 1 || (mayBorrow && (needed <= held.size() || take(shared)));
+            keep(fits ? needed : chunks.size());
+            return fits;
+        }
+
+        public void add(CompletableFuture<T> chunk) {
+            chunks.add(chunk);
+        }
+
+        public boolean isEmpty() {
+            return chunks.isEmpty();
+        }
+
+        /** Removes the oldest chunk. The caller must drop the chunk before it calls {@link #tryGrow} again. */
+        public CompletableFuture<T> remove() {
+            return chunks.remove();
+        }
+
+        /** Releases the memory once the node has finished with the remaining chunks. */
+        @Override
+        public void close() {
+            var _ = CompletableFuture.allOf(chunks.toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((_, _) -> keep(0));
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.kadmos.service.store;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.dht.call.Call;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.node.Node;
+import io.kadmos.dht.record.KeyRanges;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Commit;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Mutation.Effect;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.OutcomeUnknown;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.RangeOutcome;
+import io.kadmos.dht.register.RangePage;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.api.PendingOperation;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.MemoryBudget;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.limits.WriteWindow;
+
+/**
+ * Reads, writes and lists keys through the node, under admission control. The memory of a result is reserved on the
+ * event loop, before the next result arrives. A write that times out has an unknown outcome. Thread-safe.
+ */
+@Component
+public final class KeyOperations {
+
+    private static final NotApplied NO_MEMORY = new NotApplied(NotApplied.Reason.NO_MEMORY);
+    private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
+
+    private final Node node;
+    private final NodeCalls calls;
+    private final Admission admission;
+    private final WriteWindow window;
+    private final LargeValues large;
+    private final OperationIds operationIds = new OperationIds(new SecureRandom());
+
+    KeyOperations(Node node, NodeCalls calls, Admission admission, WriteWindow window, LargeValues large) {
+        this.node = node;
+        this.calls = calls;
+        this.admission = admission;
+        this.window = window;
+        this.large = large;
+    }
+
+    /** Applies a write once, and waits for its outcome. */
+    public WriteOutcome write(Write write) throws IOException {
+        return switch (write.change()) {
+            case Write.Put(var body) -> window.run(body.value().length(), () -> begin(write, NOW).await());
+            case Write.Upload(var content) -> upload(write, content);
+            case Write.Apply _, Write.Delete _ -> begin(write, NOW).await();
+        };
+    }
+
+    /** Starts a write of one record when {@code turn} completes. */
+    public PendingOperation<WriteOutcome> begin(Write write, CompletableFuture<?> turn) {
+        Duration timeToLive = write.options().timeToLive();
+        Mutation mutation = new Mutation(operationIds.of(write), write.options().conditions(), switch (write.change()) {
+            case Write.Put(var body) -> new Effect.Put(body, timeToLive);
+            case Write.Apply(var function, var keepsExpiry) -> new Effect.Update(function, timeToLive, keepsExpiry);
+            case Write.Delete() -> new Effect.Delete();
+            case Write.Upload _ -> throw new IllegalArgumentException("an upload needs a thread");
+        });
+        Timed timed = new Timed(write.requester());
+        CompletableFuture<WriteOutcome> result = timed.admitted(turn, call -> node.write(write.key(), mutation, call));
+        return new PendingOperation<>(result, () -> timed.awaitWrite(result, mutation), () -> {});
+    }
+
+    /** Rejects what it can before the body is read, so that a client that awaits 100 Continue sends nothing. */
+    private WriteOutcome upload(Write write, Content content) throws IOException {
+        WriteOptions options = write.options();
+        // The condition of a retry may fail only because the first attempt was applied; the commit recognizes that.
+        if (!options.conditions().equals(Conditions.NONE) && options.idempotencyKey().isEmpty()
+                && readUnlimited(write.requester(), write.key()) instanceof Read(var current)) {
+            Optional<Version> version = current.map(Read.Value::version);
+            if (!options.conditions().hold(version)) {
+                return new PreconditionFailed(version);
+            }
+        }
+        return large.write(write.requester(), write.key(), content.length(), content.bytes(),
+                () -> new Commit(operationIds.of(write), options.conditions(), content.contentType(),
+                        content.contentEncoding(), options.timeToLive()));
+    }
+
+    /** Reads a key. @throws Problem if that fails */
+    public Reserved<Optional<Read.Value>> read(Requester requester, Key key, Consistency consistency) {
+        Timed timed = new Timed(requester);
+        return timed.awaitRead(timed.admitted(NOW, call -> hold(node.get(key, consistency, call), admission.single())));
+    }
+
+    /**
+     * Starts a read when {@code turn} completes. The value is buffered until the earlier results have been sent. If
+     * that would leave too little memory for other requests, the key is read again when {@code next} completes.
+     */
+    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
+            CompletableFuture<?> next) {
+        Timed timed = new Timed(requester);
+        Function<Call, CompletableFuture<ReadOutcome>> get = call -> node.get(key, Consistency.LINEARIZABLE, call);
+        CompletableFuture<Reserved<ReadOutcome>> result = timed
+                .admitted(turn, call -> hold(get.apply(call), admission.spare()))
+                .thenCompose(first -> first.get().equals(NO_MEMORY)
+                        ? timed.admitted(next, call -> hold(get.apply(call), admission.single()))
+                        : CompletableFuture.completedFuture(first));
+        return new PendingOperation<>(result, () -> timed.awaitRead(result).get(), () -> abandon(result));
+    }
+
+    private static CompletableFuture<Reserved<ReadOutcome>> hold(CompletableFuture<ReadOutcome> read,
+            MemoryBudget budget) {
+        return read.thenApply(outcome -> hold(outcome, NO_MEMORY, budget,
+                outcome instanceof Read(var value) && value.isPresent() ? value.get().body().value().length() : 0));
+    }
+
+    private static <T> Reserved<T> hold(T outcome, T failure, MemoryBudget budget, int bytes) {
+        return budget.tryReserve(bytes)
+                ? new Reserved<>(outcome, () -> budget.release(bytes))
+                : new Reserved<>(failure, () -> {});
+    }
+
+    private static void abandon(CompletableFuture<? extends Reserved<?>> result) {
+        var _ = result.thenAccept(Reserved::close);
+    }
+
+    /** Lists one page. @throws Problem if that fails */
+    public Reserved<RangePage> list(Requester requester, KeyRanges ranges, int limit) {
+        Timed timed = new Timed(requester);
+        Reserved<RangeOutcome> listed = timed.await(timed.admitted(NOW,
+                call -> node.list(ranges, limit, call).thenApply(outcome -> hold(outcome, NO_MEMORY, admission.single(),
+                        outcome instanceof RangePage page ? page.footprintBytes() : 0))));
+        calls.ended(requester, "list", listed.get() instanceof RangePage ? "listed" : "not-applied", timed.nanos);
+        return switch (listed.get()) {
+            case RangePage page -> new Reserved<>(page, listed::close);
+            case NotApplied(var reason) -> throw Outcomes.notApplied(reason);
+        };
+    }
+
+    /** Reads a key without admission control, for a caller that has limits of its own. */
+    public ReadOutcome readUnlimited(Requester requester, Key key) {
+        Timed timed = new Timed(requester);
+        ReadOutcome outcome = calls.await(timed.start(call -> node.get(key, Consistency.LINEARIZABLE, call)));
+        calls.ended(requester, "get", Outcomes.word(outcome), timed.nanos);
+        return outcome;
+    }
+
+    /** Applies a mutation without admission control, for a caller that has limits of its own. */
+    public WriteOutcome writeUnlimited(Key key, Mutation mutation) {
+        Timed timed = new Timed(Requester.NODE);
+        return timed.awaitWrite(timed.start(call -> node.write(key, mutation, call)), mutation);
+    }
+
+    /** One operation, which is reported with the duration of its last attempt. */
+    private final class Timed {
+
+        private final Requester requester;
+        private long nanos;
+
+        Timed(Requester requester) {
+            this.requester = requester;
+        }
+
+        <T> CompletableFuture<T> start(Function<Call, CompletableFuture<T>> operation) {
+            long startNanos = System.nanoTime();
+            return operation.apply(calls.of(requester)).whenComplete((_, _) -> nanos = System.nanoTime() - startNanos);
+        }
+
+        <T> CompletableFuture<T> admitted(CompletableFuture<?> turn, Function<Call, CompletableFuture<T>> operation) {
+            return turn.thenCompose(_ -> calls.admitted(() -> start(operation)));
+        }
+
+        <T> Reserved<T> await(CompletableFuture<Reserved<T>> result) {
+            return calls.await(result, () -> {
+                abandon(result);
+                return NodeCalls.overloaded();
+            });
+        }
+
+        Reserved<Optional<Read.Value>> awaitRead(CompletableFuture<Reserved<ReadOutcome>> result) {
+            Reserved<ReadOutcome> read = await(result);
+            calls.ended(requester, "get", Outcomes.word(read.get()), nanos);
+            return new Reserved<>(Results.read(read.get()), read::close);
+        }
+
+        WriteOutcome awaitWrite(CompletableFuture<WriteOutcome> result, Mutation mutation) {
+            WriteOutcome outcome = calls.await(result,
+                    () -> Outcomes.unknown(mutation.op(), OutcomeUnknown.Cause.TIMEOUT, false));
+            calls.ended(requester, switch (mutation.effect()) {
+                case Effect.Put _ -> "put";
+                case Effect.Update _ -> "update";
+                case Effect.Delete _ -> "delete";
+            }, Outcomes.word(outcome), nanos);
+            return outcome;
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.kadmos.service.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.KeyPage;
+import io.kadmos.dht.register.Read.Value;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.ValueSink;
+import io.kadmos.service.backup.BackupLine.End;
+import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.limits.GatewaySettings;
+
+final class ExportTest {
+
+    private static final Header HEADER = new Header("c", "0123", Instant.EPOCH);
+    private static final int PAGE = 3;
+    private static final int KEYS_OF_A_SLOT = 8;
+    private static final int SLOTS = 40;
+
+    private final BackupFormat format = new BackupFormat(JsonMapper.builder().build(),
+            new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100));
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    @Test
+    void writesEveryValueOfEveryPageOfEverySlotAndTheirNumber() throws IOException {
+        assertThat(new Export(new Shelf(), format, 4, out).write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT);
+        List<String> lines = lines();
+        assertThat(lines.getFirst() + "\n").isEqualTo(new String(format.header(HEADER), UTF_8));
+        assertThat(lines.subList(1, lines.size() - 1)).isEqualTo(IntStream.range(0, SLOTS).boxed()
+                .flatMap(slot -> keysOf(new Slot(slot)))
+                .map(key -> new String(format.entry(key, value(key)), UTF_8).strip()).toList());
+        assertThat(format.parse(new ByteArrayInputStream(lines.getLast().getBytes(UTF_8))))
+                .isEqualTo(new End(SLOTS * KEYS_OF_A_SLOT));
+    }
+
+    @Test
+    void leavesOutKeysThatHoldNothing() throws IOException {
+        Shelf shelf = new Shelf() {
+            @Override
+            public Optional<Value> get(Key key) {
+                return key.text().endsWith("-0") ? Optional.of(value(key)) : Optional.empty();
+            }
+        };
+        assertThat(new Export(shelf, format, 4, out).write(HEADER, SLOTS)).isEqualTo(SLOTS);
+    }
+
+    @Test
+    void namesInTheLastLineWhatIsCorrupt() throws IOException {
+        Shelf shelf = new Shelf() {
+            @Override
+            public KeyPage list(Slot slot, @Nullable Key after) {
+                KeyPage page = super.list(slot, after);
+                return KeyPage.of(page.keys(), Set.of(Key.of("3-1"), Key.of("3-2")), page.more());
+            }
+
+            @Override
+            public Optional<Value> getDamaged(Key key) {
+                if (key.text().equals("3-1")) {
+                    throw new Problem(Kind.NOT_APPLIED, "no majority");
+                }
+                return get(key);
+            }
+        };
+        Export export = new Export(shelf, format, 4, out);
+        assertThat(export.write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
+        assertThat(export.missing()).isOne();
+        assertThat(lines().getLast()).isEqualTo("{\"keys\":319,\"missing\":1,\"damaged\":[\"3-1\"]}");
+        assertThat(format.parse(new ByteArrayInputStream(lines().getLast().getBytes(UTF_8))))
+                .isEqualTo(new End(319, 1, List.of("3-1"), List.of()));
+    }
+
+    @Test
+    void endsWithAnErrorIfSomethingCannotBeRead() {
+        Shelf shelf = new Shelf() {
+            @Override
+            public KeyPage list(Slot slot, @Nullable Key after) {
+                if (slot.index() == 5 && after != null) {
+                    throw new Problem(Kind.NOT_APPLIED, "no majority");
+                }
+                return super.list(slot, after);
+            }
+        };
+        assertThatThrownBy(() -> new Export(shelf, format, 4, out).write(HEADER, SLOTS)).hasMessage("no majority");
+        assertThat(lines().getLast()).isEqualTo("{\"error\":\"no majority\"}");
+    }
+
+    @Test
+    void readsNotFarAheadOfASlowReader() {
+        Shelf shelf = new Shelf();
+        OutputStream stuck = new OutputStream() {
+            private int lines;
+
+            @Override
+            public void write(int one) {
+                throw new AssertionError("lines are written as a whole");
+            }
+
+            @Override
+            public void write(byte[] line) throws IOException {
+                if (++lines == 2) {
+                    throw new IOException("full");
+                }
+            }
+        };
+        assertThatThrownBy(() -> new Export(shelf, format, 4, stuck).write(HEADER, SLOTS)).hasMessage("full");
+        assertThat(shelf.gets.get()).isLessThanOrEqualTo(4);
+    }
+
+    private List<String> lines() {
+        return out.toString(UTF_8).lines().toList();
+    }
+
+    private static Stream<Key> keysOf(Slot slot) {
+        return IntStream.range(0, KEYS_OF_A_SLOT).mapToObj(i -> Key.of(slot.index() + "-" + i));
+    }
+
+    private static Value value(Key key) {
+        return new Value(new Version(1, 2), new Body("a/b", Bytes.wrap(key.text().getBytes(UTF_8))), null);
+    }
+
+    /** A source with several keys in each slot, listed in small pages. */
+    private static class Shelf implements Export.Source {
+
+        private final AtomicInteger gets = new AtomicInteger();
+
+        @Override
+        public KeyPage list(Slot slot, @Nullable Key after) {
+            List<Key> rest = keysOf(slot).filter(key -> after == null || key.compareTo(after) > 0).toList();
+            return KeyPage.of(rest.subList(0, Math.min(PAGE, rest.size())), Set.of(), rest.size() > PAGE);
+        }
+
+        @Override
+        public Optional<Value> get(Key key) {
+            gets.incrementAndGet();
+            return Optional.of(value(key));
+        }
+
+        @Override
+        public Optional<Value> getDamaged(Key key) {
+            return get(key);
+        }
+
+        @Override
+        public void download(Manifest manifest, ValueSink sink) {
+            throw new AssertionError("the shelf has no large values");
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.kadmos.service.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ChunkBudgetTest {
+
+    private final ChunkBudget budget = new ChunkBudget(8);
+
+    @Test
+    void admitsADownloadWhileStalledUploadsHoldAllTheirMemory() {
+        List<ChunkBudget.Window<String>> uploads = Stream.generate(() -> budget.<String>admit(false)).limit(8).toList();
+        try (ChunkBudget.Window<String> download = budget.admit(true)) {
+            assertThat(fill(download)).isEqualTo(1);
+        }
+        uploads.forEach(ChunkBudget.Window::close);
+        assertThat(budget.chunksInMemory()).isZero();
+    }
+
+    @Test
+    void aWindowGrowsOnlyWhileHalfOfTheBudgetIsFree() {
+        assertThat(fill(budget.admit(false))).isEqualTo(3);
+        assertThat(fill(budget.admit(false))).isEqualTo(1);
+    }
+
+    private static int fill(ChunkBudget.Window<String> window) {
+        int chunks = 0;
+        for (; window.tryGrow(); chunks++) {
+            window.add(CompletableFuture.completedFuture("chunk"));
+        }
+        return chunks;
+    }
+}

@@ -1,0 +1,107 @@
+package io.kadmos.service.value;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import io.kadmos.problem.Problem;
+import io.kadmos.service.limits.Admission;
+
+final class LineReaderTest {
+
+    private static final int LONGEST = 20_000;
+
+    private final Admission admission = new Admission(1, 4 * LONGEST);
+
+    @Test
+    void reservesMemoryOnlyWhileALineIsParsed() {
+        LineReader lines = reader(stream("one\r\n\n \nlonger\n" + "x".repeat(LONGEST) + "\nlast"));
+        for (int length : new int[]{"one\r".length(), "longer".length(), LONGEST, "last".length()}) {
+            assertThat(Objects.requireNonNull(next(lines))).hasSize(length);
+            assertThat(admission.bytes()).isZero();
+        }
+        assertThat(lines.number()).isEqualTo(6);
+        assertThat(next(lines)).isNull();
+        assertThat(admission.bytes()).isZero();
+    }
+
+    @Test
+    void continuesAfterALineThatIsTooLong() {
+        LineReader lines = reader(stream("x".repeat(3 * LONGEST) + "\nnext"));
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("a line must not be longer than"
+                + " 20000 bytes");
+        assertThat(admission.bytes()).isZero();
+        assertThat(next(lines)).isEqualTo("next");
+        assertThat(lines.number()).isEqualTo(2);
+    }
+
+    @Test
+    void continuesAfterALineForWhichThereIsNoSpace() {
+        LineReader lines = reader(stream("x".repeat(LONGEST) + "\nnext"));
+        admission.reserve(3 * LONGEST);
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessageContaining("memory");
+        assertThat(admission.bytes()).isEqualTo(3 * LONGEST);
+        assertThat(next(lines)).isEqualTo("next");
+    }
+
+    @Test
+    void endsWhereTheStreamBreaksOff() throws IOException {
+        InputStream gone = InputStream.nullInputStream();
+        gone.close();
+        LineReader lines = reader(new SequenceInputStream(stream("whole\nha"), gone));
+        assertThat(next(lines)).isEqualTo("whole");
+        assertThatThrownBy(() -> next(lines)).isInstanceOf(Problem.class).hasMessage("the request body is truncated");
+        assertThat(next(lines)).isNull();
+        assertThat(admission.bytes()).isZero();
+    }
+
+    @Test
+    void countsAnEscapeSequenceAsOneByte() {
+        String longest = "\\u044f\\\\u\\/".repeat(LONGEST / 4);
+        LineReader lines = reader(stream(longest + "\n" + longest + "x"));
+        assertThat(next(lines)).isEqualTo(longest);
+        assertThatThrownBy(() -> next(lines)).hasMessage("a line must not be longer than 20000 bytes");
+    }
+
+    @Test
+    void transcodesSurrogatePairsAcrossBuffers() {
+        String line = "x" + "😀".repeat(4_000);
+        assertThat(next(reader(new ByteArrayInputStream(line.getBytes(UTF_16))))).isEqualTo(line);
+    }
+
+    @Test
+    void limitsWhiteSpaceBetweenLines() {
+        assertThatThrownBy(() -> next(reader(stream(" ".repeat(2 * LONGEST))))).hasMessageContaining("white space");
+    }
+
+    private @Nullable String next(LineReader lines) {
+        return lines.next(line -> {
+            try {
+                byte[] bytes = line.readAllBytes();
+                assertThat(admission.bytes()).isPositive();
+                return new String(bytes, UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private LineReader reader(InputStream in) {
+        return new LineReader(in, LONGEST, admission, () -> 0);
+    }
+
+    private static InputStream stream(String text) {
+        return new ByteArrayInputStream(text.getBytes(US_ASCII));
+    }
+}
