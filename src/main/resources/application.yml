@@ -32,6 +32,9 @@ kadmos:
     sync: true
     high-watermark: 85%
     reclaim-after: 5m
+    cache-reserve: 15%
+  policies:
+    file:
   limits:
     max-value-bytes: auto
     max-key-bytes: 512

@@ -17,7 +17,7 @@ import org.yaml.snakeyaml.reader.ReaderException;
  * Parses YAML into nodes that know their line. SnakeYAML's own messages quote the text, which may contain a token, so
  * this class reports the position and the cause in its own words.
  */
-final class YamlSyntax {
+public final class YamlSyntax {
 
     private static final int MAX_CHARACTERS = 1 << 20;
     private static final List<Cause> CAUSES = List.of(
@@ -38,7 +38,7 @@ final class YamlSyntax {
     private YamlSyntax() {}
 
     /** The root of a document; empty if there is none. @throws IllegalArgumentException with one line */
-    static Optional<Node> parse(String text) {
+    public static Optional<Node> parse(String text) {
         try {
             // Only loading finds duplicate members and unsafe tags.
             new Yaml(new SafeConstructor(options())).load(text);

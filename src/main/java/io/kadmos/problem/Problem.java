@@ -120,6 +120,11 @@ public final class Problem extends RuntimeException {
                 different `Content-Encoding`, PATCH found a value that is not JSON, or a lock request found a
                 Terraform state.""", """
                 Read the value, then correct the request or replace the value with PUT."""),
+        /** {@code /problems/write-once}. */
+        WRITE_ONCE(409, "write-once", "The prefix is write-once", """
+                A policy makes the prefix write-once, and the key has other content, or the request is an
+                update, a LOCK or has a TTL. Writing the same bytes again succeeds.""", """
+                Use a new key, such as the next version of a release."""),
         /** {@code /problems/too-old}. */
         TOO_OLD(410, "too-old", "The change stream cannot be resumed", """
                 The event ID has expired, is unknown, or was issued by another cluster.""", """
@@ -199,6 +204,11 @@ public final class Problem extends RuntimeException {
                 A streamed response is too large to spool for an HTTP/1.0 client, which could not otherwise
                 detect a truncated response. A batch may have been applied partly or completely.""", """
                 Use HTTP/1.1. In nginx, set `proxy_http_version 1.1`."""),
+        /** {@code /problems/quota-exceeded}. */
+        QUOTA_EXCEEDED(507, "quota-exceeded", "Quota exceeded", """
+                The write would grow a prefix past its quota. The members `prefix`, `used` and `limit` name
+                the prefix and its sizes in bytes. Reads, deletes and locks still work.""", """
+                Delete keys under the prefix, or ask the operator to raise the quota."""),
         /** {@code /problems/storage-full}. */
         STORAGE_FULL(507, "storage-full", "Insufficient storage", """
                 The replicas have too little free disk space to accept the write. Reads and deletes still

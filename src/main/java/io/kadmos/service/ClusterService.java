@@ -27,6 +27,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.register.ClusterUsage;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.ReadOutcome;
@@ -69,6 +70,10 @@ public final class ClusterService {
     /** Discards the corrupt copies of a key on an operator's request. */
     public ReadOutcome discardCorruptCopies(Key key) {
         return calls.await(node.discardCorruptCopies(key, call));
+    }
+
+    public ClusterUsage usage() {
+        return calls.await(node.usage());
     }
 
     public NodeStatus status() {

@@ -25,6 +25,8 @@ import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.IncomingBody;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.policy.Policy;
+import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
@@ -40,13 +42,16 @@ import io.kadmos.service.value.Update;
 public final class KeyValueService {
 
     private final KeyOperations store;
+    private final PolicyEnforcer policies;
     private final LargeValues large;
     private final Admission admission;
     private final TerraformStates states;
     private final Results results;
 
-    KeyValueService(KeyOperations store, LargeValues large, Admission admission, GatewaySettings settings) {
+    KeyValueService(KeyOperations store, PolicyEnforcer policies, LargeValues large, Admission admission,
+            GatewaySettings settings) {
         this.store = store;
+        this.policies = policies;
         this.large = large;
         this.admission = admission;
         this.states = new TerraformStates(store, large);
@@ -56,7 +61,8 @@ public final class KeyValueService {
     /** Stores a value of any size. */
     public Written put(Requester requester, Key key, Content content, WriteOptions options) throws IOException {
         requester.principal().require(Action.PUT, key);
-        try (IncomingBody body = new IncomingBody(content.bytes(), content.length(), large.limit().bytes(),
+        try (var _ = policies.admitBody(key, content.length());
+                IncomingBody body = new IncomingBody(content.bytes(), content.length(), large.limit().bytes(),
                 large.limit()::exceeded, admission)) {
             Optional<Bytes> small = body.readIfAtMost(results.maxValueBytes());
             if (small.filter(TerraformStates::isLock).isPresent()) {
@@ -83,7 +89,7 @@ public final class KeyValueService {
     }
 
     private Written write(Write write) throws IOException {
-        return results.written(store.write(write), write.options().idempotencyKey().isPresent());
+        return results.written(policies.write(write), write.options().idempotencyKey().isPresent());
     }
 
     /** Starts a put, or without a value a delete, when {@code turn} completes. Does not block. */
@@ -93,25 +99,33 @@ public final class KeyValueService {
         Write write = value == null
                 ? new Write(requester, key, "DELETE", options, new Write.Delete())
                 : new Write(requester, key, "PUT", options, new Write.Put(value));
-        return store.begin(write, turn).map(outcome -> results.written(outcome, options.idempotencyKey().isPresent()));
+        return policies.begin(write, turn).map(outcome -> results.written(outcome, options.idempotencyKey().isPresent()));
     }
 
     /** Reads a key. {@link Representation} describes the value, and {@link #transfer} delivers its bytes. */
     public Reserved<Optional<Read.Value>> open(Requester requester, Key key, Consistency consistency) {
         requester.principal().require(Action.READ, key);
-        return store.read(requester, key, consistency);
+        return policies.read(requester, key, consistency);
     }
 
     /** Passes a range of an open value to a sink, which has received only a part if this throws. */
     public void transfer(Requester requester, Body value, int start, int end, ValueSink sink) throws IOException {
-        large.read(requester, value, start, end, sink);
+        try (var _ = policies.admitDownload(value)) {
+            large.read(requester, value, start, end, sink);
+        }
     }
 
     /** Starts a read when {@code turn} completes or, if memory is short, when {@code next} does. Does not block. */
     public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
             CompletableFuture<?> next) {
         requester.principal().require(Action.READ, key);
-        return store.beginRead(requester, key, turn, next);
+        return policies.beginRead(requester, key, turn, next);
+    }
+
+    /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */
+    public Optional<String> historyOf(Key key) {
+        Policy policy = policies.policies().of(key);
+        return policy == null ? Optional.empty() : policy.historyOf(key);
     }
 
     /** Lists one page of those keys of a range that the principal may read. */

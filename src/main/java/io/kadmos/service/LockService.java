@@ -33,6 +33,7 @@ import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
@@ -53,12 +54,15 @@ public final class LockService {
     private static final int MAX_ATTEMPTS = 16;
 
     private final KeyOperations store;
+    private final PolicyEnforcer policies;
     private final Admission admission;
     private final TerraformStates states;
     private final Results results;
 
-    LockService(KeyOperations store, LargeValues large, Admission admission, GatewaySettings settings) {
+    LockService(KeyOperations store, PolicyEnforcer policies, LargeValues large, Admission admission,
+            GatewaySettings settings) {
         this.store = store;
+        this.policies = policies;
         this.admission = admission;
         this.states = new TerraformStates(store, large);
         this.results = new Results(settings.maxValueBytes());
@@ -92,7 +96,7 @@ public final class LockService {
             throws IOException {
         requester.principal().require(Action.UPDATE, key);
         Body lock = new Body(LockMark.addTo(holder.contentType()), holder.contentEncoding(), holder.value());
-        WriteOutcome outcome = store.write(new Write(requester, key, "LOCK", options,
+        WriteOutcome outcome = policies.write(new Write(requester, key, Write.LOCK, options,
                 new Write.Apply(new Acquire(lock), options.timeToLive() == null)));
         return reserve(requester,
                 outcome instanceof Refused(Held held) ? held : new Done(results.written(outcome, true)));
@@ -147,7 +151,7 @@ public final class LockService {
 
     private WriteOutcome delete(Requester requester, Key key, WriteOptions options, Optional<Version> read)
             throws IOException {
-        return store.write(new Write(requester, key, "UNLOCK", options.with(options.conditions().andUnchanged(read)),
+        return policies.write(new Write(requester, key, "UNLOCK", options.with(options.conditions().andUnchanged(read)),
                 new Write.Delete()));
     }
 

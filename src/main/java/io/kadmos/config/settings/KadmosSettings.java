@@ -27,7 +27,7 @@ import io.kadmos.dht.record.Configuration;
  */
 @ConfigurationProperties(prefix = "kadmos", ignoreUnknownFields = false)
 public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication replication, Kademlia kademlia,
-        Storage storage, Limits limits, Http http, Tracing tracing, Kubernetes kubernetes) {
+        Storage storage, Limits limits, Http http, Tracing tracing, Kubernetes kubernetes, Policies policies) {
 
     private static final int MAX_K = 256;
     private static final Duration MIN_DEADLINE = Duration.ofMillis(100);
@@ -230,10 +230,16 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      *        after its last transfer, unless disk space is short. Use the same value on all nodes. Range: between 10s
      *        and 1d. Reason: A download that is in progress can finish even if the value is replaced and replicas are
      *        briefly unavailable.
+     * @param cacheReserve Share of the node's capacity, which is its data plus its free space below the high
+     *        watermark, that only keys outside caches may use. Caches shrink when less than twice as much is left.
+     *        Range: between 0% and 40%. Reason: A full cache must not make other writes fail.
      */
-    public record Storage(Engine engine, boolean sync, Share highWatermark, Duration reclaimAfter) {
+    public record Storage(Engine engine, boolean sync, Share highWatermark, Duration reclaimAfter, Share cacheReserve) {
 
         public Storage {
+            if (cacheReserve.fraction() > 0.4) {
+                throw new SettingException("kadmos.storage.cache-reserve must be between 0% and 40%");
+            }
             Setting.range("kadmos.storage.reclaim-after", reclaimAfter, Duration.ofSeconds(10), Duration.ofDays(1));
         }
 
@@ -242,6 +248,14 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
             ROCKSDB, MEMORY
         }
     }
+
+    /**
+     * Prefix policies.
+     *
+     * @param file YAML file with caches, quotas, write-once prefixes, history and default TTLs. The node reloads it
+     *        when it changes. Use the same file on all nodes.
+     */
+    public record Policies(@Nullable String file) {}
 
     /**
      * Size and memory limits.

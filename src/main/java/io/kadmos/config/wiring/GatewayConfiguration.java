@@ -34,11 +34,11 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.KeyValueService;
 import io.kadmos.service.backup.BackupFormat;
 import io.kadmos.service.backup.Backups;
-import io.kadmos.service.backup.RetryPolicy;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.ChunkBudget;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.ValueLimit;
+import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.NodeCalls;
@@ -60,8 +60,8 @@ class GatewayConfiguration {
 
     @Bean
     Backups backups(GatewaySettings settings, HeapShares shares, KeyOperations operations, LargeValues large,
-            ClusterService cluster, JsonMapper json) {
-        return new Backups(cluster, operations, large, new BackupFormat(json, settings), new RetryPolicy(Backups.RETRY_TIMEOUT),
+            ClusterService cluster, PolicyEnforcer policies) {
+        return new Backups(cluster, operations, large, new BackupFormat(JsonMapper.shared(), settings), policies,
                 shares.backupValues());
     }
 

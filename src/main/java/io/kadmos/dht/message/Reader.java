@@ -22,6 +22,7 @@ import io.kadmos.dht.record.ConfigurationTransition;
 import io.kadmos.dht.record.Decree;
 import io.kadmos.dht.record.DiskId;
 import io.kadmos.dht.record.Member;
+import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordCodec;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
@@ -30,6 +31,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.UsageReport;
 
 /**
  * Reads values that {@link Writer} encoded from untrusted bytes. Every length is checked before memory is allocated.
@@ -216,5 +218,10 @@ final class Reader {
 
     StorageReport storage() {
         return new StorageReport(u64(), u64(), u64());
+    }
+
+    UsageReport usage() {
+        return new UsageReport(u64(), u32(),
+                list(UsageReport.MAX_PREFIXES, in -> new PrefixUsage(in.u64(), in.u64(), in.u64())), flag(), flag());
     }
 }

@@ -20,6 +20,7 @@ import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.UsageReport;
 
 /**
  * A request that a node sends to another node or to itself (protocol.md §3). Each type documents who sends it, its
@@ -398,6 +399,22 @@ public sealed interface Request extends Message {
 
     /** Reports how the caller uses its disk space (protocol.md S2). Response: {@link Response.Storage}. */
     record ReportStorage(StorageReport report) implements Request {}
+
+    /** Reports the caller's usage per prefix (protocol.md P1). Response: {@link Response.Usage}. */
+    record ReportUsage(UsageReport report) implements Request {}
+
+    /**
+     * Reports which cache entries clients have read (protocol.md P2). Response: {@link Response.ReadsRecorded}.
+     *
+     * @param hashes bits 64 to 127 of the ID of each key
+     */
+    record ReportReads(List<Long> hashes) implements Request {
+
+        /** Copies the list and checks its length. */
+        public ReportReads {
+            hashes = Bounds.atMost(MAX_BATCH, hashes, "hashes");
+        }
+    }
 
     /**
      * A collector announces dead uploads, and asks which of them are being downloaded (protocol.md L7). Response:

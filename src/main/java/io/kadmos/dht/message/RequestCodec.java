@@ -74,6 +74,8 @@ final class RequestCodec {
             case EndRound(var where, var key, var ballot) -> out.where(where).key(key).ballot(ballot);
             case VerifyRow(var where, var key) -> out.where(where).key(key);
             case ReportStorage(var report) -> out.storage(report);
+            case Request.ReportUsage(var report) -> out.usage(report);
+            case Request.ReportReads(var hashes) -> out.list(hashes, Writer::u64);
             case CheckUploads(var records, var silent) -> out.list(records, Writer::key).list(silent, Writer::id);
             case AskRelease(var disk) -> out.disk(disk);
             case AskView(var serving) -> out.u64(serving);
@@ -119,6 +121,8 @@ final class RequestCodec {
             case END_ROUND -> new EndRound(in.where(), in.key(), in.ballot());
             case VERIFY_ROW -> new VerifyRow(in.where(), in.key());
             case REPORT_STORAGE -> new ReportStorage(in.storage());
+            case REPORT_USAGE -> new Request.ReportUsage(in.usage());
+            case REPORT_READS -> new Request.ReportReads(in.list(Request.MAX_BATCH, Reader::u64));
             case CHECK_UPLOADS ->
                 new CheckUploads(in.list(Request.MAX_BATCH, Reader::key), in.list(Request.MAX_BATCH, Reader::id));
             case ASK_RELEASE -> new AskRelease(in.disk());

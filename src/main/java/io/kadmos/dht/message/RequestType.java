@@ -43,7 +43,9 @@ public enum RequestType {
     END_ROUND(0x1e, "end-round"),
     VERIFY_ROW(0x1f, "verify-row"),
     REPORT_STORAGE(0x20, "report-storage"),
-    CHECK_UPLOADS(0x21, "check-uploads");
+    CHECK_UPLOADS(0x21, "check-uploads"),
+    REPORT_USAGE(0x22, "report-usage"),
+    REPORT_READS(0x23, "report-reads");
     // @formatter:on
 
     private static final Map<Integer, RequestType> BY_CODE = Arrays.stream(values())
@@ -82,6 +84,8 @@ public enum RequestType {
             case Request.VerifyRow _ -> VERIFY_ROW;
             case Request.ReportStorage _ -> REPORT_STORAGE;
             case Request.CheckUploads _ -> CHECK_UPLOADS;
+            case Request.ReportUsage _ -> REPORT_USAGE;
+            case Request.ReportReads _ -> REPORT_READS;
             case Request.Accept _ -> ACCEPT;
             case Request.CompareSlots _ -> COMPARE_SLOTS;
             case Request.ListRows _ -> LIST_ROWS;

@@ -22,6 +22,7 @@ import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
 import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.record.UsageReport;
 import io.kadmos.dht.status.RoutingReport;
 
 /**
@@ -169,6 +170,12 @@ public sealed interface Response extends Message {
 
     /** How the responder uses its disk space. */
     record Storage(StorageReport report) implements Response {}
+
+    /** The usage per prefix of the node that responds. */
+    record Usage(UsageReport report) implements Response {}
+
+    /** Confirms a {@link Request.ReportReads}. */
+    record ReadsRecorded() implements Response {}
 
     /** The keys of those upload records of a {@link Request.CheckUploads} whose chunks a download may need. */
     record Downloading(List<Key> records) implements Response {

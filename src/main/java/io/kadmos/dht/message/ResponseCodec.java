@@ -88,9 +88,10 @@ final class ResponseCodec {
             case Surveyed(var slots) -> out.list(slots, ResponseCodec::writeSurvey);
             case WrongEpoch(var newer) -> out.transition(newer);
             case Storage(var report) -> out.storage(report);
+            case Response.Usage(var report) -> out.usage(report);
             case Downloading(var records) -> out.list(records, Writer::key);
             case View view -> writeView(view, out);
-            case Accepted(), RoundEnded(), Released(), DisksForceRemoved() -> {
+            case Accepted(), RoundEnded(), Released(), Response.ReadsRecorded(), DisksForceRemoved() -> {
                 // These have no fields.
             }
             case NotActive(), Corrupt(), Busy(), Unsupported() -> {
@@ -132,6 +133,8 @@ final class ResponseCodec {
             case SURVEYED -> new Surveyed(in.list(Request.MAX_BATCH, ResponseCodec::readSurvey));
             case ROUND_ENDED -> new RoundEnded();
             case STORAGE -> new Storage(in.storage());
+            case USAGE -> new Response.Usage(in.usage());
+            case READS_RECORDED -> new Response.ReadsRecorded();
             case DOWNLOADING -> new Downloading(in.list(Request.MAX_BATCH, Reader::key));
             case RELEASED -> new Released();
             case VIEW -> readView(in);

@@ -43,6 +43,8 @@ public enum ResponseType {
     ROUND_ENDED(0x9e, "round-ended"),
     STORAGE(0x9f, "storage"),
     DOWNLOADING(0xa0, "downloading"),
+    USAGE(0xa1, "usage"),
+    READS_RECORDED(0xa2, "reads-recorded"),
     PREEMPTED(0xe0, "outbid"),
     WRONG_EPOCH(0xe1, "wrong-epoch"),
     NOT_ACTIVE(0xe2, "not-active"),
@@ -103,6 +105,8 @@ public enum ResponseType {
             case Response.RoundEnded _ -> ROUND_ENDED;
             case Response.Storage _ -> STORAGE;
             case Response.Downloading _ -> DOWNLOADING;
+            case Response.Usage _ -> USAGE;
+            case Response.ReadsRecorded _ -> READS_RECORDED;
             case Response.Released _ -> RELEASED;
             case Response.View _ -> VIEW;
             case Response.DisksForceRemoved _ -> DISKS_FORCE_REMOVED;

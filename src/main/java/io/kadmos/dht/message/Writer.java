@@ -31,6 +31,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.UsageReport;
 
 /** Appends values to a buffer that grows as needed and is reused for the next message. Not thread-safe. */
 final class Writer {
@@ -233,5 +234,11 @@ final class Writer {
 
     Writer storage(StorageReport report) {
         return u64(report.usedBytes()).u64(report.reclaimableBytes()).u64(report.freeBytes());
+    }
+
+    Writer usage(UsageReport report) {
+        return u64(report.policies()).u32(report.slots())
+                .list(report.prefixes(), (out, each) -> out.u64(each.keys()).u64(each.bytes()).u64(each.evictableBytes()))
+                .flag(report.isInReserve()).flag(report.needsEviction());
     }
 }

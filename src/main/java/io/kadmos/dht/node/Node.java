@@ -2,6 +2,7 @@ package io.kadmos.dht.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -23,10 +24,12 @@ import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOutcome;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.TrustedTime;
+import io.kadmos.dht.register.ClusterUsage;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.NotApplied.Reason;
+import io.kadmos.dht.register.PrefixRules;
 import io.kadmos.dht.register.RangeOutcome;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.Subscriber;
@@ -62,6 +65,7 @@ public final class Node {
     private @Nullable RunningNode running;
     private @Nullable Closing closing;
     private int open;
+    private PrefixRules prefixRules = PrefixRules.NONE;
     private volatile Features features = _ -> false;
 
     private record Closing(CompletableFuture<Void> done, Timer bound) {}
@@ -86,6 +90,7 @@ public final class Node {
                 node.start(trouble -> unless(trouble, started, () -> {
                     running = node;
                     features = node.features();
+                    node.operations().prefixes().replace(prefixRules);
                     started.complete(null);
                 }));
             }));
@@ -101,6 +106,30 @@ public final class Node {
     /** Reads a key. The outcome comes within the timeout of the call. */
     public CompletableFuture<ReadOutcome> get(Key key, Consistency consistency, Call call) {
         return operate(refusal -> refusal, (node, done) -> node.read(key, consistency, call, done));
+    }
+
+    /** Like {@link #get}, for a client's read of a cache entry, which delays its eviction (protocol.md P2). */
+    public CompletableFuture<ReadOutcome> getFromCache(Key key, Consistency consistency, Call call) {
+        return operate(refusal -> refusal, (node, done) -> {
+            node.prefixes().read(key);
+            node.read(key, consistency, call, done);
+        });
+    }
+
+    /** Counts and evicts by these rules from now on. May be called before {@link #start}. */
+    public void replacePrefixRules(PrefixRules rules) {
+        loop.execute(() -> {
+            prefixRules = rules;
+            if (running != null) {
+                running.operations().prefixes().replace(rules);
+            }
+        });
+    }
+
+    /** The cluster's usage per prefix, as this node knows it. A node that is not running knows none. */
+    public CompletableFuture<ClusterUsage> usage() {
+        return operate(_ -> new ClusterUsage(Map.of(), Map.of(), List.of(), false),
+                (node, done) -> done.accept(node.prefixes().usage()));
     }
 
     /** Applies a mutation at most once. The outcome comes within the timeout of the call. */

@@ -30,6 +30,7 @@ import io.kadmos.dht.register.coordinator.RangeClient;
 import io.kadmos.dht.register.coordinator.RegisterClient;
 import io.kadmos.dht.register.large.DownloadRun;
 import io.kadmos.dht.register.large.UploadRun;
+import io.kadmos.dht.register.policy.PrefixUpkeep;
 import io.kadmos.dht.register.watch.Subscribers;
 import io.kadmos.dht.register.watch.Subscription;
 import io.kadmos.dht.rpc.CallResult;
@@ -169,5 +170,9 @@ final class NodeOperations {
 
     Readiness readiness() {
         return report.readiness();
+    }
+
+    PrefixUpkeep prefixes() {
+        return parts.prefixes();
     }
 }

@@ -17,6 +17,7 @@ import io.kadmos.dht.register.large.ActiveDownloads;
 import io.kadmos.dht.register.large.ChunkCollector;
 import io.kadmos.dht.register.large.DownloadRun;
 import io.kadmos.dht.register.large.UploadRun;
+import io.kadmos.dht.register.policy.PrefixUpkeep;
 import io.kadmos.dht.register.replica.KeyChangeServer;
 import io.kadmos.dht.register.replica.RangeServer;
 import io.kadmos.dht.register.replica.ReplicaContext;
@@ -53,6 +54,7 @@ final class RegisterParts {
     private final Scrub scrub;
     private final StorageReports storage;
     private final StallMonitor stalls;
+    private final PrefixUpkeep prefixes;
 
     /** Wires the parts; none works before {@link #start}. */
     RegisterParts(SlotContext context, SlotParts slots, PreferredMembers members, PromiseCeiling ceiling,
@@ -82,6 +84,8 @@ final class RegisterParts {
         scrub = new Scrub(replica, context.loop(), context.random(), settings.repairInterval().multipliedBy(2));
         storage = new StorageReports(membership, client.gateway(), this::ownStorage);
         stalls = new StallMonitor(context.loop(), this::isFailing);
+        prefixes = new PrefixUpkeep(replica, client, membership::peers, this::ownStorage,
+                Math.clamp(settings.rowCacheBytes() / 16, 1 << 12, 1 << 24));
         rows.onCorruption(corruptionRepair::found);
         members.use(storage);
         client.throttleExpiringWritesWhile(sweeper::isBehind);
@@ -112,6 +116,7 @@ final class RegisterParts {
         repairServer.register(registry);
         downloads.register(registry);
         storage.register(registry);
+        prefixes.register(registry);
     }
 
     /** Starts the background work, which runs until the loop stops. */
@@ -160,5 +165,9 @@ final class RegisterParts {
     /** The listings of this gateway. */
     RangeClient ranges() {
         return ranges;
+    }
+
+    PrefixUpkeep prefixes() {
+        return prefixes;
     }
 }

@@ -10,6 +10,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Ballot;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.StoredRecord;
+import io.kadmos.dht.record.Summary;
 import io.kadmos.dht.runtime.InvariantError;
 import io.kadmos.dht.storage.DepartedRows.Departed;
 
@@ -136,6 +137,14 @@ public final class Row {
     /** The record as the digests and the expiry index count it; null if the row is corrupt. */
     @Nullable StoredRecord recordOrNull() {
         return record;
+    }
+
+    /** The summary of the record, with the length of a value that was not read; null if absent or corrupt. */
+    @Nullable Summary summary() {
+        if (withoutValue != null) {
+            return withoutValue.summary();
+        }
+        return record == null ? null : Summary.of(record);
     }
 
     /** Records that the value of this intact row was not read, or could not be read. */

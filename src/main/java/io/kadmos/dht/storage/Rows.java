@@ -1,6 +1,7 @@
 package io.kadmos.dht.storage;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,7 @@ public final class Rows {
     private final KeyChangeLog changes = new KeyChangeLog();
     private Consumer<UploadId> uploadListener = upload -> {};
     private final RowLoader loader;
+    private List<PrefixCounter> counters = List.of();
 
     /**
      * The rows on a disk. The ceiling must be loaded, because promises of earlier starts count up to it
@@ -92,6 +94,12 @@ public final class Rows {
     public void onUploadChange(Consumer<UploadId> listener) {
         uploadListener = listener;
     }
+
+    /** Sets the counters that every change of a row updates. */
+    public void countWith(Collection<PrefixCounter> current) {
+        counters = List.copyOf(current);
+    }
+
 
     /** Reads the digests of all slots. The rows must not be used until the callback has run. */
     public void start(Consumer<Optional<StorageException>> started) {
@@ -247,6 +255,9 @@ public final class Rows {
     }
 
     private Row.PendingWrite replaceInMemory(Row row, @Nullable StoredRecord record) {
+        for (PrefixCounter counter : counters) {
+            counter.changing(row, record);
+        }
         int bytesBefore = row.footprintBytes();
         Row.PendingWrite write = row.replace(record);
         cached.resized(row, bytesBefore);

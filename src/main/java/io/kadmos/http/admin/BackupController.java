@@ -49,7 +49,7 @@ final class BackupController {
     }
 
     @GetMapping("/cluster/export")
-    @Parameters({"partial", "prefix"})
+    @Parameters({"partial", "prefix", "includeCaches"})
     void export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (request.getMethod().equals("HEAD")) {
             throw new Problem(Kind.METHOD_NOT_ALLOWED, "an export must be requested with GET").withHeader("Allow",
@@ -58,10 +58,11 @@ final class BackupController {
         Query query = new Query(request.getQueryString());
         boolean mayBePartial = query.flag("partial");
         String prefix = query.partOfKey("prefix");
+        boolean includesCaches = query.flag("includeCaches");
         boolean succeeded = false;
         try {
             succeeded = spools.send(request, response,
-                    out -> backups.exportTo(prefix, header -> open(header, request, response, out)) || mayBePartial);
+                    out -> backups.exportTo(prefix, includesCaches, header -> open(header, request, response, out)) || mayBePartial);
         } catch (Problem problem) {
             if (!response.isCommitted()) {
                 response.setHeader("Content-Encoding", null);

@@ -24,6 +24,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Read.Value;
 import io.kadmos.dht.register.Written;
@@ -99,6 +100,7 @@ final class BatchResultFormat {
         SequencedMap<String, Object> members = new LinkedHashMap<>();
         members.put("status", OK);
         ValueMembers.add(value, members);
+        members.put("contentType", Marks.visible(value.body().contentType()));
         if (isText(value.body())) {
             members.remove("value");
             members.put("text", new Text(value.body().value()));
@@ -119,7 +121,9 @@ final class BatchResultFormat {
         if (applied.expiresAt() != null) {
             members.put("expiresAt", applied.expiresAt().toString());
         }
-        members.put("replicas", written.durable() + "/" + written.replicas());
+        if (written.replicas() > 0) {
+            members.put("replicas", written.durable() + "/" + written.replicas());
+        }
         applied.fence().ifPresent(fence -> {
             members.put("fence", fence);
             members.put("fenceString", Long.toString(fence)); // a JSON parser may round numbers above 2^53

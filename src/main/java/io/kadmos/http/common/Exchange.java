@@ -28,7 +28,9 @@ public record Exchange(HttpServletRequest request, HttpServletResponse response,
     /** Sets the status and the headers of any write. */
     public void written(Written written, int status) {
         response.setStatus(status);
-        response.setHeader("Kadmos-Replicas", written.durable() + "/" + written.replicas());
+        if (written.replicas() > 0) { // else a write-once key already had these bytes
+            response.setHeader("Kadmos-Replicas", written.durable() + "/" + written.replicas());
+        }
         written.applied().fence().ifPresent(fence -> response.setHeader("Kadmos-Fence", Long.toString(fence)));
     }
 }

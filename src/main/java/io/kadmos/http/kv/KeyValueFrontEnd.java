@@ -3,10 +3,12 @@ package io.kadmos.http.kv;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.springframework.stereotype.Component;
+import org.springframework.web.util.UriUtils;
 
 import io.kadmos.access.Action;
 import io.kadmos.access.Permission;
@@ -100,6 +102,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         if (consistency == Consistency.LOCAL) {
             exchange.response().setHeader("Kadmos-Consistency", "local");
         }
+        service.historyOf(key).ifPresent(prefix -> exchange.response().setHeader("Kadmos-History",
+                UriUtils.encode(prefix, StandardCharsets.UTF_8).replace("%2F", "/")));
         try (Reserved<Optional<Read.Value>> found = query.once("wait").isPresent()
                 ? waits.read(exchange, key, conditions)
                 : service.open(exchange.requester(), key, consistency)) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Folder;
@@ -29,7 +30,7 @@ record PageView(List<KeyView> keys, List<String> prefixes, @Nullable String next
 
         private static KeyView of(Found found) {
             Instant expiresAt = found.expiresAt();
-            return new KeyView(found.name(), found.version().text(), found.bytes(), found.contentType(),
+            return new KeyView(found.name(), found.version().text(), found.bytes(), Marks.visible(found.contentType()),
                     expiresAt == null ? null : expiresAt.toString());
         }
     }

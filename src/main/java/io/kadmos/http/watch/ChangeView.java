@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.dht.register.Read;
 import io.kadmos.service.value.Representation;
@@ -29,7 +30,7 @@ record ChangeView(String key, @Nullable String etag, @Nullable Integer bytes, @N
 
     /** An event without the value, even if the client requested values. */
     static ChangeView of(Found found, boolean isWanted) {
-        return new ChangeView(found.name(), found.version().text(), found.bytes(), found.contentType(), null,
+        return new ChangeView(found.name(), found.version().text(), found.bytes(), Marks.visible(found.contentType()), null,
                 text(found.expiresAt()), null, isWanted ? true : null);
     }
 

@@ -13,6 +13,7 @@ import javax.xml.namespace.QName;
 import org.springframework.web.util.HtmlUtils;
 import org.springframework.web.util.UriUtils;
 
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Found;
 import io.kadmos.http.common.EntityTags;
@@ -96,7 +97,7 @@ final class MultiStatus {
             properties.put(dav("resourcetype"), "");
             properties.put(dav("getlastmodified"), HttpDate.format(key.version().time()));
             properties.put(dav("getcontentlength"), Long.toString(key.bytes()));
-            properties.put(dav("getcontenttype"), escape(key.contentType()));
+            properties.put(dav("getcontenttype"), escape(Marks.visible(key.contentType())));
             properties.put(dav("getetag"), EntityTags.of(key.version()));
         } else {
             properties.put(dav("resourcetype"), "<D:collection/>");

@@ -27,6 +27,7 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.ValueSink;
 import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
@@ -38,27 +39,28 @@ import io.kadmos.service.store.Results;
 public final class Backups {
 
     /** The retry timeout of one operation: longer than a node restart or a reconfiguration. */
-    public static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
+    private final PolicyEnforcer policies;
     private final ClusterService cluster;
     private final KeyOperations operations;
     private final LargeValues largeValues;
     private final BackupFormat format;
-    private final RetryPolicy retries;
+    private final RetryPolicy retries = new RetryPolicy(RETRY_TIMEOUT);
     private final int values;
     private final Semaphore exports = new Semaphore(1);
     private final Semaphore imports = new Semaphore(1);
 
     /** Backs up through these operations; {@code values} is the most values in memory at once. */
-    public Backups(ClusterService cluster, KeyOperations operations, LargeValues largeValues, BackupFormat format, RetryPolicy retries,
+    public Backups(ClusterService cluster, KeyOperations operations, LargeValues largeValues, BackupFormat format, PolicyEnforcer policies,
             int values) {
         this.largeValues = largeValues;
         this.operations = operations;
         this.cluster = cluster;
         this.format = format;
-        this.retries = retries;
+        this.policies = policies;
         this.values = values;
     }
 
@@ -77,14 +79,14 @@ public final class Backups {
      * @return whether the backup has every key; if not, its last line says what is missing
      * @throws Problem if the export failed before its last line
      */
-    public boolean exportTo(String prefix, Opening opening) throws IOException {
+    public boolean exportTo(String prefix, boolean includesCaches, Opening opening) throws IOException {
         enter(exports, "export");
         try {
             NodeStatus status = cluster.status();
             Header header = new Header(status.clusterName(), clusterId(status).toString(), Instant.now());
             LOG.debug("export started");
             OutputStream out = opening.open(header);
-            Export export = new Export(source(prefix), format, values, out);
+            Export export = new Export(source(prefix, includesCaches), format, values, out);
             long keys = export.write(header, status.slots().total());
             out.close();
             boolean isWhole = export.missing() == 0 && export.gaps().isEmpty();
@@ -156,7 +158,7 @@ public final class Backups {
         return tally;
     }
 
-    private Export.Source source(String prefix) {
+    private Export.Source source(String prefix, boolean includesCaches) {
         return new Export.Source() {
 
             @Override
@@ -176,7 +178,8 @@ public final class Backups {
 
             @Override
             public Optional<Value> getDamaged(Key key) {
-                return Results.read(operations.readUnlimited(Requester.NODE, key));
+                return Results.read(operations.readUnlimited(Requester.NODE, key))
+                        .filter(value -> includesCaches || !policies.isEvictable(key, value));
             }
 
             @Override

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.dht.call.Call;
@@ -14,6 +15,7 @@ import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.node.Node;
 import io.kadmos.dht.record.KeyRanges;
 import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.ClusterUsage;
 import io.kadmos.dht.register.Commit;
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
@@ -71,6 +73,20 @@ public final class KeyOperations {
         };
     }
 
+    /** The outcome of a write if its idempotency key was already applied, or that is unknown; otherwise null. */
+    public @Nullable WriteOutcome earlierOutcome(Write write) {
+        if (write.options().idempotencyKey().isEmpty()) {
+            return null;
+        }
+        Write probe = write.change() instanceof Write.Apply ? write : write.with(new Write.Delete());
+        WriteOutcome outcome = begin(probe.with(Conditions.NEVER), NOW).await();
+        return outcome instanceof PreconditionFailed ? null : outcome;
+    }
+
+    public ClusterUsage usage() {
+        return calls.await(node.usage());
+    }
+
     /** Starts a write of one record when {@code turn} completes. */
     public PendingOperation<WriteOutcome> begin(Write write, CompletableFuture<?> turn) {
         Duration timeToLive = write.options().timeToLive();
@@ -107,18 +123,30 @@ public final class KeyOperations {
         return timed.awaitRead(timed.admitted(NOW, call -> hold(node.get(key, consistency, call), admission.single())));
     }
 
+    /** Reads a cache entry for a client, which delays its eviction. @throws Problem if that fails */
+    public Reserved<Optional<Read.Value>> readFromCache(Requester requester, Key key, Consistency consistency,
+            MemoryBudget budget) {
+        Timed timed = new Timed(requester);
+        return timed.awaitRead(timed.admitted(NOW, call -> hold(node.getFromCache(key, consistency, call), budget)));
+    }
+
     /**
      * Starts a read when {@code turn} completes. The value is buffered until the earlier results have been sent. If
      * that would leave too little memory for other requests, the key is read again when {@code next} completes.
+     *
+     * @param ofCache the budget if the key is in a cache
      */
-    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
+    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, @Nullable MemoryBudget ofCache,
+            CompletableFuture<?> turn,
             CompletableFuture<?> next) {
         Timed timed = new Timed(requester);
-        Function<Call, CompletableFuture<ReadOutcome>> get = call -> node.get(key, Consistency.LINEARIZABLE, call);
+        Function<Call, CompletableFuture<ReadOutcome>> get = call -> ofCache != null
+                ? node.getFromCache(key, Consistency.LINEARIZABLE, call)
+                : node.get(key, Consistency.LINEARIZABLE, call);
         CompletableFuture<Reserved<ReadOutcome>> result = timed
                 .admitted(turn, call -> hold(get.apply(call), admission.spare()))
                 .thenCompose(first -> first.get().equals(NO_MEMORY)
-                        ? timed.admitted(next, call -> hold(get.apply(call), admission.single()))
+                        ? timed.admitted(next, call -> hold(get.apply(call), ofCache == null ? admission.single() : ofCache))
                         : CompletableFuture.completedFuture(first));
         return new PendingOperation<>(result, () -> timed.awaitRead(result).get(), () -> abandon(result));
     }

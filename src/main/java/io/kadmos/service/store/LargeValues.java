@@ -1,12 +1,15 @@
 package io.kadmos.service.store;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,7 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.ValueSink;
+import io.kadmos.service.limits.BulkInputStream;
 import io.kadmos.service.limits.ChunkBudget;
 import io.kadmos.service.limits.ChunkBudget.Window;
 import io.kadmos.service.limits.ValueLimit;
@@ -124,20 +128,86 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
             sink.write(value.value().array(), start, end - start);
             return;
         }
-        Call call = new Call(STEP_TIMEOUT, requester.trace());
-        int last = (end - 1) / manifest.chunkBytes();
-        int requested = start / manifest.chunkBytes();
-        try (Download download = node.download(manifest); Window<ChunkOutcome> window = admit(requester, true)) {
-            for (int index = requested; index <= last; index++) {
-                while (requested <= last && window.tryGrow()) {
-                    window.add(download.chunk(requested++, call));
-                }
-                ChunkOutcome.Found chunk = found(calls.await(window.remove(), call));
-                requester.progress().run();
-                int position = index * manifest.chunkBytes();
-                int from = Math.max(0, start - position);
-                sink.write(chunk.bytes().array(), from, Math.min(chunk.length(), end - position) - from);
+        try (Chunks chunks = new Chunks(requester, manifest, start, end)) {
+            while (chunks.advance()) {
+                sink.write(chunks.current.array(), chunks.current.position(), chunks.current.remaining());
             }
+        }
+    }
+
+    /**
+     * A small or large value as a stream. It takes memory only when it is read, so an upload that reads it gets its own
+     * memory first, and the memory that only downloads may use prevents a deadlock.
+     */
+    public InputStream open(Requester requester, Body value) {
+        return Manifest.of(value).<InputStream>map(manifest -> new Chunks(requester, manifest, 0, manifest.length()))
+                .orElseGet(() -> new ByteArrayInputStream(value.value().array()));
+    }
+
+    /** The download of a range. */
+    private final class Chunks extends BulkInputStream {
+
+        private final Requester requester;
+        private final Download download;
+        private final int chunkBytes;
+        private final int end;
+        private @Nullable Window<ChunkOutcome> window;
+        private ByteBuffer current = ByteBuffer.allocate(0);
+        private int position;
+        private int requested;
+
+        Chunks(Requester requester, Manifest manifest, int start, int end) {
+            this.requester = requester;
+            this.download = node.download(manifest);
+            this.chunkBytes = manifest.chunkBytes();
+            this.end = end;
+            this.position = start;
+            this.requested = start / chunkBytes;
+        }
+
+        /** Replaces the current chunk with the next one. Returns false at the end, and releases the memory then. */
+        boolean advance() {
+            current = ByteBuffer.allocate(0);
+            if (position == end) {
+                release();
+                return false;
+            }
+            if (window == null) {
+                window = admit(requester, true);
+            }
+            Call call = new Call(STEP_TIMEOUT, requester.trace());
+            while (requested <= (end - 1) / chunkBytes && window.tryGrow()) {
+                window.add(download.chunk(requested++, call));
+            }
+            ChunkOutcome.Found chunk = found(calls.await(window.remove(), call));
+            requester.progress().run();
+            int from = position % chunkBytes;
+            current = ByteBuffer.wrap(chunk.bytes().array(), from, Math.min(chunk.length() - from, end - position));
+            position += current.remaining();
+            return true;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) {
+            if (!current.hasRemaining() && !advance()) {
+                return -1;
+            }
+            int count = Math.min(length, current.remaining());
+            current.get(into, offset, count);
+            return count;
+        }
+
+        private void release() {
+            if (window != null) {
+                window.close();
+                window = null;
+            }
+        }
+
+        @Override
+        public void close() {
+            release();
+            download.close();
         }
     }
 

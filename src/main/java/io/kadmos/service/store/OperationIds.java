@@ -39,7 +39,8 @@ public final class OperationIds {
         return new OpId(digest.getLong(), digest.getLong());
     }
 
-    private static MessageDigest sha256() {
+    /** A new digest. */
+    public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

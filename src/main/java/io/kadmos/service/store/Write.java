@@ -2,6 +2,7 @@ package io.kadmos.service.store;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Mutation;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.Requester;
@@ -13,6 +14,17 @@ import io.kadmos.service.api.WriteOptions;
  * @param kind its name in operation IDs, which never changes, because a retry may reach a node of another version
  */
 public record Write(Requester requester, Key key, String kind, WriteOptions options, Change change) {
+
+    /** The kind of a write that acquires a lock. */
+    public static final String LOCK = "LOCK";
+
+    public Write with(Change other) {
+        return new Write(requester, key, kind, options, other);
+    }
+
+    public Write with(Conditions conditions) {
+        return new Write(requester, key, kind, options.with(conditions), change);
+    }
 
     /** What the write does to the value. */
     public sealed interface Change {}

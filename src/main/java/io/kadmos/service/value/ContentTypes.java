@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
@@ -21,13 +22,13 @@ public final class ContentTypes {
 
     private ContentTypes() {}
 
-    /** The media type that a client sent, without a {@link LockMark}. @throws Problem if it is malformed or too long */
+    /** The media type that a client sent, without {@link Marks}. @throws Problem if it is malformed or too long */
     public static String checked(String type) {
         if (!isValid(type)) {
             throw new Problem(Kind.BAD_REQUEST, "Content-Type must be one media type of at most "
                     + Body.MAX_CONTENT_TYPE + " bytes");
         }
-        return LockMark.removeFrom(type);
+        return Marks.removeAll(type);
     }
 
     /** A media type without its parameters, in lower case. */

@@ -2,9 +2,14 @@ package io.kadmos.service.value;
 
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 
 /** The content type, content encoding and length of a value, whether its record holds the bytes or a manifest. */
 public record Representation(String contentType, String contentEncoding, int length) {
+
+    public Representation {
+        contentType = Marks.visible(contentType);
+    }
 
     /** Describes the value of a record. */
     public static Representation of(Body body) {

@@ -27,6 +27,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeState;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.ReplicaState;
 import io.kadmos.dht.record.Slot;
@@ -36,6 +37,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.UsageReport;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.status.RoutingReport;
@@ -100,6 +102,8 @@ final class Examples {
                 new Request.EndRound(WHERE, KEY, BALLOT),
                 new Request.VerifyRow(WHERE, KEY),
                 new Request.ReportStorage(new StorageReport(3, 2, 1)),
+                new Request.ReportUsage(new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false)),
+                new Request.ReportReads(List.of(0x0102030405060708L)),
                 new Request.CheckUploads(List.of(KEY), List.of(NODE)),
                 new Request.AskRelease(DISK),
                 new Request.AskView(0x0102030405060708L),
@@ -143,7 +147,8 @@ final class Examples {
                 new Response.Surveyed(List.of(new SlotSurvey(SLOT, TRANSITION, ReplicaState.SEALED, 6))),
                 new Response.RoundEnded(),
                 new Response.Storage(new StorageReport(3, 2, 1)), new Response.Downloading(List.of(KEY)),
-                new Response.Released(),
+                new Response.Usage(new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false)),
+                new Response.ReadsRecorded(), new Response.Released(),
                 new Response.View(0x0102030405060708L, true, List.of(MEMBER), List.of(NODE)),
                 new Response.DisksForceRemoved(),
                 new Response.PathProbed(5),

@@ -30,6 +30,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.OpId;
+import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -38,6 +39,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.Summary;
+import io.kadmos.dht.record.UsageReport;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.status.RoutingReport;
@@ -96,6 +98,7 @@ public final class RandomMessages {
                 new Request.EndRound(where(), key(), ballot()),
                 new Request.VerifyRow(where(), key()),
                 new Request.ReportStorage(storage()),
+                new Request.ReportUsage(usage()), new Request.ReportReads(list(5, random::nextLong)),
                 new Request.CheckUploads(list(5, this::key), list(5, this::id)),
                 new Request.AskRelease(disk()),
                 new Request.AskView(random.nextLong()),
@@ -147,7 +150,7 @@ public final class RandomMessages {
                 new Response.Surveyed(list(20, this::survey)),
                 new Response.RoundEnded(),
                 new Response.Storage(storage()), new Response.Downloading(list(5, this::key)),
-                new Response.Released(),
+                new Response.Usage(usage()), new Response.ReadsRecorded(), new Response.Released(),
                 new Response.View(random.nextLong(), random.nextBoolean(), maybe(() -> list(20, this::member)),
                         list(20, this::id)),
                 new Response.DisksForceRemoved(),
@@ -351,5 +354,11 @@ public final class RandomMessages {
             case 1 -> limit;
             default -> random.nextInt(limit + 1);
         };
+    }
+
+    private UsageReport usage() {
+        return new UsageReport(random.nextLong(), random.nextInt(4097),
+                list(5, () -> new PrefixUsage(random.nextLong(), random.nextLong(), random.nextLong())),
+                random.nextBoolean(), random.nextBoolean());
     }
 }

@@ -223,6 +223,18 @@ enum Mutant {
     /** A corrupt value is repaired only by a quorum of other members. */
     VALUE_NOT_REFETCHED(Shape.CORRUPT_BODY_AND_LOST_MEMBER, "storage.ValueNotRefetchedMutant",
             "storage.Row#isOnlyValueCorrupt"),
+    /** An eviction deletes whatever version the key has. */
+    UNCONDITIONAL_EVICTION(Shape.EVICTION_BESIDE_WRITES, "register.policy.UnconditionalEvictionMutant",
+            "register.policy.CacheEviction#unchanged"),
+    /** A value without an expiry is evicted. */
+    EVICTION_WITHOUT_EXPIRY(Shape.EVICTION_BESIDE_WRITES, "record.EvictionWithoutExpiryMutant",
+            "record.PrefixUsage#isEvictable"),
+    /** A value from before the policy is evicted. */
+    EVICTION_WITHOUT_MARK(Shape.EVICTION_BESIDE_WRITES, "record.EvictionWithoutMarkMutant",
+            "record.PrefixUsage#isEvictable"),
+    /** A value is archived after it was replaced. */
+    COPY_AFTER_WRITE(Shape.HISTORY_WITH_CRASHES, "register.CopyAfterWriteMutant",
+            "register.ArchivingWrite#replace"),
     /** A member that responds twice is counted twice. */
     MEMBER_COUNTED_TWICE(Shape.ORDINARY, "register.coordinator.MemberCountedTwiceMutant",
             "register.coordinator.Proposal#onAcceptResponse",

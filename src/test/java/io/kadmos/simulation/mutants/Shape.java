@@ -19,6 +19,7 @@ import io.kadmos.simulation.scenarios.DiskSpaceScenarios;
 import io.kadmos.simulation.scenarios.LargeValueScenarios;
 import io.kadmos.simulation.scenarios.LeaseScenarios;
 import io.kadmos.simulation.scenarios.PlacementScenarios;
+import io.kadmos.simulation.scenarios.PolicyScenarios;
 import io.kadmos.simulation.scenarios.ReconfigurationScenarios;
 import io.kadmos.simulation.scenarios.RecoveryScenarios;
 import io.kadmos.simulation.scenarios.RetryScenarios;
@@ -149,6 +150,10 @@ public enum Shape {
     UPLOAD_RECORD_LOST(LargeValueScenarios::uploadRecordLost),
     /** One member has a much smaller volume. */
     SMALL_VOLUME(DiskSpaceScenarios::smallVolume),
+    /** Clients replace the entries of a cache while they are being evicted. */
+    EVICTION_BESIDE_WRITES(PolicyScenarios::evictionBesideWrites),
+    /** Gateways crash while they archive and replace a value. */
+    HISTORY_WITH_CRASHES(PolicyScenarios::historyWithCrashes),
     /** Clients overwrite large values without a pause. */
     SUSTAINED_UPLOADS(DiskSpaceScenarios::sustainedUploads),
     /** Space is short during a download. */

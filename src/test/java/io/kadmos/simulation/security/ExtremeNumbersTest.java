@@ -38,6 +38,7 @@ import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.NodeProfile;
 import io.kadmos.dht.record.NodeState;
+import io.kadmos.dht.record.PrefixUsage;
 import io.kadmos.dht.record.RecordHeader;
 import io.kadmos.dht.record.Slot;
 import io.kadmos.dht.record.SlotEpoch;
@@ -45,6 +46,7 @@ import io.kadmos.dht.record.SlotTransition;
 import io.kadmos.dht.record.StorageReport;
 import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.record.UploadId;
+import io.kadmos.dht.record.UsageReport;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.record.WriteHistory;
 import io.kadmos.dht.register.Mutation.Effect;
@@ -180,6 +182,8 @@ class ExtremeNumbersTest {
                 new Request.EndRound(WHERE, KEY, ballot),
                 new Request.VerifyRow(WHERE, KEY),
                 new Request.ReportStorage(new StorageReport(3, 2, 1)),
+                new Request.ReportUsage(new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false)),
+                new Request.ReportReads(List.of(0x0102030405060708L)),
                 new Request.CheckUploads(List.of(new UploadId(new Version(1, 2), 3).recordKey()),
                         List.of(outsider.node())),
                 new Request.AskRelease(new DiskId(1, 2)),

@@ -1,0 +1,44 @@
+package io.kadmos.config.wiring;
+
+import java.nio.file.Path;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import io.kadmos.config.limits.HeapShares;
+import io.kadmos.config.settings.KadmosSettings;
+import io.kadmos.config.settings.ReloadTimer;
+import io.kadmos.config.settings.Reloaded;
+import io.kadmos.config.settings.SettingFiles;
+import io.kadmos.service.limits.Admission;
+import io.kadmos.service.limits.CacheShare;
+import io.kadmos.service.policy.Policies;
+import io.kadmos.service.policy.PolicyEnforcer;
+
+/** Wires the prefix policies, and reloads them when their file changes. */
+@Configuration(proxyBeanMethods = false)
+class PolicyConfiguration {
+
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    @Bean
+    CacheShare cacheShare(Admission admission, HeapShares shares) {
+        return new CacheShare(admission, shares.clientBytes(), shares.streamedChunks());
+    }
+
+    /** Runs before the client port opens. */
+    @Bean
+    SmartInitializingSingleton policyChanges(KadmosSettings settings, PolicyEnforcer enforcer, ReloadTimer timer) {
+        String file = settings.policies().file();
+        if (file == null || file.isBlank()) {
+            return () -> {};
+        }
+        var policies = Reloaded.read("kadmos.policies.file=" + file,
+                () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse);
+        double reserve = settings.storage().cacheReserve().fraction();
+        return () -> {
+            enforcer.replace(policies.first(), reserve);
+            timer.watch(policies, changed -> enforcer.replace(changed, reserve));
+        };
+    }
+}

@@ -1,0 +1,175 @@
+package io.kadmos.dht.register.policy;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.membership.peer.Peer;
+import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.record.Slot;
+import io.kadmos.dht.record.StorageReport;
+import io.kadmos.dht.record.UsageReport;
+import io.kadmos.dht.register.ClusterUsage;
+import io.kadmos.dht.register.PrefixRules;
+import io.kadmos.dht.register.coordinator.RegisterClient;
+import io.kadmos.dht.register.replica.ReplicaContext;
+import io.kadmos.dht.rpc.HandlerRegistry;
+import io.kadmos.dht.runtime.EventLoop;
+import io.kadmos.dht.slot.OpenSlots;
+import io.kadmos.dht.slot.SlotTable;
+import io.kadmos.dht.storage.PrefixCounter;
+
+/**
+ * Counts and evicts by the current {@link PrefixRules} (protocol.md P1 to P3). A node that never had any rules only
+ * responds to other nodes. Event loop only.
+ */
+public final class PrefixUpkeep {
+
+    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration SCAN_RETRY = Duration.ofSeconds(10);
+    /** Caches shrink before they reach the reserve, so that their garbage has space until it is freed. */
+    private static final double RESERVES_BEFORE_EVICTION = 2;
+
+    private final ReplicaContext replica;
+    private final RegisterClient registers;
+    private final EventLoop loop;
+    private final Supplier<StorageReport> storage;
+    private final UsageReports reports;
+    private final ReadTimes reads;
+    private final Map<String, PrefixCounter> counters = new TreeMap<>();
+    private final Map<String, CacheEviction> caches = new TreeMap<>();
+    private final Map<String, Long> evictions = new TreeMap<>();
+    private PrefixRules rules = PrefixRules.NONE;
+    private @Nullable OpenSlots summed;
+    private Duration nextScan = Duration.ZERO;
+    private boolean isTicking;
+
+    /** Keeps read times in {@code readCells} cells of four bytes. */
+    public PrefixUpkeep(ReplicaContext replica, RegisterClient registers, Supplier<? extends Collection<Peer>> peers,
+            Supplier<StorageReport> storage, int readCells) {
+        this.replica = replica;
+        this.registers = registers;
+        this.loop = registers.gateway().loop();
+        this.storage = storage;
+        this.reports = new UsageReports(peers, registers.gateway(), this::report);
+        this.reads = new ReadTimes(registers.gateway(), readCells);
+    }
+
+    /** Registers the handlers. */
+    public void register(HandlerRegistry server) {
+        reports.register(server);
+        reads.register(server);
+    }
+
+    /** Puts rules in force. Prefixes that stay keep their counts. */
+    public void replace(PrefixRules next) {
+        rules = next;
+        caches.values().forEach(CacheEviction::pause);
+        caches.clear();
+        next.cacheSizes().forEach((prefix, size) -> {
+            if (size > 0) {
+                caches.put(prefix, new CacheEviction(new PrefixScan(replica, loop, prefix), registers, reads, size,
+                        () -> evictions.merge(prefix, 1L, Long::sum)));
+            }
+        });
+        counters.keySet().retainAll(next.cacheSizes().keySet());
+        evictions.keySet().retainAll(caches.keySet());
+        summed = null;
+        count();
+        if (!isTicking && !next.cacheSizes().isEmpty()) {
+            isTicking = true;
+            tick();
+        }
+    }
+
+    /** A client has read a cache entry through this node. */
+    public void read(Key key) {
+        reads.read(key);
+    }
+
+    /** The current estimate, without any request. */
+    public ClusterUsage usage() {
+        if (!isTicking) {
+            reports.updatePeers();
+        }
+        return new ClusterUsage(totals(), Map.copyOf(evictions), reports.differingFrom(rules.hash()),
+                reports.any(UsageReport::isInReserve));
+    }
+
+    private void tick() {
+        loop.schedule(TICK, this::tick);
+        count();
+        reads.flush();
+        reports.send();
+        Map<String, PrefixUsage> totals = reports.allHave(rules.hash()) ? totals() : Map.of();
+        boolean needsSpace = reports.any(UsageReport::needsEviction);
+        caches.forEach((prefix, cache) -> Optional.ofNullable(totals.get(prefix))
+                .ifPresentOrElse(total -> cache.check(total.evictableBytes(), needsSpace), cache::pause));
+    }
+
+    private Map<String, PrefixUsage> totals() {
+        Map<String, PrefixUsage> totals = new TreeMap<>();
+        UsageReport mine = report();
+        int index = 0;
+        for (String prefix : rules.cacheSizes().keySet()) {
+            reports.total(index++, mine).ifPresent(total -> totals.put(prefix, total));
+        }
+        return totals;
+    }
+
+    /** Counting starts when the node has joined, because only then is the number of slots known. */
+    private void count() {
+        SlotTable table = replica.table();
+        if (table.state(new Slot(0)).isEmpty()) {
+            return;
+        }
+        OpenSlots served = table.open();
+        if (summed == null || summed.digest() != served.digest()) {
+            summed = served;
+            rules.cacheSizes().keySet().forEach(prefix -> counters
+                    .computeIfAbsent(prefix, _ -> new PrefixCounter(prefix, table.space())).sumOver(served::contains));
+            replica.rows().countWith(counters.values());
+        }
+        if (loop.uptime().compareTo(nextScan) >= 0 && replica.rows().keyOrder().built() >= 1) {
+            counters.forEach(this::scanIfNeeded);
+        }
+    }
+
+    private void scanIfNeeded(String prefix, PrefixCounter counter) {
+        if (!counter.needsScan()) {
+            return;
+        }
+        counter.beginScan();
+        new PrefixScan(replica, loop, prefix).run(_ -> true, (page, next) -> {
+            counter.scanned(page);
+            next.run();
+        }, isComplete -> {
+            if (!isComplete) {
+                counter.abortScan();
+                nextScan = loop.uptime().plus(SCAN_RETRY);
+            }
+        });
+    }
+
+    private UsageReport report() {
+        if (rules.cacheSizes().isEmpty()) {
+            return UsageReport.NONE;
+        }
+        List<PrefixUsage> sums = counters.values().stream().flatMap(counter -> counter.sum().stream()).toList();
+        int served = summed == null ? 0 : summed.epochs().size();
+        boolean isCounted = sums.size() == rules.cacheSizes().size();
+        StorageReport disk = storage.get();
+        double free = (double) disk.freeBytes();
+        double reserve = served == 0 ? 0 : rules.cacheReserve() * (disk.usedBytes() + free);
+        return new UsageReport(rules.hash(), isCounted ? served : 0,
+                isCounted ? sums : Collections.nCopies(rules.cacheSizes().size(), PrefixUsage.NONE), free < reserve,
+                free + disk.reclaimableBytes() < RESERVES_BEFORE_EVICTION * reserve);
+    }
+}

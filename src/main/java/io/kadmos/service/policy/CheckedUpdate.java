@@ -1,0 +1,44 @@
+package io.kadmos.service.policy;
+
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.register.Mutation;
+import io.kadmos.dht.register.Refused;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.store.Write;
+
+/** An update whose result a policy may change or refuse. The check runs on the event loop, so it must be pure. */
+record CheckedUpdate(Mutation.Function update, Check check) implements Mutation.Function {
+
+    /** A policy's rule for the result of an update. */
+    @FunctionalInterface
+    interface Check {
+
+        /** Returns the value to store. @throws Problem to refuse the update */
+        Body apply(@Nullable Body present, Body next);
+    }
+
+    record Violation(Problem problem) implements Refused.Reason {}
+
+    static Write.Apply of(Write.Apply change, Check check) {
+        return new Write.Apply(new CheckedUpdate(change.function(), check), change.keepsExpiry());
+    }
+
+    @Override
+    public Mutation.Next apply(@Nullable Body present) {
+        Mutation.Next next = update.apply(present);
+        try {
+            return next instanceof Mutation.Next.Value(var body, int changes)
+                    ? new Mutation.Next.Value(check.apply(present, body), changes)
+                    : next;
+        } catch (Problem problem) {
+            return new Mutation.Next.None(new Violation(problem));
+        }
+    }
+
+    @Override
+    public boolean isSmall() {
+        return update.isSmall();
+    }
+}

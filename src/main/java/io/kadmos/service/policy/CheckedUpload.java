@@ -1,0 +1,40 @@
+package io.kadmos.service.policy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.LongConsumer;
+
+import io.kadmos.dht.record.Body;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.limits.BulkInputStream;
+import io.kadmos.service.store.Write;
+
+/** An upload whose length so far is passed to a check after each chunk and at its end. The check may wait or throw. */
+final class CheckedUpload extends BulkInputStream {
+
+    private final InputStream source;
+    private final LongConsumer check;
+    private long received;
+    private long checked;
+
+    private CheckedUpload(InputStream source, LongConsumer check) {
+        this.source = source;
+        this.check = check;
+    }
+
+    static Write.Upload of(Content content, String contentType, LongConsumer check) {
+        return new Write.Upload(new Content(contentType, content.contentEncoding(), content.length(),
+                new CheckedUpload(content.bytes(), check)));
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        int count = source.read(into, offset, length);
+        received += Math.max(0, count);
+        if (count < 0 || received - checked >= Body.MAX_VALUE_BYTES) {
+            checked = received;
+            check.accept(received);
+        }
+        return count;
+    }
+}

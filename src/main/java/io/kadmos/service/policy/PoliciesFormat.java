@@ -1,0 +1,193 @@
+package io.kadmos.service.policy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+import io.kadmos.access.YamlSyntax;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.UsageReport;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.value.KeyNames;
+import io.kadmos.service.value.Quantities;
+import io.kadmos.service.value.TimeToLive;
+import io.kadmos.simulation.checkers.History;
+
+/**
+ * Parses the policies file. A message names the line and the cause. A prefix that probably matches no key is an error,
+ * because its keys would be unprotected without any sign.
+ */
+final class PoliciesFormat {
+
+    private static final Duration CACHE_TTL = Duration.ofDays(365);
+    private static final long MIN_BYTES = 1L << 10;
+    private static final long MAX_BYTES = 1L << 55;
+    private static final int MAX_PATTERNS = 32;
+    private static final int MAX_QUOTED = 80;
+    private static final Pattern NOT_LITERAL = Pattern.compile("^/|^\\h|\\*|%\\p{XDigit}{2}|^[\\p{Pi}\\p{Pf}]");
+
+    /** The line of each prefix so far. */
+    private final Map<String, Integer> prefixes = new LinkedHashMap<>();
+    private final List<Policy> policies = new ArrayList<>();
+
+    private PoliciesFormat() {}
+
+    static Policies parse(String yaml) {
+        Node root = YamlSyntax.parse(yaml).orElseThrow(
+                () -> new IllegalArgumentException("the file is empty; write \"policies: []\" for no policies"));
+        Node list = required(root, members(root, "the file", "policies"), "policies");
+        if (!(list instanceof SequenceNode entries)) {
+            throw invalid(list, "policies must be a list; write [] for no policies");
+        }
+        PoliciesFormat format = new PoliciesFormat();
+        entries.getValue().forEach(format::add);
+        return new Policies(format.policies);
+    }
+
+    private void add(Node node) {
+        Map<String, Node> members = members(node, "a policy", "prefix", "cache-size", "quota", "write-once", "history",
+                "default-ttl");
+        String prefix = prefix(required(node, members, "prefix"));
+        long cache = size(members.get("cache-size"), "cache-size");
+        long quota = size(members.get("quota"), "quota");
+        List<String> except = writeOnce(members.get("write-once"));
+        Node ttl = members.get("default-ttl");
+        Policy.History history = history(members.get("history"));
+        if (history != null && (cache > 0 || quota > 0 || except != null || ttl != null)) {
+            throw invalid(node, "history cannot be combined with any other option");
+        }
+        if (cache > 0 && (quota > 0 || except != null)) {
+            throw invalid(node, "cache-size can be combined only with default-ttl");
+        }
+        Duration fallback = cache > 0 ? CACHE_TTL : null;
+        policies.add(new Policy(prefix, cache, quota, except, history,
+                ttl == null ? fallback : duration(ttl, "default-ttl")));
+    }
+
+    private Policy.@Nullable History history(@Nullable Node node) {
+        if (node == null) {
+            return null;
+        }
+        Map<String, Node> members = members(node, "history", "prefix", "keep");
+        Policy.History history = new Policy.History(prefix(required(node, members, "prefix")),
+                duration(required(node, members, "keep"), "keep"));
+        policies.add(new Policy(history.prefix(), 0, 0, null, history, null));
+        return history;
+    }
+
+    private String prefix(Node node) {
+        String prefix = text(node);
+        if (!prefix.endsWith("/") || NOT_LITERAL.matcher(prefix).find()) {
+            throw mustBe(node, "prefix", "the beginning of the keys with a final slash, such as gradle/, without a"
+                    + " leading /kv/ or slash, wildcards or percent-encoding");
+        }
+        try {
+            var _ = new KeyNames(Key.MAX_BYTES).of(prefix);
+        } catch (Problem problem) {
+            throw mustBe(node, "prefix", "the beginning of a key, and " + problem.getMessage());
+        }
+        prefixes.forEach((other, line) -> {
+            if (other.startsWith(prefix) || prefix.startsWith(other)) {
+                throw invalid(node, "prefix " + prefix + " overlaps " + other + " in line " + line
+                        + "; no prefix may contain another");
+            }
+        });
+        prefixes.put(prefix, line(node));
+        if (prefixes.size() > UsageReport.MAX_PREFIXES) {
+            throw invalid(node, "the file must have at most " + UsageReport.MAX_PREFIXES + " prefixes, including"
+                    + " history prefixes");
+        }
+        return prefix;
+    }
+
+    private static @Nullable List<String> writeOnce(@Nullable Node node) {
+        if (node == null) {
+            return null;
+        }
+        if (!(node instanceof MappingNode)) {
+            return switch (text(node).toLowerCase(Locale.ROOT)) {
+                case "true", "yes", "on" -> List.of();
+                case "false", "no", "off" -> null;
+                default -> throw mustBe(node, "write-once", "true, false, or like {except: [maven-metadata.xml*]}");
+            };
+        }
+        Node except = members(node, "write-once", "except").get("except");
+        List<Node> patterns = except instanceof SequenceNode list ? list.getValue() : Stream.ofNullable(except).toList();
+        for (Node each : patterns) {
+            if (text(each).isEmpty() || text(each).contains("/") || patterns.size() > MAX_PATTERNS) {
+                throw mustBe(each, "except", "at most " + MAX_PATTERNS + " patterns for the part of a key after its"
+                        + " last slash");
+            }
+        }
+        return patterns.stream().map(PoliciesFormat::text).sorted().toList();
+    }
+
+    private static long size(@Nullable Node node, String name) {
+        return node == null
+                ? 0
+                : Quantities.bytes(text(node)).filter(bytes -> bytes >= MIN_BYTES && bytes <= MAX_BYTES).orElseThrow(
+                        () -> mustBe(node, name, "a size between 1KB and 32PB, such as 50GB, 1.5 GiB or 500Mi"));
+    }
+
+    private static Duration duration(Node node, String name) {
+        return Quantities.duration(text(node)).filter(time -> time.compareTo(TimeToLive.MAX) <= 0 && time.toMillis() > 0)
+                .orElseThrow(() -> mustBe(node, name, "a duration of at most 10 years with a unit, such as 30m, 12h,"
+                        + " 90d or 2w"));
+    }
+
+    private static Map<String, Node> members(Node node, String what, String... names) {
+        if (!(node instanceof MappingNode mapping)) {
+            throw invalid(node, what + " must be a mapping with " + String.join(", ", names));
+        }
+        Map<String, Node> members = new HashMap<>();
+        for (NodeTuple each : mapping.getValue()) {
+            if (!List.of(names).contains(text(each.getKeyNode()))) {
+                throw invalid(each.getKeyNode(), "unknown member " + quoted(each.getKeyNode()) + "; " + what
+                        + " must have only " + String.join(", ", names) + ", each followed by a colon and a space");
+            }
+            members.put(text(each.getKeyNode()), each.getValueNode());
+        }
+        return members;
+    }
+
+    private static Node required(Node mapping, Map<String, Node> members, String name) {
+        return Optional.ofNullable(members.get(name)).orElseThrow(() -> invalid(mapping, name + " is missing"));
+    }
+
+    private static String text(Node node) {
+        return node instanceof ScalarNode scalar ? scalar.getValue() : "";
+    }
+
+    /** Shows invisible and look-alike characters by their numbers. */
+    private static String quoted(Node node) {
+        return text(node).codePoints().limit(MAX_QUOTED)
+                .mapToObj(each -> each >= ' ' && each <= '~' ? Character.toString(each) : "<U+%04X>".formatted(each))
+                .collect(Collectors.joining("", "\"", "\""));
+    }
+
+    private static IllegalArgumentException mustBe(Node node, String name, String requirement) {
+        return invalid(node, "invalid value " + quoted(node) + " for " + name + ": must be " + requirement);
+    }
+
+    private static IllegalArgumentException invalid(Node node, String cause) {
+        return new IllegalArgumentException("line " + line(node) + ": " + cause);
+    }
+
+    private static int line(Node node) {
+        return node.getStartMark().getLine() + 1;
+    }
+}

@@ -1,0 +1,46 @@
+package io.kadmos.service.policy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.PatternMatchUtils;
+
+import io.kadmos.dht.id.Key;
+
+/**
+ * The rules for the keys with one prefix. Immutable.
+ *
+ * @param cacheBytes 0 if the prefix is not a cache
+ * @param quotaBytes 0 for no quota
+ * @param writeOnceExcept the patterns of the names that stay writable; null if the prefix is not write-once
+ * @param history also set for the history prefix itself
+ */
+public record Policy(String prefix, long cacheBytes, long quotaBytes, @Nullable List<String> writeOnceExcept,
+        @Nullable History history, @Nullable Duration defaultTtl) {
+
+    /** Where replaced values are archived, and for how long. */
+    public record History(String prefix, Duration keep) {}
+
+    public boolean isCache() {
+        return cacheBytes > 0;
+    }
+
+    /** Whether this prefix holds the history of another. */
+    public boolean isArchive() {
+        return history != null && history.prefix.equals(prefix);
+    }
+
+    boolean isWriteOnce(Key key) {
+        String name = key.text().substring(key.text().lastIndexOf('/') + 1);
+        return writeOnceExcept != null
+                && writeOnceExcept.stream().noneMatch(pattern -> PatternMatchUtils.simpleMatch(pattern, name));
+    }
+
+    /** The prefix of the archived values of a key, if this policy keeps any. */
+    public Optional<String> historyOf(Key key) {
+        return history == null || isArchive()
+                ? Optional.empty()
+                : Optional.of(history.prefix + key.text().substring(prefix.length()) + "/");
+    }
+}

@@ -1,0 +1,160 @@
+package io.kadmos.service.policy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.ArchivingWrite;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.NotApplied;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.ReadOutcome;
+import io.kadmos.dht.register.WriteOutcome;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.store.KeyOperations;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.store.Write;
+import io.kadmos.service.value.LockMark;
+import io.kadmos.service.value.Representation;
+
+/** Runs an {@link ArchivingWrite} on the thread of a request. Archived values are ordinary keys. Thread-safe. */
+record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
+
+    private static final int MAX_ATTEMPTS = 16;
+    /** Without colons, which file systems reject. */
+    private static final DateTimeFormatter TIME = DateTimeFormatter
+            .ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final int NAME_BYTES = name(new Version(0, 0)).length();
+
+    WriteOutcome write(Policy policy, Write requested) throws IOException {
+        Write write = withoutExpiry(policy, requested);
+        Steps steps = new Steps(policy, write);
+        if (!(write.change() instanceof Write.Delete)) {
+            steps.requireShortKey();
+        }
+        WriteOutcome earlier = store.earlierOutcome(write);
+        if (earlier != null) {
+            if (write.change() instanceof Write.Upload(var content)) {
+                content.bytes().transferTo(OutputStream.nullOutputStream()); // or the client would miss the response
+            }
+            return earlier;
+        }
+        List<WriteOutcome> outcome = new ArrayList<>(1);
+        try (steps) {
+            new ArchivingWrite(steps, write.options().conditions(), outcome::add)
+                    .start(write.change() instanceof Write.Upload ? 1 : MAX_ATTEMPTS);
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        }
+        return outcome.getFirst();
+    }
+
+    /** An expiry would remove a value without a copy. The holder of a lock may still renew it. */
+    private static Write withoutExpiry(Policy policy, Write write) {
+        if (write.options().timeToLive() == null) {
+            return write;
+        }
+        Problem refusal = new Problem(Kind.BAD_TTL, "the prefix " + policy.prefix() + " keeps a history, so only its"
+                + " locks can have a TTL");
+        if (!(write.change() instanceof Write.Apply update)) {
+            throw refusal;
+        }
+        return write.with(CheckedUpdate.of(update, (_, next) -> {
+            if (!LockMark.isOn(next)) {
+                throw refusal;
+            }
+            return next;
+        }));
+    }
+
+    private static String name(Version version) {
+        return TIME.format(version.time()) + "-" + version.text();
+    }
+
+    private final class Steps implements ArchivingWrite.Steps, AutoCloseable {
+
+        private final String folder;
+        private final Duration keep;
+        private final Write write;
+        private Reserved<Optional<Read.Value>> found = new Reserved<>(Optional.empty(), () -> {});
+
+        Steps(Policy policy, Write write) {
+            this.folder = policy.historyOf(write.key()).orElseThrow();
+            this.keep = Objects.requireNonNull(policy.history()).keep();
+            this.write = write;
+        }
+
+        void requireShortKey() {
+            int excess = folder.getBytes(StandardCharsets.UTF_8).length + NAME_BYTES - maxKeyBytes;
+            if (excess > 0) {
+                throw new Problem(Kind.BAD_KEY, "this prefix keeps a history, whose keys are longer, so a key must be"
+                        + " at most " + (write.key().length() - excess) + " bytes long");
+            }
+        }
+
+        @Override
+        public void read(Consumer<ReadOutcome> done) {
+            found = store.read(write.requester(), write.key(), Consistency.LINEARIZABLE);
+            done.accept(new Read(found.get()));
+        }
+
+        @Override
+        public void archive(Read.Value value, Consumer<WriteOutcome> done) {
+            requireShortKey();
+            WriteOutcome outcome = copy(value, keep);
+            done.accept(outcome.equals(new NotApplied(NotApplied.Reason.CLOCK_SKEW)) ? copy(value, null) : outcome);
+        }
+
+        /** Copies the bytes of a large value, because its chunks have one owner (protocol.md L5). */
+        private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
+            Representation of = Representation.of(value.body());
+            try (InputStream bytes = large.open(write.requester(), value.body())) {
+                return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), "PUT",
+                        new WriteOptions(Conditions.NONE, Optional.empty(), timeToLive), Manifest.isIn(value.body())
+                                ? new Write.Upload(new Content(of.contentType(), of.contentEncoding(), of.length(), bytes))
+                                : new Write.Put(new Body(of.contentType(), of.contentEncoding(), value.body().value()))));
+            } catch (Problem problem) { // the client's key is unchanged, whatever became of the copy
+                throw problem.kind() == Kind.OUTCOME_UNKNOWN ? Outcomes.notApplied(NotApplied.Reason.NO_QUORUM) : problem;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void write(Conditions conditions, Consumer<WriteOutcome> done) {
+            close();
+            try {
+                done.accept(store.write(write.with(conditions)));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            found.close();
+        }
+    }
+}

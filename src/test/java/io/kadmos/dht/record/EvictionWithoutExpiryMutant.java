@@ -1,0 +1,11 @@
+package io.kadmos.dht.record;
+
+/** Mutant: a value without an expiry is evicted. */
+final class EvictionWithoutExpiryMutant {
+
+    private EvictionWithoutExpiryMutant() {}
+
+    static boolean isEvictable(Summary row) {
+        return row.contentType().endsWith(Marks.CACHE);
+    }
+}
