@@ -104,6 +104,12 @@ final class ArchitectureTest {
             .should().dependOnClassesThat().resideInAnyPackage("org.apache.catalina..", "org.apache.coyote..",
                     "org.apache.tomcat..", "org.springframework.boot.tomcat..");
 
+    @ArchTest
+    static final ArchRule serviceAndAccessDoNotKnowHttp = noClasses().that()
+            .resideInAnyPackage("io.kadmos.service..", "io.kadmos.access..")
+            .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", "org.springframework.web..",
+                    "org.springframework.http..", "io.kadmos.http..");
+
     /** A class that is added here needs its assumptions checked in {@code TomcatInternalsIT}. */
     @ArchTest
     static void fewClassesExtendTomcatInternals(JavaClasses shipped) {
