@@ -33,10 +33,11 @@ final class HelpText {
     /** One line of a description, wrapped at a space so that the help fits into 100 columns. */
     private static final Pattern LINE = Pattern.compile("(\\S.{0,93}|\\S+)(?: +|$)");
 
-    /** Replaces those descriptions of Spring Boot that contain markup or do not hold for a node. */
+    /** Replaces those descriptions of Spring Boot that are missing, contain markup or do not hold for a node. */
     private static final Map<String, String> OWN_DESCRIPTIONS = Map.of(
             "server.forward-headers-strategy", "With none, X-Forwarded-For is ignored. With native, the client address"
                     + " is the one that a proxy with a private address reports, also for the rate limit.",
+            "server.tomcat.use-relative-redirects", "Whether the redirect to the console omits the scheme and host.",
             "management.server.port", "HTTP port for health checks and metrics. It has no authentication.");
 
     private HelpText() {}
