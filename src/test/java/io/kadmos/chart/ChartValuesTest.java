@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** Tests the chart's values: which are rejected, which are documented, and which files they enable. */
 @NullUnmarked // Any field of an API object may be null; a test that dereferences a missing field fails.
+@Tag("long")
 final class ChartValuesTest {
 
     /** Keys whose content Kubernetes or the user defines. */

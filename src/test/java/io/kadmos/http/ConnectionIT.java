@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -35,6 +36,7 @@ import io.kadmos.http.events.EventFeed;
 
 /** Tests that connections are closed on time for slow clients, excess clients of one address and departed clients. */
 @Order(4)
+@Tag("long")
 final class ConnectionIT {
 
     private static final String CLIENTS = "local.server.port";

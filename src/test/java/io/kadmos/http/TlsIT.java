@@ -20,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import io.kadmos.http.TestAuthority.Signed;
 
 /** Tests HTTPS with the settings shown in security.md, and with files mounted like a Kubernetes secret. */
 @Order(4)
+@Tag("long")
 final class TlsIT {
 
     private static final Duration RELOAD = Duration.ofSeconds(30);

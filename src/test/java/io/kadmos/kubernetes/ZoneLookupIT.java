@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Looks up a zone at a fake API server. */
+@Tag("long")
 final class ZoneLookupIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

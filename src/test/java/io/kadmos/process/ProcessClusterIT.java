@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * not fail any request.
  */
 @Isolated("it measures a pause, and none of its requests may fail")
+@Tag("long")
 final class ProcessClusterIT {
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(3);

@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +41,7 @@ import io.kadmos.simulation.script.Scenario;
  */
 @ParameterizedClass
 @MethodSource("seeds")
+@Tag("long")
 class DisasterTest {
 
     private static final List<String> KEYS = IntStream.range(0, 24).mapToObj(i -> "key-" + i).toList();

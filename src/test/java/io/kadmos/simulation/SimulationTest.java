@@ -40,6 +40,7 @@ class SimulationTest {
             Path.of("src/test/java/io/kadmos/simulation"));
 
     @Test
+    @Tag("long")
     void everySeedThatEverFailedPasses() throws IOException {
         check("seeds that failed before", new SeedRuns(Simulation::run).of(chosenOr(failedBefore())));
     }
@@ -51,6 +52,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void freshSeedsPass() throws IOException {
         boolean isBuild = Long.getLong("simulation.minutes") == null;
         long first = Long.getLong("simulation.seed", isBuild ? seedOfSources() : System.nanoTime() >>> 10);

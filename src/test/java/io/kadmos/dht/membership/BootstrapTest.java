@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.event.NodeEvent;
@@ -15,6 +16,7 @@ import io.kadmos.dht.membership.MembershipFixture.Resident;
 import io.kadmos.dht.record.BootstrapRecord;
 
 /** Tests cluster bootstrap with complete membership components on an in-memory network, in virtual time. */
+@Tag("long")
 class BootstrapTest {
 
     private static final List<String> NAMES = List.of("ada", "bob", "cyd", "dot", "eve");

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import io.kadmos.dht.record.NodeState;
  * Tests nodes that join, change their address and stop responding, with complete membership components on an in-memory
  * network, in virtual time.
  */
+@Tag("long")
 class MembershipTest {
 
     private static final Duration SETTLED = Duration.ofSeconds(30);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.record.Version;
@@ -17,6 +18,7 @@ import io.kadmos.http.RunningGateway;
 import io.kadmos.http.watch.EventReader.Message;
 
 /** Tests change streams over real connections, on a node whose changes the test scripts. */
+@Tag("long")
 final class StreamIT {
 
     private static final Version VERSION = new Version(7, 5);

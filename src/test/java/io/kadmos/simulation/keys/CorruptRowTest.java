@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a row with too few intact copies blocks its key until an operator intervenes (protocol.md R18). */
+@Tag("long")
 class CorruptRowTest {
 
     private static final String KEY = "k-1";

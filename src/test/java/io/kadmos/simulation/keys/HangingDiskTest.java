@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -19,6 +20,7 @@ import io.kadmos.simulation.scenarios.RecoveryTest;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests a disk that hangs or has persistent read errors: its node reports the problem, and other nodes take over. */
+@Tag("long")
 class HangingDiskTest {
 
     private static final String KEY = "greeting";

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,7 @@ import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that gateways take turns when clients write one key through all of them at full speed (protocol.md R23). */
+@Tag("long")
 class HotKeyTest {
 
     private static final Key KEY = Key.of("hot");

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
@@ -27,6 +28,7 @@ import io.kadmos.simulation.cluster.SimulatedNodes;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a client that retries its writes after 20 later writes gets the original outcomes (protocol.md G7). */
+@Tag("long")
 class LateRetryTest {
 
     private static final String KEY = "greeting";

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -25,6 +26,7 @@ import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a listing includes every previously acknowledged key, whichever node is unavailable. */
+@Tag("long")
 class ListingTest {
 
     private static final String KEY = "greeting";

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -23,6 +24,7 @@ import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a range listing returns, in order, the keys that exist throughout the listing, and no absent keys. */
+@Tag("long")
 class RangeListingTest {
 
     private static final KeyRange ALL = KeyRange.of("", "");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.record.WriteHistory;
@@ -17,6 +18,7 @@ import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests fencing tokens in a cluster that has imported a backup of another cluster (protocol.md R24). */
+@Tag("long")
 class RestoredFencesTest {
 
     private static final String KEY = "locks/report";

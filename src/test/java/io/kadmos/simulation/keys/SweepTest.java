@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.id.Key;
@@ -22,6 +23,7 @@ import io.kadmos.simulation.cluster.SimulatedNodes;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that any number of expired values are removed promptly, although no client reads them (protocol.md G5). */
+@Tag("long")
 class SweepTest {
 
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);

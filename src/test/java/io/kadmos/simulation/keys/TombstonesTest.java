@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that each member purges the tombstones of an older epoch independently, and that repair restores none. */
+@Tag("long")
 class TombstonesTest {
 
     private static final int MEMBERS = 3;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +17,7 @@ import io.kadmos.simulation.runtime.RowName;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Tests that persistent read errors in one range do not affect the other keys of the slot (protocol.md C9). */
+@Tag("long")
 class UnreadableRangeTest {
 
     @ParameterizedTest

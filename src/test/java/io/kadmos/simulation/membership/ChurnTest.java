@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -38,6 +39,7 @@ import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that acknowledged writes survive when machines join, leave and crash while slots move and a client writes. */
+@Tag("long")
 class ChurnTest {
 
     private static final int INITIAL_MEMBERS = 3;

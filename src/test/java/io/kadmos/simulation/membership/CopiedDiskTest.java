@@ -3,6 +3,7 @@ package io.kadmos.simulation.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that at most one process votes when a data directory is copied and both run (protocol.md B8). */
+@Tag("long")
 class CopiedDiskTest {
 
     private final Scenario three = new Scenario(1, 3);

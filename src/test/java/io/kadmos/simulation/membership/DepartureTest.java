@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import io.kadmos.simulation.scenarios.RecoveryTest;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests nodes that drain while other nodes are dead or are draining too. */
+@Tag("long")
 class DepartureTest {
 
     private static final int KEYS = 20;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import io.kadmos.simulation.cluster.SimulatedNodes;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a member with too much downtime loses its slots, and that a member that only restarts keeps them. */
+@Tag("long")
 class FailingMemberTest {
 
     private static final Duration REPLACE_AFTER = SimulatedNodes.SLOTS.replaceAfter();

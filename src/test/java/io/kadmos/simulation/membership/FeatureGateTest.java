@@ -9,6 +9,7 @@ import static io.kadmos.simulation.script.Facts.isReady;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.node.NodeStatus;
@@ -26,6 +27,7 @@ import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Tests when features come on in new and upgraded clusters, and what happens to older nodes afterwards. */
+@Tag("long")
 final class FeatureGateTest {
 
     private static final int SPARE = 3;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import io.kadmos.simulation.script.Scenario;
 /**
  * Tests that the cost of a request is bounded for any number of nodes, and the cost of a repair for any number of keys.
  */
+@Tag("long")
 class GrowthTest {
 
     private static final int KEYS = 2_000;

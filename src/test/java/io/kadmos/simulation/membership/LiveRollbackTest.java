@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.simulation.SimulationOptions;
@@ -12,6 +13,7 @@ import io.kadmos.simulation.cluster.Machine;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests a disk rollback under a running process, as when a VM is restored with its memory (protocol.md B9). */
+@Tag("long")
 class LiveRollbackTest {
 
     private static final Duration SETTLE = Duration.ofSeconds(10);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import io.kadmos.simulation.runtime.NetworkConditions;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests reconfiguration: the events that nodes report, the order of slots, and the handling of failures. */
+@Tag("long")
 class MemberChangeTest {
 
     /** Long enough for every node to learn that every other node is active. */

@@ -14,7 +14,7 @@ import io.kadmos.simulation.cluster.Topology;
 import io.kadmos.simulation.faults.Fault;
 
 /** Tests a cluster of two adjacent releases in which nodes upgrade and downgrade while clients read and write. */
-@Tag("seeds")
+@Tag("long")
 final class RollingUpgradeTest {
 
     private static final int SEEDS = 40;

@@ -86,6 +86,7 @@ class MutantTest {
     /** A scenario that does not complete without the mutant proves nothing, and fails the test. */
     @ParameterizedTest
     @EnumSource(Mutant.class)
+    @Tag("long")
     void isCaughtByASeedThatTheUnmodifiedProtocolPasses(Mutant mutant) throws Throwable {
         long seed = MutantHunt.first(mutant, seed(mutant), SEARCH, mutant.shape());
         assertThat(mutant.shape().ending(seed)).isEqualTo(Ending.HELD);

@@ -21,7 +21,7 @@ import io.kadmos.simulation.runtime.NetworkConditions;
  * Measures the hops, accuracy and duration of lookups in small and very large overlays. Prints a table and checks it
  * against the targets; {@code -Doverlay.nodes=16,256,4096,10000} selects the sizes.
  */
-@Tag("seeds")
+@Tag("long")
 class OverlayAtScaleTest {
 
     private static final long SEED = 42;

@@ -3,6 +3,7 @@ package io.kadmos.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import io.kadmos.simulation.script.Ending;
  * Tests that clients can write and read whatever the clocks show, and that the version of a write is close to the real
  * time of the write (protocol.md W14).
  */
+@Tag("long")
 class ClockScenariosTest {
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import io.kadmos.simulation.script.Facts;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Tests that background work keeps up with clients, and what happens when space is short (protocol.md S1 to S3). */
+@Tag("long")
 class DiskSpaceTest {
 
     @ParameterizedTest

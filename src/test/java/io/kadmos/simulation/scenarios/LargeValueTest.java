@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -30,6 +31,7 @@ import io.kadmos.simulation.script.Scenario;
 import io.kadmos.simulation.script.ScriptedScenario;
 
 /** Uploads, downloads and the collection of chunks in a simulated cluster (protocol.md L1 to L6). */
+@Tag("long")
 class LargeValueTest {
 
     private static final Call CALL = Call.within(Scenario.TIMEOUT);

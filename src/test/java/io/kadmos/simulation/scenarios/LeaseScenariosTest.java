@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import io.kadmos.simulation.SimulationOptions;
 import io.kadmos.simulation.script.Ending;
 
 /** Tests that a value exists until its TTL passes and then expires, whatever the clocks show (protocol.md G6). */
+@Tag("long")
 class LeaseScenariosTest {
 
     private static final int YEARS = 24 * 3_650;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import io.kadmos.simulation.script.Ending;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests placement, zones and broken links on whole nodes. {@code MutantTest} runs the remaining scenarios. */
+@Tag("long")
 class PlacementTest {
 
     private static final Duration REPLACE_AFTER = SimulatedNodes.SLOTS.replaceAfter();

@@ -2,12 +2,14 @@ package io.kadmos.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import io.kadmos.simulation.script.Ending;
 
 /** Tests that slots stay available whatever happens to the most recently chosen joining replica. */
+@Tag("long")
 class ReconfigurationScenariosTest {
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import io.kadmos.simulation.runtime.NetworkConditions;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests recovery by an operator after more disks are lost than any protocol can tolerate. */
+@Tag("long")
 public class RecoveryTest {
 
     private static final int KEYS = 60;

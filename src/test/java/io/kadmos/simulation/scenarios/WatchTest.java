@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.dht.call.Call;
@@ -28,6 +29,7 @@ import io.kadmos.simulation.runtime.Partition;
 import io.kadmos.simulation.script.Scenario;
 
 /** Tests that a subscriber promptly receives the latest state of each key, whatever happens to the nodes. */
+@Tag("long")
 class WatchTest {
 
     private static final WatchedKeys USERS = new WatchedKeys.Many(KeyRanges.of(KeyRange.of("users/", ""), List.of("")));

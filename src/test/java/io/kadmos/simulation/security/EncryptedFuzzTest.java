@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +35,7 @@ import io.kadmos.simulation.script.Scenario;
  * ./mvnw -Pfast test -Dtest=EncryptedFuzzTest -Dfuzz.datagrams=1000000
  * </pre>
  */
+@Tag("long")
 class EncryptedFuzzTest {
 
     private static final int DATAGRAMS = Integer.getInteger("fuzz.datagrams", 20_000);

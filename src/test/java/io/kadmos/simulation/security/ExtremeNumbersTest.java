@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,6 +60,7 @@ import io.kadmos.simulation.script.Scenario;
  * Sets every numeric field of every request to the limits of its range, and sends the request to a node to which it
  * applies. No handler or task may throw or run for long, and the node must still respond.
  */
+@Tag("long")
 class ExtremeNumbersTest {
 
     private static final int TARGET = 0;
