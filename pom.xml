@@ -776,7 +776,11 @@
                                     <compileSourceRoots>${project.basedir}/src/benchmark/java</compileSourceRoots>
                                     <outputDirectory>${benchmark.classes}</outputDirectory>
                                     <generatedTestSourcesDirectory>${project.build.directory}/generated-benchmark-sources</generatedTestSourcesDirectory>
-                                    <annotationProcessorPaths combine.children="append">
+                                    <!-- Plain javac, as in the profile "fast", with which benchmarks are run. -->
+                                    <compilerArgs combine.self="override">
+                                        <arg>-J-XX:TieredStopAtLevel=1</arg>
+                                    </compilerArgs>
+                                    <annotationProcessorPaths combine.self="override">
                                         <path>
                                             <groupId>org.openjdk.jmh</groupId>
                                             <artifactId>jmh-generator-annprocess</artifactId>
