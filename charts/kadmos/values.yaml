@@ -199,10 +199,11 @@ persistentVolumeClaimRetentionPolicy:
 resources:
   requests:
     cpu: 250m
-    memory: 512Mi
+    memory: 1Gi
   limits:
-    # Half of this is the heap. There is no CPU limit, because a throttled node looks like a failed node.
-    memory: 512Mi
+    # Half of this is the heap. Under sustained large uploads, a node needs about 300 MiB in addition to its heap.
+    # There is no CPU limit, because a throttled node looks like a failed node.
+    memory: 1Gi
 # JVM options, such as -XX:MaxRAMPercentage=40.
 javaOptions: ""
 

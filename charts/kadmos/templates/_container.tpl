@@ -36,7 +36,7 @@ lifecycle:
       seconds: {{ .Values.preStopSleepSeconds }}
 {{- end }}
 resources:
-  {{- toYaml .Values.resources | nindent 2 }}
+  {{- include "kadmos.resources" . | nindent 2 }}
 volumeMounts:
   - { name: data, mountPath: /data }
   - { name: tmp, mountPath: /tmp }
@@ -175,4 +175,17 @@ volumeMounts:
 {{- with .Values.extraVolumes }}
 {{ toYaml . }}
 {{- end }}
+{{- end }}
+
+{{/* A limit below the default memory request also lowers the request. Kubernetes would otherwise reject the pods. */}}
+{{- define "kadmos.resources" -}}
+{{- $resources := deepCopy (default dict .Values.resources) -}}
+{{- $limit := toString ($resources.limits).memory -}}
+{{- $unit := regexFind "[A-Za-z]*$" $limit -}}
+{{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 -}}
+{{- $bytes := mulf (trimSuffix $unit $limit) (get $units $unit) | int64 -}}
+{{- if and (eq (toString ($resources.requests).memory) "1Gi") (gt $bytes 0) (lt $bytes $units.Gi) -}}
+{{- $_ := set $resources.requests "memory" $resources.limits.memory -}}
+{{- end -}}
+{{- toYaml $resources -}}
 {{- end }}

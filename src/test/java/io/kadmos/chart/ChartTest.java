@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import io.kubernetes.client.common.KubernetesObject;
+import io.kubernetes.client.custom.Quantity;
 import io.kubernetes.client.openapi.models.V1Container;
 import io.kubernetes.client.openapi.models.V1ContainerPort;
 import io.kubernetes.client.openapi.models.V1HTTPGetAction;
@@ -275,6 +276,21 @@ final class ChartTest {
                 .isEqualTo("kv.example,store.default.svc,store.prod.svc");
         assertThat(RenderedChart.of(DEFAULTS).hasSetting("KADMOS_HTTP_ALLOWEDORIGINS")).isFalse();
         assertThat(RenderedChart.of(DEFAULTS).hasSetting("KADMOS_HTTP_ALLOWEDHOSTS")).isFalse();
+    }
+
+    /** The heap takes half of the limit. The soak benchmark measures about 300 MiB outside a heap of 256 MiB. */
+    @Test
+    void leavesEnoughMemoryOutsideTheHeapForLargeUploads() throws IOException {
+        long limit = RenderedChart.of(DEFAULTS).node().getResources().getLimits().get("memory").getNumber().longValue();
+        long marginForCacheAndCommandLine = 128L << 20;
+        assertThat(limit / 2).isGreaterThan((300L << 20) + marginForCacheAndCommandLine);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512Mi, 512Mi", "0.75Gi, 768Mi", "1G, 1G", "800000000, 800M", "2Gi, 1Gi", "1Ti, 1Gi"})
+    void theDefaultMemoryRequestNeverExceedsTheLimit(String limit, String request) throws IOException {
+        assertThat(RenderedChart.of(Map.of("resources.limits.memory", limit)).node().getResources().getRequests()
+                .get("memory").getNumber()).isEqualByComparingTo(new Quantity(request).getNumber());
     }
 
     @Test
