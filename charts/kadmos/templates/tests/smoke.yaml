@@ -11,7 +11,7 @@ metadata:
         (print $name "-client") "true") (default dict (.Values.jobs).podLabels) | toYaml | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    {{- /* Helm uninstalls no hooks. Earlier versions would delete this pod before helm test --logs has read it. */}}
+    {{- /* Helm before 4.2 would delete this pod before helm test --logs has read it. See cleanup.yaml. */}}
     helm.sh/hook-delete-policy: before-hook-creation{{ if regexMatch `^v4\.([2-9]|\d\d)|^v[5-9]` .Capabilities.HelmVersion.Version }},hook-succeeded{{ end }}
     {{- merge (dict) (default dict (.Values.jobs).podAnnotations) (include "kadmos.meshAnnotations" . | fromYaml) | toYaml | nindent 4 }}
 spec:

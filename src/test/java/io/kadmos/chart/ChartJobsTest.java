@@ -8,6 +8,7 @@ import io.kubernetes.client.openapi.models.V1EnvVar;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1KeyToPath;
 import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
+import io.kubernetes.client.openapi.models.V1Pod;
 import io.kubernetes.client.openapi.models.V1PodSpec;
 import io.kubernetes.client.openapi.models.V1PolicyRule;
 import io.kubernetes.client.openapi.models.V1Role;
@@ -44,7 +45,29 @@ final class ChartJobsTest {
                         .verbs(List.of("get", "create", "patch")).resourceNames(
                                 List.of("kadmos-peer", "kadmos-tokens", "kadmos-admin-token", "kadmos-backup-token")));
         assertThat(RenderedChart.withHooks(directory, Map.of("auth.enabled", false, "peer.encryption.enabled", false))
-                .all(V1Job.class)).isEmpty();
+                .all(V1Job.class)).map(job -> job.getMetadata().getName()).containsExactly("kadmos-cleanup");
+    }
+
+    @Test
+    void anUninstallAdoptsAndDeletesOnlyTheTestPod() throws IOException {
+        RenderedChart chart = RenderedChart.withHooks(directory, BACKUP);
+        V1Job cleanup = chart.one(V1Job.class, "kadmos-cleanup");
+        assertThat(cleanup.getMetadata().getAnnotations()).containsEntry("events", "post-delete")
+                .containsEntry("helm.sh/hook-delete-policy", "before-hook-creation,hook-succeeded");
+        assertThat(cleanup.getSpec().getCompletions()).as("pods that the uninstall waits for").isZero();
+        assertThat(cleanup.getSpec().getManualSelector()).isTrue();
+
+        Map<String, String> selector = cleanup.getSpec().getSelector().getMatchLabels();
+        V1Pod test = RenderedChart.withTestPod(directory).one(V1Pod.class, "kadmos-smoke-test");
+        assertThat(test.getMetadata().getLabels()).isEqualTo(selector);
+        assertThat(cleanup.getSpec().getTemplate().getMetadata().getLabels()).containsAllEntriesOf(selector);
+        assertThat(chart.statefulSet().getSpec().getTemplate().getMetadata().getLabels().entrySet()
+                .containsAll(selector.entrySet())).as("selects the nodes").isFalse();
+    }
+
+    @Test
+    void aReleaseThatCannotRunJobsUninstallsWithoutOne() throws IOException {
+        assertThat(RenderedChart.withHooks(directory, Map.of("secretsJob.enabled", false)).all(V1Job.class)).isEmpty();
     }
 
     @Test
@@ -61,7 +84,7 @@ final class ChartJobsTest {
 
     @Test
     void noServiceSelectsThePodOfAJob() throws IOException {
-        assertThat(RenderedChart.withHooks(directory, BACKUP).all(V1Job.class)).hasSize(2)
+        assertThat(RenderedChart.withHooks(directory, BACKUP).all(V1Job.class)).hasSize(3)
                 .allSatisfy(job -> assertThat(job.getSpec().getTemplate().getMetadata().getLabels())
                         .doesNotContainKey("app.kubernetes.io/name").containsEntry("kadmos-client", "true"));
     }

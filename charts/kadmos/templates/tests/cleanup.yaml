@@ -1,0 +1,20 @@
+{{- if and (include "kadmos.unlessFalse" (.Values.secretsJob).enabled) (not (include "kadmos.isOldImage" .)) }}
+# Helm uninstalls no hooks, so this Job adopts the pod of helm test, and Kubernetes deletes both together. The Job starts
+# no pod of its own: a release whose image cannot be pulled must still uninstall.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "kadmos.hookMetadata" (dict "root" . "suffix" "-cleanup" "events" "post-delete" "weight" "0") | nindent 2 }}
+spec:
+  completions: 0
+  ttlSecondsAfterFinished: 60
+  manualSelector: true
+  selector:
+    matchLabels:
+      app.kubernetes.io/instance: {{ .Release.Name | quote }}
+      app.kubernetes.io/component: test
+      {{ include "kadmos.fullname" . }}-client: "true"
+  template:
+    {{- $container := include "kadmos.jobContainer" (dict "root" . "command" (list "true")) | fromYaml }}
+    {{- include "kadmos.jobPod" (dict "root" . "component" "test" "containers" (list $container)) | nindent 4 }}
+{{- end }}
