@@ -11,8 +11,8 @@ metadata:
         (print $name "-client") "true") (default dict (.Values.jobs).podLabels) | toYaml | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    {{- /* Helm before 4.2 would delete this pod before helm test --logs has read it. See cleanup.yaml. */}}
-    helm.sh/hook-delete-policy: before-hook-creation{{ if regexMatch `^v4\.([2-9]|\d\d)|^v[5-9]` .Capabilities.HelmVersion.Version }},hook-succeeded{{ end }}
+    {{- /* With hook-succeeded, Helm before 4.2 deletes this pod before --logs reads it. See cleanup.yaml. */}}
+    helm.sh/hook-delete-policy: before-hook-creation
     {{- merge (dict) (default dict (.Values.jobs).podAnnotations) (include "kadmos.meshAnnotations" . | fromYaml) | toYaml | nindent 4 }}
 spec:
   restartPolicy: Never

@@ -60,6 +60,8 @@ final class ChartJobsTest {
         Map<String, String> selector = cleanup.getSpec().getSelector().getMatchLabels();
         V1Pod test = RenderedChart.withTestPod(directory).one(V1Pod.class, "kadmos-smoke-test");
         assertThat(test.getMetadata().getLabels()).isEqualTo(selector);
+        assertThat(test.getMetadata().getAnnotations()).as("the pod remains for helm test --logs")
+                .containsEntry("helm.sh/hook-delete-policy", "before-hook-creation");
         assertThat(cleanup.getSpec().getTemplate().getMetadata().getLabels()).containsAllEntriesOf(selector);
         assertThat(chart.statefulSet().getSpec().getTemplate().getMetadata().getLabels().entrySet()
                 .containsAll(selector.entrySet())).as("selects the nodes").isFalse();
