@@ -1,10 +1,6 @@
 package io.kadmos.platform.files;
 
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,11 +10,12 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import io.kadmos.platform.process.NativeCalls;
 
 /**
  * Restricts files to the user of this process. Does nothing on file systems without POSIX permissions, such as on
@@ -38,22 +35,8 @@ public final class PrivateFiles {
      * Sets the umask so that every file this process creates is private, including those of RocksDB, which has no
      * setting for this. Returns whether the C library supports it.
      */
-    @SuppressWarnings("restricted")
     public static boolean byDefault() {
-        Linker linker = Linker.nativeLinker();
-        Optional<MemorySegment> umask = linker.defaultLookup().find("umask");
-        if (umask.isEmpty()) {
-            return false;
-        }
-        try {
-            int _ = (int) linker.downcallHandle(umask.get(), FunctionDescriptor.of(ValueLayout.JAVA_INT,
-                    ValueLayout.JAVA_INT)).invokeExact(UMASK);
-            return true;
-        } catch (Error e) {
-            throw e;
-        } catch (Throwable thrown) { // what a method handle declares
-            throw new IllegalStateException("umask cannot be called", thrown);
-        }
+        return NativeCalls.call("umask", UMASK).isPresent();
     }
 
     /** Creates a private directory if it is missing. Missing parents get the default permissions. */
