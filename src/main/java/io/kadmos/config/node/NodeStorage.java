@@ -41,6 +41,7 @@ public record NodeStorage(String nodeName, DiskId diskId, Disk disk, Supplier<St
     /** Far longer than a working disk takes to read the states of all slots. */
     private static final long READ_TIMEOUT_MINUTES = 5;
 
+    /** Opens the configured storage engine. Blocks. */
     public static NodeStorage open(KadmosSettings settings, HeapShares shares, EventLoop loop, RandomGenerator random,
             DiskListener listener) {
         return settings.storage().engine() == Engine.MEMORY

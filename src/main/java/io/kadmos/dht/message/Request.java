@@ -49,18 +49,14 @@ public sealed interface Request extends Message {
                 || this instanceof AskRoutingTable || this instanceof WatchKeys || this instanceof EndRound;
     }
 
-    /** A request about the rows of one slot in one epoch. */
-    sealed interface SlotRequest extends Request {
-
-        /** The slot, and its epoch as the caller knows it. */
-        SlotEpoch where();
-    }
-
     /** A request for the rows of one slot. {@link ListSlots} batches several of them. */
     sealed interface RowsRequest extends Request {}
 
     /** A request about one key. Only an active replica of the key's slot executes it (protocol.md C3). */
-    sealed interface KeyRequest extends SlotRequest {
+    sealed interface KeyRequest extends Request {
+
+        /** The slot, and its epoch as the caller knows it. */
+        SlotEpoch where();
 
         /** The key; it belongs to the slot. */
         Key key();
@@ -118,7 +114,8 @@ public sealed interface Request extends Message {
     /**
      * Sent by the bootstrap coordinator until the cluster is bootstrapped, to check that an initial member is blank and
      * has the same settings. The member persists the coordinator's disk ID before it responds that it is blank
-     * (protocol.md F2). Response: {@link Response.Blank}, {@link Response.AlreadyBootstrapped} or {@link Response.Disagrees}.
+     * (protocol.md F2). Response: {@link Response.Blank}, {@link Response.AlreadyBootstrapped} or
+     * {@link Response.Disagrees}.
      *
      * @param coordinator the coordinator's disk
      */
@@ -135,8 +132,8 @@ public sealed interface Request extends Message {
     /**
      * Sent by the bootstrap coordinator to offer its durable bootstrap record to an initial member, until that member
      * has it (protocol.md F3). The member persists the record before it responds. Response:
-     * {@link Response.AlreadyBootstrapped} with the record that the member now has, or {@link Response.Disagrees} if the
-     * member must not accept the offer (protocol.md F5).
+     * {@link Response.AlreadyBootstrapped} with the record that the member now has, or {@link Response.Disagrees} if
+     * the member must not accept the offer (protocol.md F5).
      *
      * @param coordinator the coordinator's disk
      */
@@ -213,7 +210,7 @@ public sealed interface Request extends Message {
      *
      * @param after the list starts after this key; null for the start of the slot
      */
-    record ListRows(SlotEpoch where, @Nullable Key after) implements SlotRequest, RowsRequest {}
+    record ListRows(SlotEpoch where, @Nullable Key after) implements RowsRequest {}
 
     /**
      * Sent by a gateway to list a key range across all slots that a node serves (protocol.md R21). The returned rows
@@ -357,7 +354,7 @@ public sealed interface Request extends Message {
      * request if its replica is or was active in this epoch or a later one. Every record is durable before the response
      * (protocol.md R5). Response: {@link Response.Records} with as many records as fit, or a {@link Response.Refusal}.
      */
-    record FetchRecords(SlotEpoch where, List<Key> keys) implements SlotRequest {
+    record FetchRecords(SlotEpoch where, List<Key> keys) implements Request {
 
         /** Copies the keys and checks their number. */
         public FetchRecords {

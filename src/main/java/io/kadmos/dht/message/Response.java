@@ -96,8 +96,8 @@ public sealed interface Response extends Message {
     }
 
     /**
-     * Response to {@link Request.ProposeBootstrap}: the responder is an initial member with the same settings and belongs
-     * to no cluster yet. It has persisted the bootstrap coordinator's disk ID (protocol.md F2).
+     * Response to {@link Request.ProposeBootstrap}: the responder is an initial member with the same settings and
+     * belongs to no cluster yet. It has persisted the bootstrap coordinator's disk ID (protocol.md F2).
      *
      * @param disk the responder's disk
      * @param supported the features that the responder's version implements (protocol.md U2)

@@ -9,8 +9,8 @@ import io.kadmos.dht.record.StoredRecord;
 import io.kadmos.dht.runtime.EventLoop;
 
 /**
- * Maintains this node's closed timestamp ({@link ClosedTimestamp}). Once a gateway has received all changes up to an HLC
- * timestamp, every later write must have a ballot near or above it, so that a subscriber can find the write by its
+ * Maintains this node's closed timestamp ({@link ClosedTimestamp}). Once a gateway has received all changes up to an
+ * HLC timestamp, every later write must have a ballot near or above it, so that a subscriber can find the write by its
  * ballot (protocol.md R22). The next members of a slot inherit this obligation.
  *
  * <p>

@@ -54,9 +54,9 @@ import io.kadmos.dht.storage.Rows;
 import io.kadmos.dht.storage.SlotStates;
 
 /**
- * The slots and rows of one node of a {@link BootstrappedClusterFixture}, in virtual time. All responses about slots are
- * faked, including the node's own. By default, every node has finished its pre-copy, grants every request, is active
- * and has no rows.
+ * The slots and rows of one node of a {@link BootstrappedClusterFixture}, in virtual time. All responses about slots
+ * are faked, including the node's own. By default, every node has finished its pre-copy, grants every request, is
+ * active and has no rows.
  */
 public final class PlayedCluster {
 

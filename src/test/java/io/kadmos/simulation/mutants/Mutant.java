@@ -110,7 +110,7 @@ enum Mutant {
     /** Two halves of the members choose different next configurations. */
     ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.reconfiguration.AnyHalfDecidesMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A member accepts an offer from a bootstrap coordinator whose disk has since been replaced. */
-    COORDINATOR_FORGOTTEN(Shape.TWO_INITIATORS, "membership.bootstrap.CoordinatorForgottenMutant",
+    COORDINATOR_FORGOTTEN(Shape.TWO_COORDINATORS, "membership.bootstrap.CoordinatorForgottenMutant",
             "membership.bootstrap.BootstrapMember#follows"),
     /** Ballot and version numbers are reused after a restart and a clock step. */
     NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant", "register.coordinator.GatewayContext#tick",

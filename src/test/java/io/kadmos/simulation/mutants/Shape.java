@@ -163,7 +163,7 @@ public enum Shape {
     /** A value is corrupt on one member, and another member is lost. */
     CORRUPT_BODY_AND_LOST_MEMBER(DiskSpaceScenarios::corruptBodyAndLostMember),
     /** The bootstrap coordinator loses its disk after it has decided. */
-    TWO_INITIATORS(BootstrapCoordinatorScenario::lateOffer);
+    TWO_COORDINATORS(BootstrapCoordinatorScenario::lateOffer);
 
     /** Immutable, although its type does not declare that. */
     @SuppressWarnings("ImmutableEnumChecker")

@@ -268,7 +268,7 @@ public final class ScriptedScenario {
             return written.applied().version();
         }
         contradict(writing.write() + " through node-" + through + " ends as " + writing.outcome().getNow(null));
-        throw new IllegalStateException("a contradiction ends the story");
+        throw new IllegalStateException("a contradiction ends the scenario");
     }
 
     private Version acknowledged(String write, WriteOutcome outcome) {

@@ -29,7 +29,7 @@ import io.kadmos.dht.rpc.CallResult;
 import io.kadmos.dht.runtime.EventLoop.Timer;
 
 /**
- * Obtains the bootstrap record ({@code BootstrapRecord}) of the cluster: as the bootstrap coordinator, as another initial
+ * Obtains the {@link BootstrapRecord} of the cluster: as the bootstrap coordinator, as another initial
  * member, or as a node that joins later. With two or more initial members, no two nodes ever adopt different records,
  * whichever disks are lost and in whatever order nodes start (protocol.md F7).
  *

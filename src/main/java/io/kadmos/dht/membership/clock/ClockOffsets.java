@@ -55,10 +55,6 @@ final class ClockOffsets {
         beginnings.clear();
     }
 
-    int count() {
-        return beginnings.size();
-    }
-
     /** How far a clock of this node is from the median. */
     Skew skew(Moment own) {
         return Skew.of(ahead(own));

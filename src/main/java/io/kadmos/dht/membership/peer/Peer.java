@@ -1,7 +1,5 @@
 package io.kadmos.dht.membership.peer;
 
-import java.util.Optional;
-
 import io.kadmos.dht.id.Contact;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.id.Id;
@@ -41,11 +39,6 @@ public record Peer(Contact contact, Introduction introduction, Moment introduced
     /** What the node's version and settings say about features and placement. */
     public NodeProfile profile() {
         return introduction.announcement().profile();
-    }
-
-    /** The node's zone; empty if it has none. */
-    public Optional<String> zone() {
-        return Optional.ofNullable(profile().zone());
     }
 
     /** The node with its disk. */

@@ -36,7 +36,8 @@ final class ListedKey {
     /**
      * Evaluates a key.
      *
-     * @param reported what each responding member holds; empty if it has no row. A member whose row is corrupt is omitted
+     * @param reported what each responding member holds; empty if it has no row. A member whose row is corrupt is
+     *     omitted
      */
     static Verdict judge(Configuration configuration, Map<Member, Optional<Summary>> reported) {
         Ballot floor = Ballot.absentIn(configuration.epoch());

@@ -35,10 +35,10 @@ import io.kadmos.dht.slot.SlotContext;
 import io.kadmos.dht.slot.reconfiguration.ReconfigurationProposal.State;
 
 /**
- * Executes one {@link SlotReconfiguration} (protocol.md §5). First the joining replica pre-copies the rows while the current
- * members keep serving (protocol.md T9). Then the current members decide, with one {@link ReconfigurationProposal} per slot
- * (protocol.md C4). Finally the members of both epochs are notified. A slot that is rejected, or for which other
- * members were already decided, does not delay the other slots.
+ * Executes one {@link SlotReconfiguration} (protocol.md §5). First the joining replica pre-copies the rows while the
+ * current members keep serving (protocol.md T9). Then the current members decide, with one
+ * {@link ReconfigurationProposal} per slot (protocol.md C4). Finally the members of both epochs are notified. A slot
+ * that is rejected, or for which other members were already decided, does not delay the other slots.
  */
 final class ReconfigurationRun {
 

@@ -32,9 +32,9 @@ import io.kadmos.dht.storage.Listing;
 
 /**
  * One attempt to transfer the state of one slot to this node (protocol.md §6). It goes through the slot page by page.
- * For each page it lists the rows of the sources, merges the lists with a {@link StateTransferMerge}, fetches the records
- * that this node lacks, and notes which local rows did not survive. A failed transfer keeps the rows that it fetched,
- * so a retry is cheap.
+ * For each page it lists the rows of the sources, merges the lists with a {@link StateTransferMerge}, fetches the
+ * records that this node lacks, and notes which local rows did not survive. A failed transfer keeps the rows that it
+ * fetched, so a retry is cheap.
  *
  * <p>
  * A list that arrives after its page was merged is ignored, because merging it could resurrect a deleted value. A
