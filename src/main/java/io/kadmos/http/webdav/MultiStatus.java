@@ -1,16 +1,23 @@
 package io.kadmos.http.webdav;
 
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
 import javax.xml.namespace.QName;
-import org.springframework.web.util.HtmlUtils;
+import javax.xml.stream.XMLOutputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamWriter;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
 import org.springframework.web.util.UriUtils;
 
 import io.kadmos.dht.record.Marks;
@@ -25,18 +32,15 @@ import io.kadmos.http.problem.ProxyPrefix;
 /** Writes the response to a PROPFIND (RFC 4918 §13), one key or folder at a time. Not thread-safe. */
 final class MultiStatus {
 
-    private static final String START = """
-            <?xml version="1.0" encoding="utf-8"?>
-            <D:multistatus xmlns:D="DAV:">
-            """;
+    private static final QName RESOURCE_TYPE = dav("resourcetype");
     /** Characters that XML 1.0 cannot represent, even as references. */
     private static final Pattern NOT_XML = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\uFFFE\\uFFFF]");
 
     private final PropertyRequest wanted;
     private final Links links;
     private final OutputStream out;
+    private @Nullable XMLStreamWriter writer;
     private final Instant now = Instant.now();
-    private boolean isEmpty = true;
 
     /** Makes the {@code href} of an entry inside {@code folder}, which the client reaches at {@code path}. */
     record Links(String folder, String path) {
@@ -66,41 +70,45 @@ final class MultiStatus {
 
     /** Whether nothing has been written. */
     boolean isEmpty() {
-        return isEmpty;
+        return writer == null;
     }
 
     void add(Entry entry) throws IOException {
         Map<QName, String> properties = properties(entry);
-        StringBuilder found = new StringBuilder();
-        StringBuilder missing = new StringBuilder();
+        Map<QName, String> found = new LinkedHashMap<>();
+        Map<QName, String> missing = new LinkedHashMap<>();
         for (QName name : wanted.names().isEmpty() ? properties.keySet() : wanted.names()) {
             String value = properties.get(name);
-            (value == null ? missing : found).append(element(name, value != null && wanted.withValues() ? value : ""));
+            (value == null ? missing : found).put(name, value != null && wanted.withValues() ? value : "");
         }
-        write((isEmpty ? START : "") + "<D:response><D:href>" + links.href(entry.name()) + "</D:href>"
-                + propertyStatus(found, "200 OK") + propertyStatus(missing, "404 Not Found") + "</D:response>\n");
-        isEmpty = false;
+        response(entry.name(), xml -> {
+            propertyStatus(xml, found, HttpStatus.OK);
+            propertyStatus(xml, missing, HttpStatus.NOT_FOUND);
+        });
     }
 
     void end() throws IOException {
-        write("</D:multistatus>\n");
+        write(xml -> {
+            xml.writeEndDocument();
+            xml.flush();
+        });
     }
 
-    /** The properties of an entry, as XML content. A folder has no time of its own, but clients require one. */
+    /** The properties of an entry, as text. A folder has no time of its own, but clients require one. */
     private Map<QName, String> properties(Entry entry) {
         Map<QName, String> properties = new LinkedHashMap<>();
         String name = entry instanceof Found || entry.name().isEmpty()
                 ? entry.name()
                 : entry.name().substring(0, entry.name().length() - 1);
-        properties.put(dav("displayname"), escape(name.substring(name.lastIndexOf('/') + 1)));
+        properties.put(dav("displayname"), name.substring(name.lastIndexOf('/') + 1));
         if (entry instanceof Found key) {
-            properties.put(dav("resourcetype"), "");
+            properties.put(RESOURCE_TYPE, "");
             properties.put(dav("getlastmodified"), HttpDate.format(key.version().time()));
             properties.put(dav("getcontentlength"), Long.toString(key.bytes()));
-            properties.put(dav("getcontenttype"), escape(Marks.visible(key.contentType())));
+            properties.put(dav("getcontenttype"), Marks.visible(key.contentType()));
             properties.put(dav("getetag"), EntityTags.of(key.version()));
         } else {
-            properties.put(dav("resourcetype"), "<D:collection/>");
+            properties.put(RESOURCE_TYPE, "collection");
             properties.put(dav("getlastmodified"), HttpDate.format(now));
         }
         return properties;
@@ -110,30 +118,63 @@ final class MultiStatus {
         return new QName(PropertyRequest.DAV, name);
     }
 
+    private interface Part {
+
+        void writeTo(XMLStreamWriter xml) throws XMLStreamException;
+    }
+
+    private void response(String name, Part content) throws IOException {
+        write(xml -> {
+            xml.writeStartElement(PropertyRequest.DAV, "response");
+            element(xml, dav("href"), links.href(name));
+            content.writeTo(xml);
+            xml.writeEndElement();
+            xml.writeCharacters("\n");
+        });
+    }
+
+    private static void propertyStatus(XMLStreamWriter xml, Map<QName, String> properties, HttpStatus status)
+            throws XMLStreamException {
+        if (!properties.isEmpty()) {
+            xml.writeStartElement(PropertyRequest.DAV, "propstat");
+            xml.writeStartElement(PropertyRequest.DAV, "prop");
+            for (Map.Entry<QName, String> each : properties.entrySet()) {
+                element(xml, each.getKey(), each.getValue());
+            }
+            xml.writeEndElement();
+            element(xml, dav("status"), "HTTP/1.1 " + status.value() + " " + status.getReasonPhrase());
+            xml.writeEndElement();
+        }
+    }
+
     /** The parser has verified that the local part is an XML name. */
-    private static String element(QName name, String content) {
-        String namespace = name.getNamespaceURI();
-        String tag = switch (namespace) {
-            case PropertyRequest.DAV -> "D:";
-            case XMLConstants.XML_NS_URI -> "xml:";
-            default -> "";
-        } + name.getLocalPart();
-        String declaration = tag.equals(name.getLocalPart()) ? " xmlns=\"" + escape(namespace) + "\"" : "";
-        return "<" + tag + declaration + (content.isEmpty() ? "/>" : ">" + content + "</" + tag + ">");
+    private static void element(XMLStreamWriter xml, QName name, String text) throws XMLStreamException {
+        if (List.of(PropertyRequest.DAV, XMLConstants.XML_NS_URI).contains(name.getNamespaceURI())) {
+            xml.writeStartElement(name.getNamespaceURI(), name.getLocalPart());
+        } else {
+            xml.writeStartElement(name.getLocalPart());
+            xml.writeDefaultNamespace(NOT_XML.matcher(name.getNamespaceURI()).replaceAll("\uFFFD"));
+        }
+        if (name.equals(RESOURCE_TYPE) && !text.isEmpty()) {
+            xml.writeEmptyElement(PropertyRequest.DAV, text);
+        } else {
+            xml.writeCharacters(NOT_XML.matcher(text).replaceAll("\uFFFD"));
+        }
+        xml.writeEndElement();
     }
 
-    private static String propertyStatus(CharSequence properties, String status) {
-        return properties.isEmpty()
-                ? ""
-                : "<D:propstat><D:prop>" + properties + "</D:prop><D:status>HTTP/1.1 " + status
-                        + "</D:status></D:propstat>";
-    }
-
-    private static String escape(String text) {
-        return HtmlUtils.htmlEscape(NOT_XML.matcher(text).replaceAll("\uFFFD"), StandardCharsets.UTF_8.name());
-    }
-
-    private void write(String text) throws IOException {
-        out.write(text.getBytes(StandardCharsets.UTF_8));
+    private void write(Part part) throws IOException {
+        try {
+            if (writer == null) {
+                writer = XMLOutputFactory.newDefaultFactory()
+                        .createXMLStreamWriter(new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8)));
+                writer.writeStartDocument("utf-8", "1.0");
+                writer.writeStartElement("D", "multistatus", PropertyRequest.DAV);
+                writer.writeNamespace("D", PropertyRequest.DAV);
+            }
+            part.writeTo(writer);
+        } catch (XMLStreamException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
+        }
     }
 }
