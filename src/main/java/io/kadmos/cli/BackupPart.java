@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
+import io.kadmos.service.value.Json;
+
 /**
  * The next lines of a backup as a complete backup in plain text, reduced to the keys with a prefix. The part ends
  * after {@link #LINES} lines or {@link #BYTES} bytes, or after the large value that those end in. Closing it

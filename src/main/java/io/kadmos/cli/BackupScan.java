@@ -5,7 +5,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +15,21 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
+import io.kadmos.problem.Problem;
+import io.kadmos.service.backup.BackupFormat;
+import io.kadmos.service.backup.BackupStructure;
+import io.kadmos.service.value.Json;
+import io.kadmos.service.value.KeyNames;
+
 /**
- * Reads a backup line by line, plain or compressed, and verifies its structure: the header, the Base64 of every value,
- * the length of every large value, and the number of keys in the last line. Every defect is an {@link IOException}.
+ * Reads a backup line by line, plain or compressed, and verifies its {@link BackupStructure} and the Base64 of every
+ * value. Every defect is an {@link IOException}.
  */
 final class BackupScan {
 
+    static final BackupFormat FORMAT = new BackupFormat(new KeyNames(Key.MAX_BYTES), Body.MAX_VALUE_BYTES);
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final JsonParser parser;
@@ -29,9 +37,7 @@ final class BackupScan {
     private final List<Json> preamble = new ArrayList<>();
     private @Nullable Json end;
     private long lines;
-    private long keys;
-    /** The number of bytes that the current large value still lacks. */
-    private long lacking;
+    private final BackupStructure structure = new BackupStructure();
 
     BackupScan(InputStream backup) throws IOException {
         InputStream in = new BufferedInputStream(backup, BUFFER_BYTES);
@@ -55,82 +61,48 @@ final class BackupScan {
     @Nullable Json next() throws IOException {
         try {
             JsonToken token = parser.nextToken();
-            if (token == null && end == null) {
-                throw truncated();
-            }
             if (token == null) {
+                structure.accept(null);
                 return null;
             }
-            require(token == JsonToken.START_OBJECT && end == null,
-                    end == null ? "a line must be a JSON object" : "nothing must follow the number of keys");
+            require(token == JsonToken.START_OBJECT, "a line must be a JSON object");
             Json line = Json.read(parser);
             check(line);
             lines++;
             return line;
+        } catch (Problem problem) {
+            throw invalid(problem);
         } catch (JacksonException e) {
             throw unreadable(e);
         }
     }
 
-    private void check(Json line) throws IOException {
-        if (line.has("error")) {
-            throw new IOException("the backup is incomplete, because the export failed: " + line.text("error"));
-        }
-        if (preamble.isEmpty()) {
-            require(line.number("kadmos") == 1, "a backup must begin with a header that has \"kadmos\":1");
-            preamble.add(line);
-        } else if (lacking > 0) {
-            checkChunk(line);
-        } else if (line.has("key")) {
-            lacking = line.has("value") ? 0 : line.number("length");
-            require(line.has("contentType") && (lacking > 0 || bytes(line, "value") >= 0),
-                    "a key must have a content type and a value in Base64");
-            keys++;
-        } else if (line.has("keys")) {
-            require(line.number("keys") == keys, "the backup must have " + line.number("keys") + " keys, not " + keys);
+    private void check(Json line) {
+        structure.accept(line);
+        if (structure.hasEnded()) {
             end = line;
-        } else {
-            require(line.number("kadmos") == 2, "a line must be a key or the number of keys");
-            if (preamble.size() == 1) {
-                preamble.add(line);
-            }
+        } else if (line.has("chunk") || (line.has("key") && !structure.isInLargeValue())) {
+            var _ = FORMAT.bytes(line, line.has("key") ? "value" : "chunk");
+        } else if (line.has("kadmos") && preamble.size() < 2) {
+            preamble.add(line);
         }
     }
 
-    private void checkChunk(Json line) throws IOException {
-        if (line.has("aborted")) {
-            lacking = 0;
-            keys--;
-            return;
-        }
-        int bytes = bytes(line, "chunk");
-        require(bytes >= 0 && bytes <= lacking, "a large value must be followed by chunks of exactly its length");
-        lacking -= bytes;
-    }
-
-    /** The length of a Base64 member; negative if it is missing or malformed. */
-    private static int bytes(Json line, String name) {
-        try {
-            return line.has(name) ? Base64.getDecoder().decode(line.text(name)).length : -1;
-        } catch (IllegalArgumentException _) {
-            return -1;
-        }
+    /** Adds the number of the current line to a problem. */
+    IOException invalid(Problem problem) {
+        return new IOException("line " + parser.currentLocation().getLineNr() + ": " + problem.getMessage(), problem);
     }
 
     /** Rejects the current line unless a requirement holds. */
-    void require(boolean holds, String requirement) throws IOException {
+    private void require(boolean holds, String requirement) throws IOException {
         if (!holds) {
             throw new IOException("line " + parser.currentLocation().getLineNr() + ": " + requirement);
         }
     }
 
-    private IOException truncated() {
-        return new IOException("the backup is incomplete: it ends after " + keys + " keys, without its last line");
-    }
-
     private IOException unreadable(JacksonException e) {
         if (e instanceof UnexpectedEndOfInputException || e.getCause() instanceof EOFException) {
-            return truncated();
+            return new IOException(structure.truncated().getMessage(), e);
         }
         return e instanceof JacksonIOException && e.getCause() instanceof IOException cause
                 ? cause
@@ -155,7 +127,7 @@ final class BackupScan {
     }
 
     boolean isInLargeValue() {
-        return lacking > 0;
+        return structure.isInLargeValue();
     }
 
     boolean hasEnded() {
@@ -164,7 +136,7 @@ final class BackupScan {
 
     /** The number of keys so far. */
     long keys() {
-        return keys;
+        return structure.keys();
     }
 
     /** The ID of the exported cluster; empty before the first line. */

@@ -7,6 +7,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.service.value.Json;
+
 /** {@code kadmos can-stop}. */
 @Command(description = "Check whether a node can stop now without costing any slot its majority.", footer = {
         "%nThe exit code is 4 if it cannot. The check reserves nothing, so stop one node at a time.",

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
+import io.kadmos.service.value.Json;
+
 /**
  * The cluster as one node sees it.
  *

@@ -9,10 +9,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import io.kadmos.service.value.Json;
 
 /**
  * {@code kadmos token create-secrets}, which a hook Job of the Helm chart runs. It never changes an existing key or

@@ -1,11 +1,12 @@
 package io.kadmos.cli;
 
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos delete}. */
 @Command(description = "Delete a key. Succeeds also if the key does not exist.", footer = {"%nExample:",

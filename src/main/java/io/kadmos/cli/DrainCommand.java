@@ -1,13 +1,13 @@
 package io.kadmos.cli;
 
 import java.util.List;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos drain}. Every request names the node, so that a load balancer cannot make another node drain. */
 @Command(description = "Move all data off a running node, so that it can be stopped permanently.", footer = {

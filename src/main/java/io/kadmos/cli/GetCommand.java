@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos get}. A broken download continues at the same version and position, on any node. */
 @Command(description = "Write the value of a key to standard output.", footer = {

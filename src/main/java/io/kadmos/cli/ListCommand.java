@@ -2,12 +2,12 @@ package io.kadmos.cli;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos list}. A broken listing continues after the last key, on any node. */
 @Command(description = "Print all keys that start with a prefix, in byte order.", footer = {

@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
+import io.kadmos.service.value.Json;
+
 /**
  * Sends requests to the cluster. After a temporary failure, it repeats the request on the next node, until the retry
  * time has passed and every node has been tried. If every connection has been refused, one attempt per node

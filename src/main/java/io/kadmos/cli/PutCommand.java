@@ -12,6 +12,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import io.kadmos.service.value.Json;
+
 /** {@code kadmos put}. */
 @Command(description = "Set the value of a key. Retries are safe: the write is applied once.", footer = {
         "%nPiped input above 1 MiB is kept in a temporary file, so that it can be sent again.", "%nExamples:",

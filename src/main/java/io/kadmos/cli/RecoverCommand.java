@@ -3,10 +3,11 @@ package io.kadmos.cli;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos recover}. It confirms exactly the disks that its preview has shown. */
 @Command(description = "Restart the slots that have permanently lost a majority of their disks.", footer = {

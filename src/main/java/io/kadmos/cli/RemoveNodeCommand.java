@@ -5,6 +5,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.service.value.Json;
+
 /** {@code kadmos remove-node}. */
 @Command(description = "Force-remove a dead node, so that other nodes take over its slots now.", footer = {
         "%nThis cannot be undone: the cluster rejects the node's data directory from then on.",

@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-
 import org.jspecify.annotations.Nullable;
+
+import io.kadmos.service.value.KeyNames;
 
 /** A request that can be sent to any node, any number of times. */
 final class Request {
@@ -20,8 +20,6 @@ final class Request {
     static final Duration TRANSFER_IDLE_LIMIT = Duration.ofSeconds(60);
 
     private static final Duration IDLE_LIMIT = Duration.ofSeconds(10);
-    private static final Pattern DOT_SEGMENT = Pattern
-            .compile("(?i)(?:^|/|%2f|\\\\|%5c)(?:\\.|%2e){1,2}(?:$|/|%2f|\\\\|%5c|;|%3b)");
 
     private final String method;
     private final StringBuilder target;
@@ -51,15 +49,10 @@ final class Request {
         if (key.isEmpty()) {
             throw Failure.usage("the key must not be empty");
         }
-        if (hasDotSegment(key)) {
+        if (KeyNames.hasDotSegment(key)) {
             throw new Failure("a key must not contain a segment \".\" or \"..\"");
         }
         return new Request(method, "/kv/" + encode(key).replace("%2F", "/"));
-    }
-
-    /** A node rejects such a key, but a proxy may first resolve it to another key. */
-    static boolean hasDotSegment(String key) {
-        return DOT_SEGMENT.matcher(key).find();
     }
 
     private static String encode(String text) {

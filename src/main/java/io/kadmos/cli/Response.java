@@ -9,8 +9,9 @@ import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.stream.Stream;
-
 import org.jspecify.annotations.Nullable;
+
+import io.kadmos.service.value.Json;
 
 /** The response of one node, whose body has not been read yet. */
 record Response(String url, int status, HttpHeaders headers, InputStream body) implements Closeable {

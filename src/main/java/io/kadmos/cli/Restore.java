@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
+import io.kadmos.service.value.Json;
+
 /**
  * Imports a verified backup as a series of {@link BackupPart}s. In a single request, the socket buffers would hold
  * minutes of work, during which the client could not tell a busy node from a dead one. A retry repeats only one part.

@@ -9,6 +9,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import io.kadmos.service.value.Json;
+
 /** {@code kadmos restore}. */
 @Command(description = "Import the keys of a backup. Overwrites keys that exist, and deletes none.", footer = {
         "%nThe whole file is verified before any key is written. If a node fails, the import continues",

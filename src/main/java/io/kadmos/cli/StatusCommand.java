@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import io.kadmos.service.value.Json;
+
 /** {@code kadmos status}. */
 @Command(description = "Show the nodes, their zones, their disk space and the health of the cluster.", footer = {
         "%nThe exit code is 1 if there is a problem, and each problem comes with what to do about it.",

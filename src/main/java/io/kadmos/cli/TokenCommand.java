@@ -7,11 +7,12 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos token}. It works without a cluster. */
 @Command(description = "Generate access tokens.", subcommands = {TokenCommand.Create.class,

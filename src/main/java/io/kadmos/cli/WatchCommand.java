@@ -5,13 +5,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import io.kadmos.service.value.Json;
 
 /** {@code kadmos watch}. Reads server-sent events, and resumes at the last event ID on any node. */
 @Command(description = "Print changes of the keys that start with a prefix, until interrupted.", footer = {

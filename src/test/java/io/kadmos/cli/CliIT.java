@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import io.kadmos.http.RunningGateway;
 import io.kadmos.http.TestAuthority;
 import io.kadmos.http.TokenFile;
+import io.kadmos.service.value.Json;
 
 /** Runs the commands against one node with tokens. */
 @Tag("long")

@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
+import io.kadmos.service.value.Json;
+
 /** A command that has run in this process, with its exit code and output. */
 @SuppressWarnings("ArrayRecordComponent")
 record Invocation(int exitCode, byte[] bytes, String err) {

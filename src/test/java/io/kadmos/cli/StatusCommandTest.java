@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+import io.kadmos.service.value.Json;
+
 final class StatusCommandTest {
 
     @Test

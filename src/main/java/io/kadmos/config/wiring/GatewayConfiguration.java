@@ -9,7 +9,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.web.filter.RequestContextFilter;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.config.limits.ClientLimits;
 import io.kadmos.config.limits.HeapShares;
@@ -42,6 +41,7 @@ import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.NodeCalls;
+import io.kadmos.service.value.KeyNames;
 
 /** Wires the parts of the gateway that need the node and its settings. */
 @Configuration(proxyBeanMethods = false)
@@ -61,7 +61,7 @@ class GatewayConfiguration {
     @Bean
     Backups backups(GatewaySettings settings, HeapShares shares, KeyOperations operations, LargeValues large,
             ClusterService cluster, PolicyEnforcer policies) {
-        return new Backups(cluster, operations, large, new BackupFormat(JsonMapper.shared(), settings), policies,
+        return new Backups(cluster, operations, large, new BackupFormat(new KeyNames(settings.maxKeyBytes()), settings.maxValueBytes()), policies,
                 shares.backupValues());
     }
 

@@ -2,13 +2,18 @@ package io.kadmos.service.backup;
 
 import java.io.InputStream;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
@@ -26,11 +31,12 @@ import io.kadmos.service.backup.BackupLine.Entry;
 import io.kadmos.service.backup.BackupLine.Header;
 import io.kadmos.service.backup.BackupLine.LargeEntry;
 import io.kadmos.service.backup.BackupLine.SecondVersion;
-import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.value.ContentEncodings;
 import io.kadmos.service.value.ContentTypes;
+import io.kadmos.service.value.Json;
 import io.kadmos.service.value.JsonInput;
 import io.kadmos.service.value.KeyNames;
+import io.kadmos.service.value.TimeToLive;
 import io.kadmos.service.value.ValueMembers;
 
 /**
@@ -46,22 +52,15 @@ import io.kadmos.service.value.ValueMembers;
  * such value. A backup without large values therefore remains in version 1, which every release imports, and older
  * releases reject any other backup at that line. Callable from any thread.
  */
-public final class BackupFormat {
+public record BackupFormat(KeyNames keys, int maxValueBytes) {
 
     public static final String CONTENT_TYPE = "application/x-ndjson";
 
     private static final int VERSION = 1;
     private static final int VERSION_OF_LARGE_VALUES = 2;
 
-    private final JsonMapper json;
-    private final KeyNames keys;
-    private final int maxValueBytes;
-
-    public BackupFormat(JsonMapper json, GatewaySettings settings) {
-        this.json = json;
-        this.keys = new KeyNames(settings.maxKeyBytes());
-        this.maxValueBytes = settings.maxValueBytes();
-    }
+    /** The longest TTL, allowing for clock differences between clusters. */
+    private static final Duration MAX_TIME_LEFT = TimeToLive.MAX.plusDays(1);
 
     /** The longest line, without its end. */
     public int maxLineBytes() {
@@ -124,36 +123,34 @@ public final class BackupFormat {
     }
 
     /** Parses a line. @throws Problem if it is malformed */
-    BackupLine parse(InputStream line) {
-        JsonNode members = tree(line);
-        if (members.has("key")) {
+    public BackupLine parse(Json members) {
+        if (members.names("key")) {
             return entry(members);
         }
-        if (members.has("kadmos")) {
+        if (members.names("kadmos")) {
             return header(members);
         }
-        if (members.has("chunk")) {
+        if (members.names("chunk")) {
             return new Chunk(bytes(members, "chunk"));
         }
-        if (members.has("aborted")) {
+        if (members.names("aborted")) {
             return new Aborted(text(members, "aborted"));
         }
-        if (members.has("error")) {
+        if (members.names("error")) {
             return new Broken(text(members, "error"));
         }
-        if (members.path("keys").isIntegralNumber() && members.path("keys").canConvertToLong()) {
-            return new End(members.path("keys").longValue(), members.path("missing").asLong(0),
-                    members.path("damaged").valueStream().map(key -> key.asString("")).toList(),
-                    members.path("gaps").valueStream().map(slot -> slot.asInt(0)).toList());
+        if (members.isInteger("keys")) {
+            return new End(members.number("keys"), members.number("missing"), members.list("damaged", String.class),
+                    members.list("gaps", Number.class).stream().map(Number::intValue).toList());
         }
         throw bad("a line must be the header, a key or the last line of a backup");
     }
 
-    private JsonNode tree(InputStream line) {
-        try {
-            JsonNode tree = json.readTree(line);
-            if (tree != null && tree.isObject()) {
-                return tree;
+    static Json read(InputStream line) {
+        try (JsonParser parser = Json.FACTORY.createParser(ObjectReadContext.empty(), line)) {
+            Json members = parser.nextToken() == JsonToken.START_OBJECT ? Json.read(parser) : null;
+            if (members != null && parser.nextToken() == null) {
+                return members;
             }
         } catch (JacksonException e) {
             throw bad(JsonInput.describeInLine(e));
@@ -161,9 +158,20 @@ public final class BackupFormat {
         throw bad("a line must be a JSON object");
     }
 
-    private static BackupLine header(JsonNode members) {
-        int version = members.path("kadmos").asInt(0);
-        if (version == VERSION_OF_LARGE_VALUES && !members.has("cluster")) {
+    static long version(Json line) {
+        return line.text("kadmos").matches("[12]") ? Long.parseLong(line.text("kadmos")) : line.number("kadmos");
+    }
+
+    /** Checks an expiry. @throws Problem if no TTL reaches that far */
+    public static void checkExpiry(@Nullable Instant expiresAt, InstantSource clock) {
+        if (expiresAt != null && expiresAt.isAfter(clock.instant().plus(MAX_TIME_LEFT))) {
+            throw bad("\"expiresAt\" must be at most 10 years in the future");
+        }
+    }
+
+    private static BackupLine header(Json members) {
+        long version = version(members);
+        if (version == VERSION_OF_LARGE_VALUES && !members.names("cluster")) {
             return new SecondVersion();
         }
         if (version != VERSION) {
@@ -173,7 +181,7 @@ public final class BackupFormat {
         return new Header(text(members, "cluster"), text(members, "clusterId"), time(members, "startedAt"));
     }
 
-    private BackupLine entry(JsonNode members) {
+    private BackupLine entry(Json members) {
         // Version 0.1.0 exports an encoding that a later version stored as part of the type, after this separator.
         String[] label = text(members, "contentType").split("\\x1f", 2);
         String contentType = label[0];
@@ -181,12 +189,12 @@ public final class BackupFormat {
         if (!ContentTypes.isValid(contentType)) {
             throw bad("\"contentType\" must be a media type");
         }
-        String contentEncoding = members.has("contentEncoding") ? text(members, "contentEncoding") : embeddedEncoding;
+        String contentEncoding = members.names("contentEncoding") ? text(members, "contentEncoding") : embeddedEncoding;
         if (!contentEncoding.isEmpty() && !ContentEncodings.isValid(contentEncoding)) {
             throw bad("\"contentEncoding\" must be a list of content codings, such as gzip");
         }
-        Instant expiresAt = members.has("expiresAt") ? time(members, "expiresAt") : null;
-        if (members.has("length") && !members.has("value")) {
+        Instant expiresAt = members.names("expiresAt") ? time(members, "expiresAt") : null;
+        if (members.names("length") && !members.names("value")) {
             return new LargeEntry(keys.of(text(members, "key")), contentType, contentEncoding, length(members),
                     expiresAt);
         }
@@ -194,16 +202,16 @@ public final class BackupFormat {
         return new Entry(keys.of(text(members, "key")), body, expiresAt);
     }
 
-    private static int length(JsonNode members) {
-        JsonNode length = members.path("length");
-        if (!length.isInt() || length.intValue() <= Body.MAX_VALUE_BYTES
-                || length.intValue() > Manifest.MAX_VALUE_BYTES) {
+    private static int length(Json members) {
+        long length = members.isInteger("length") ? members.number("length") : 0;
+        if (length <= Body.MAX_VALUE_BYTES || length > Manifest.MAX_VALUE_BYTES) {
             throw bad("\"length\" must be a number of bytes above 1 MiB and at most 1 GiB");
         }
-        return length.intValue();
+        return (int) length;
     }
 
-    private Bytes bytes(JsonNode members, String name) {
+    /** Decodes a member. @throws Problem if it is not Base64, or too long */
+    public Bytes bytes(Json members, String name) {
         String base64 = text(members, name);
         try {
             byte[] bytes = Base64.getDecoder().decode(base64);
@@ -216,7 +224,7 @@ public final class BackupFormat {
         }
     }
 
-    private static Instant time(JsonNode members, String name) {
+    private static Instant time(Json members, String name) {
         try {
             return Instant.parse(text(members, name));
         } catch (DateTimeException e) {
@@ -224,22 +232,21 @@ public final class BackupFormat {
         }
     }
 
-    private static String text(JsonNode members, String name) {
-        JsonNode member = members.path(name);
-        if (!member.isString()) {
+    private static String text(Json members, String name) {
+        if (!members.isText(name)) {
             throw bad("\"" + name + "\" must be a string");
         }
-        return member.stringValue();
+        return members.text(name);
     }
 
-    private byte[] line(Map<String, ?> members) {
-        byte[] object = json.writeValueAsBytes(members);
+    private static byte[] line(Map<String, ?> members) {
+        byte[] object = JsonMapper.shared().writeValueAsBytes(members);
         byte[] line = Arrays.copyOf(object, object.length + 1);
         line[object.length] = '\n';
         return line;
     }
 
-    private static Problem bad(String detail) {
+    static Problem bad(String detail) {
         return new Problem(Kind.BAD_REQUEST, detail);
     }
 }

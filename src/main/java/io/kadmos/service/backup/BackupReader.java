@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.limits.MemoryBudget;
+import io.kadmos.service.value.Json;
 import io.kadmos.service.value.LineReader;
 
 /** Reads a backup line by line, with one line in memory at a time. For one thread; blocks. */
@@ -26,6 +27,7 @@ public final class BackupReader {
 
     private final LineReader lines;
     private final BackupFormat format;
+    private final BackupStructure structure = new BackupStructure();
 
     public BackupReader(InputStream in, BackupFormat format) {
         this(in, format, System::nanoTime);
@@ -36,10 +38,13 @@ public final class BackupReader {
         this.format = format;
     }
 
-    /** The next line, null at the end. @throws Problem that names the line if it is malformed or too long */
+    /** The next line, null at the end. @throws Problem that names the line if it is malformed or out of place */
     public @Nullable BackupLine next() {
         try {
-            return lines.next(format::parse);
+            Json members = lines.next(BackupFormat::read);
+            BackupLine line = members == null ? null : format.parse(members);
+            structure.accept(members);
+            return line;
         } catch (Problem problem) {
             throw bad(String.valueOf(problem.getMessage()));
         }

@@ -1,8 +1,6 @@
 package io.kadmos.service.backup;
 
 import io.kadmos.dht.record.Bytes;
-import io.kadmos.service.backup.BackupLine.Aborted;
-import io.kadmos.service.backup.BackupLine.Broken;
 import io.kadmos.service.backup.BackupLine.Chunk;
 import io.kadmos.service.limits.BulkInputStream;
 
@@ -61,17 +59,12 @@ final class ChunkLines extends BulkInputStream {
 
     private void nextChunk() {
         isMalformed = true;
-        switch (lines.next()) {
-            case Chunk(var bytes) when bytes.length() <= unread -> {
-                chunk = bytes;
-                position = 0;
-                unread -= bytes.length();
-            }
-            case Chunk _ -> throw lines.bad("the chunks of a value must not exceed its \"length\"");
-            case Aborted _ -> isAborted = true;
-            case Broken(var error) -> throw lines.bad("the export failed here: " + error);
-            case null -> throw lines.bad("the backup is truncated inside a large value");
-            default -> throw lines.bad("a chunk must follow, because the previous value lacks " + unread + " bytes");
+        if (lines.next() instanceof Chunk(var bytes)) {
+            chunk = bytes;
+            position = 0;
+            unread -= bytes.length();
+        } else {
+            isAborted = true; // the reader allows nothing else here
         }
         isMalformed = false;
     }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,16 +26,11 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.backup.BackupLine.Aborted;
-import io.kadmos.service.backup.BackupLine.Broken;
-import io.kadmos.service.backup.BackupLine.Chunk;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Entry;
 import io.kadmos.service.backup.BackupLine.Header;
 import io.kadmos.service.backup.BackupLine.LargeEntry;
-import io.kadmos.service.backup.BackupLine.SecondVersion;
 import io.kadmos.service.store.OperationIds;
-import io.kadmos.service.value.TimeToLive;
 
 /**
  * Streams a backup into the cluster, writing each key independently and with its expiry. Keys before a malformed line
@@ -48,7 +44,6 @@ public final class Import {
     static final int MAX_IN_FLIGHT = 128;
     /** The memory of a write besides its value: the key, a thread and the messages. */
     private static final int WRITE_BYTES = 8 << 10;
-    private static final Duration CLOCK_DIFFERENCE = Duration.ofDays(1);
 
     private final Rules rules;
     private final Target target;
@@ -165,10 +160,7 @@ public final class Import {
      * @throws Problem that names the line if one is malformed, or if the end is missing
      */
     void read(BackupReader lines, Consumer<Header> beforeWrites) throws IOException {
-        if (!(lines.next() instanceof Header header)) {
-            throw lines.bad("a backup must begin with its header");
-        }
-        beforeWrites.accept(header);
+        beforeWrites.accept((Header) Objects.requireNonNull(lines.next()));
         try (Pipeline<Ending> writes = new Pipeline<>(values * Body.MAX_VALUE_BYTES, tally::count)) {
             try {
                 readKeys(lines, writes);
@@ -179,31 +171,16 @@ public final class Import {
     }
 
     private void readKeys(BackupReader lines, Pipeline<Ending> writes) throws IOException {
-        long keys = 0;
-        BackupLine line = lines.next();
-        while (tally.failed < MAX_FAILURES) {
+        for (BackupLine line = lines.next(); line != null && tally.failed < MAX_FAILURES; line = lines.next()) {
             if (line instanceof Entry entry) {
                 checkExpiry(entry.expiresAt(), lines);
-                keys++;
                 writes.add(weight(entry), () -> write(entry));
             } else if (line instanceof LargeEntry entry) {
                 checkExpiry(entry.expiresAt(), lines);
-                keys += upload(entry, lines) ? 1 : 0;
-            } else if (!(line instanceof SecondVersion)) {
-                break;
-            }
-            line = lines.next();
-        }
-        switch (line) {
-            case Entry _, LargeEntry _, SecondVersion _ -> {} // too many failures
-            case Chunk _, Aborted _ -> throw lines.bad("a chunk must follow the key of a large value");
-            case End end -> {
-                end(lines, keys, end.keys());
+                upload(entry, lines);
+            } else if (line instanceof End end) {
                 tally.end = end;
             }
-            case Header _ -> throw lines.bad("a backup must have only one header");
-            case Broken(var error) -> throw lines.bad("the export failed here: " + error);
-            case null -> throw lines.bad("the backup is truncated after " + keys + " keys");
         }
     }
 
@@ -212,15 +189,16 @@ public final class Import {
         return Math.max(bytes, values * Body.MAX_VALUE_BYTES / MAX_IN_FLIGHT);
     }
 
-    /** Rejects an expiry that exceeds the maximum TTL, allowing for clock differences between clusters. */
     private void checkExpiry(@Nullable Instant expiresAt, BackupReader lines) {
-        if (expiresAt != null && expiresAt.isAfter(clock.instant().plus(TimeToLive.MAX).plus(CLOCK_DIFFERENCE))) {
-            throw lines.bad("\"expiresAt\" must be at most 10 years in the future");
+        try {
+            BackupFormat.checkExpiry(expiresAt, clock);
+        } catch (Problem problem) {
+            throw problem.kind() == Problem.Kind.BAD_REQUEST ? lines.bad(String.valueOf(problem.getMessage())) : problem;
         }
     }
 
-    /** Stores a large value on this thread, as its lines arrive. Returns false if the export aborted the value. */
-    private boolean upload(LargeEntry entry, BackupReader lines) throws IOException {
+    /** Stores a large value on this thread, as its lines arrive. */
+    private void upload(LargeEntry entry, BackupReader lines) throws IOException {
         OpId op = OperationIds.hash(rules.name(), "IMPORT", entry.key());
         ChunkLines value = new ChunkLines(lines, entry.length());
         Ending ending;
@@ -241,7 +219,6 @@ public final class Import {
         if (!value.isAborted()) {
             tally.count(ending);
         }
-        return !value.isAborted();
     }
 
     /** Runs after the last chunk, so that the duration of the upload does not extend the TTL. */
@@ -261,15 +238,6 @@ public final class Import {
 
     private @Nullable Duration timeLeft(@Nullable Instant expiresAt) {
         return expiresAt == null ? null : Duration.between(clock.instant(), expiresAt);
-    }
-
-    private static void end(BackupReader lines, long keys, long count) {
-        if (count != keys) {
-            throw lines.bad("the last line says that the backup has " + count + " keys, but it has " + keys);
-        }
-        if (lines.next() != null) {
-            throw lines.bad("nothing must follow the last line of a backup");
-        }
     }
 
     private Ending write(Entry entry) throws InterruptedException {

@@ -9,7 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -17,13 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.problem.Problem;
 import io.kadmos.service.backup.BackupFormat;
-import io.kadmos.service.backup.BackupLine.End;
+import io.kadmos.service.backup.BackupLine;
 import io.kadmos.service.backup.BackupReader;
-import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.value.KeyNames;
 
 final class CompressionTest {
 
@@ -83,15 +82,14 @@ final class CompressionTest {
     void aBombIsRefusedAtTheBoundOfALine() throws IOException {
         ByteArrayOutputStream bomb = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bomb)) {
-            out.write('"');
+            out.write("{\"key\":\"".getBytes(UTF_8));
             byte[] megabyte = new byte[1 << 20];
             Arrays.fill(megabyte, (byte) 'x');
             for (int i = 0; i < 64; i++) {
                 out.write(megabyte);
             }
         }
-        BackupFormat format = new BackupFormat(JsonMapper.builder().build(),
-                new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100));
+        BackupFormat format = new BackupFormat(new KeyNames(100), 100);
         ByteArrayInputStream wire = new ByteArrayInputStream(bomb.toByteArray());
         BackupReader reader = new BackupReader(new GZIPInputStream(wire), format);
         assertThatThrownBy(reader::next).hasMessage("line 1: a line must not be longer than " + format.maxLineBytes()
@@ -103,13 +101,13 @@ final class CompressionTest {
     void whatWasFlushedCanBeReadThoughTheStreamBreaksOff() throws IOException {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         OutputStream out = Compression.compress(sent);
-        out.write("{\"keys\":7}\n".getBytes(UTF_8));
+        out.write("{\"kadmos\":1,\"cluster\":\"c\",\"clusterId\":\"i\",\"startedAt\":\"1970-01-01T00:00:00Z\"}\n"
+                .getBytes(UTF_8));
         out.flush();
         BackupReader reader = new BackupReader(
                 new GZIPInputStream(new ByteArrayInputStream(sent.toByteArray())),
-                new BackupFormat(JsonMapper.builder().build(),
-                        new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100)));
-        assertThat(reader.next()).isEqualTo(new End(7));
+                new BackupFormat(new KeyNames(100), 100));
+        assertThat(reader.next()).isEqualTo(new BackupLine.Header("c", "i", Instant.EPOCH));
         assertThatThrownBy(reader::next).hasMessage("line 2: the request body is truncated");
     }
 

@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
@@ -24,7 +23,7 @@ import io.kadmos.service.backup.BackupLine.Broken;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Entry;
 import io.kadmos.service.backup.BackupLine.Header;
-import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.value.KeyNames;
 import io.kadmos.service.value.LineReader;
 
 final class BackupFormatTest {
@@ -32,8 +31,9 @@ final class BackupFormatTest {
     private static final int MAX_VALUE_BYTES = 1000;
     private static final Instant TIME = Instant.parse("2026-01-01T00:00:00.5Z");
 
-    private final BackupFormat format = new BackupFormat(JsonMapper.builder().build(),
-            new GatewaySettings(Duration.ofSeconds(1), 1, 0, MAX_VALUE_BYTES, Key.MAX_BYTES));
+    private final BackupFormat format = new BackupFormat(new KeyNames(Key.MAX_BYTES), MAX_VALUE_BYTES);
+    private final Header first = new Header("c", "id", Instant.EPOCH);
+    private final String firstLine = new String(format.header(first), UTF_8).strip();
 
     @Test
     void linesReadAsTheyWereWritten() {
@@ -109,19 +109,19 @@ final class BackupFormatTest {
 
     @Test
     void aReaderReportsWhichLineIsWrongAndDoesNotReadItToItsEndIfItIsTooLong() {
-        BackupReader reader = reader("{\"keys\":1}\r\n\n  \n{\"keys\":2}\n{");
-        assertThat(reader.next()).isEqualTo(new End(1));
-        assertThat(reader.next()).isEqualTo(new End(2));
+        BackupReader reader = reader(firstLine + "\r\n\n  \n{\"keys\":0}\n{");
+        assertThat(reader.next()).isEqualTo(first);
+        assertThat(reader.next()).isEqualTo(new End(0));
         assertThatThrownBy(reader::next).hasMessageStartingWith("line 5: invalid JSON at column ");
         assertThat(reader.next()).isNull();
-        assertThatThrownBy(reader("\n\"" + "x".repeat(format.maxLineBytes() + 1))::next)
+        assertThatThrownBy(reader("\n{\"key\":\"" + "x".repeat(format.maxLineBytes() + 1))::next)
                 .hasMessage("line 2: a line must not be longer than " + format.maxLineBytes() + " bytes");
     }
 
     @Test
     void aReaderDoesNotSkipEmptyLinesForever() {
-        assertThat(reader("\n".repeat(LineReader.MAX_EMPTY_LINES) + "{\"keys\":1}").next()).isEqualTo(new End(1));
-        assertThatThrownBy(reader("\n".repeat(LineReader.MAX_EMPTY_LINES + 1) + "{\"keys\":1}")::next)
+        assertThat(reader("\n".repeat(LineReader.MAX_EMPTY_LINES) + firstLine).next()).isEqualTo(first);
+        assertThatThrownBy(reader("\n".repeat(LineReader.MAX_EMPTY_LINES + 1) + firstLine)::next)
                 .hasMessage("line 1001: the body must not have more than 1000 empty lines in a row");
     }
 
@@ -154,6 +154,6 @@ final class BackupFormatTest {
     }
 
     private BackupLine parse(byte[] line) {
-        return format.parse(new ByteArrayInputStream(line));
+        return format.parse(BackupFormat.read(new ByteArrayInputStream(line)));
     }
 }

@@ -8,7 +8,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Body;
@@ -33,7 +31,7 @@ import io.kadmos.problem.Problem.Kind;
 import io.kadmos.service.api.ValueSink;
 import io.kadmos.service.backup.BackupLine.End;
 import io.kadmos.service.backup.BackupLine.Header;
-import io.kadmos.service.limits.GatewaySettings;
+import io.kadmos.service.value.KeyNames;
 
 final class ExportTest {
 
@@ -42,8 +40,7 @@ final class ExportTest {
     private static final int KEYS_OF_A_SLOT = 8;
     private static final int SLOTS = 40;
 
-    private final BackupFormat format = new BackupFormat(JsonMapper.builder().build(),
-            new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100));
+    private final BackupFormat format = new BackupFormat(new KeyNames(100), 100);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     @Test
@@ -54,7 +51,7 @@ final class ExportTest {
         assertThat(lines.subList(1, lines.size() - 1)).isEqualTo(IntStream.range(0, SLOTS).boxed()
                 .flatMap(slot -> keysOf(new Slot(slot)))
                 .map(key -> new String(format.entry(key, value(key)), UTF_8).strip()).toList());
-        assertThat(format.parse(new ByteArrayInputStream(lines.getLast().getBytes(UTF_8))))
+        assertThat(format.parse(BackupFormat.read(new ByteArrayInputStream(lines.getLast().getBytes(UTF_8)))))
                 .isEqualTo(new End(SLOTS * KEYS_OF_A_SLOT));
     }
 
@@ -90,7 +87,7 @@ final class ExportTest {
         assertThat(export.write(HEADER, SLOTS)).isEqualTo(SLOTS * KEYS_OF_A_SLOT - 1);
         assertThat(export.missing()).isOne();
         assertThat(lines().getLast()).isEqualTo("{\"keys\":319,\"missing\":1,\"damaged\":[\"3-1\"]}");
-        assertThat(format.parse(new ByteArrayInputStream(lines().getLast().getBytes(UTF_8))))
+        assertThat(format.parse(BackupFormat.read(new ByteArrayInputStream(lines().getLast().getBytes(UTF_8)))))
                 .isEqualTo(new End(319, 1, List.of("3-1"), List.of()));
     }
 

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.dht.id.Key;
 import io.kadmos.dht.record.Version;
@@ -35,8 +34,8 @@ import io.kadmos.dht.register.PreconditionFailed;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
-import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.value.KeyNames;
 
 final class ImportTest {
 
@@ -181,8 +180,7 @@ final class ImportTest {
     }
 
     private static BackupReader lines(String text) {
-        BackupFormat format = new BackupFormat(JsonMapper.builder().build(),
-                new GatewaySettings(Duration.ofSeconds(1), 1, 0, 100, 100));
+        BackupFormat format = new BackupFormat(new KeyNames(100), 100);
         return new BackupReader(new ByteArrayInputStream(text.getBytes(UTF_8)), format);
     }
 }

@@ -1,4 +1,4 @@
-package io.kadmos.cli;
+package io.kadmos.service.value;
 
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -6,9 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
 import org.jspecify.annotations.Nullable;
-
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -21,14 +19,14 @@ import tools.jackson.core.json.JsonFactory;
  * A JSON object. It uses only Jackson's streaming API, because initializing a mapper would double the time of a short
  * command. A missing member reads as empty, so that the client works with nodes of other versions.
  */
-final class Json {
+public final class Json {
 
-    static final JsonFactory FACTORY = new JsonFactory();
+    public static final JsonFactory FACTORY = new JsonFactory();
 
     private final Map<String, @Nullable Object> members = new LinkedHashMap<>();
 
     /** Parses one object; empty if the text is anything else. */
-    static Optional<Json> parse(String text) {
+    public static Optional<Json> parse(String text) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             return parser.nextToken() == JsonToken.START_OBJECT ? Optional.of(read(parser)) : Optional.empty();
         } catch (JacksonException _) {
@@ -37,7 +35,7 @@ final class Json {
     }
 
     /** Reads the object whose opening brace is the parser's current token. */
-    static Json read(JsonParser parser) {
+    public static Json read(JsonParser parser) {
         Json object = new Json();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             object.members.put(name, value(parser, parser.nextToken()));
@@ -63,7 +61,7 @@ final class Json {
     }
 
     /** Sets a member to a text, number, boolean, list or object, and returns this object. Null sets nothing. */
-    Json put(String name, @Nullable Object value) {
+    public Json put(String name, @Nullable Object value) {
         if (value != null) {
             members.put(name, value);
         }
@@ -71,45 +69,45 @@ final class Json {
     }
 
     /** Copies all members of another object, and returns this object. */
-    Json putAll(Json other) {
+    public Json putAll(Json other) {
         members.putAll(other.members);
         return this;
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return members.get(name) != null;
     }
 
     /** Unlike {@link #has}, also true for a member that is null. */
-    boolean names(String name) {
+    public boolean names(String name) {
         return members.containsKey(name);
     }
 
-    boolean isText(String name) {
+    public boolean isText(String name) {
         return members.get(name) instanceof String;
     }
 
-    boolean isInteger(String name) {
+    public boolean isInteger(String name) {
         return members.get(name) instanceof Number number && number.toString().equals("" + number.longValue());
     }
 
-    String text(String name) {
+    public String text(String name) {
         return members.get(name) instanceof String text ? text : "";
     }
 
-    long number(String name) {
+    public long number(String name) {
         return members.get(name) instanceof Number number ? number.longValue() : 0;
     }
 
-    boolean isTrue(String name) {
+    public boolean isTrue(String name) {
         return members.get(name) instanceof Boolean value && value;
     }
 
-    Json object(String name) {
+    public Json object(String name) {
         return members.get(name) instanceof Json object ? object : new Json();
     }
 
-    <T> List<T> list(String name, Class<T> type) {
+    public <T> List<T> list(String name, Class<T> type) {
         return members.get(name) instanceof List<?> list
                 ? list.stream().filter(type::isInstance).map(type::cast).toList()
                 : List.of();
