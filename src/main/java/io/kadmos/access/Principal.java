@@ -52,6 +52,11 @@ public final class Principal {
         }
     }
 
+    /** Whether a rule grants a permission for keys inside a folder, but none does for the whole folder. */
+    public boolean allowsOnlyInside(Permission permission, Key folder) {
+        return !allows(permission, folder) && current.get().allowsInside(permission, folder.text());
+    }
+
     /** Whether any rule grants a permission. */
     public boolean has(Permission permission) {
         return current.get().has(permission);

@@ -69,7 +69,7 @@ public final class RequestTimers {
     private static final class Convention extends DefaultServerRequestObservationConvention {
 
         private static final Set<String> METHODS = Stream.concat(Stream.of(HttpMethod.values()).map(HttpMethod::name),
-                Stream.of("LOCK", "UNLOCK", "PROPFIND", "MKCOL"))
+                Stream.of("LOCK", "UNLOCK", "PROPFIND", "MKCOL", "COPY", "MOVE", "PROPPATCH"))
                 .collect(Collectors.toUnmodifiableSet());
 
         static String methodOf(@Nullable HttpServletRequest request) {

@@ -32,7 +32,7 @@ public final class Tracing implements Consumer<NodeEvent>, AutoCloseable {
      * names.
      */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "DELETE", "POST", "PATCH", "OPTIONS",
-            "LOCK", "UNLOCK", "PROPFIND", "MKCOL");
+            "LOCK", "UNLOCK", "PROPFIND", "MKCOL", "COPY", "MOVE", "PROPPATCH");
     private static final String ROUTE = "/kv/{key}";
 
     private final SdkTracerProvider provider;

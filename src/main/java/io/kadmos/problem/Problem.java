@@ -125,6 +125,16 @@ public final class Problem extends RuntimeException {
                 A policy makes the prefix write-once, and the key has other content, or the request is an
                 update, a LOCK or has a TTL. Writing the same bytes again succeeds.""", """
                 Use a new key, such as the next version of a release."""),
+        /** {@code /problems/folder-conflict}. */
+        FOLDER_CONFLICT(409, "folder-conflict", "The request does not fit the folders", """
+                Under `/dav/`, the parent folder does not exist, or the key that stands for a folder has a
+                value. Under `/kv/`, rclone tried to delete or move a whole folder.""", """
+                Create the parent with MKCOL, or use the other path, as `detail` describes."""),
+        /** {@code /problems/move-incomplete}. */
+        MOVE_INCOMPLETE(409, "move-incomplete", "The source of the move may remain", """
+                A MOVE wrote its destination, but the source changed meanwhile or could not be deleted.
+                Nothing is lost.""", """
+                Compare the two keys, then repeat the MOVE or delete one of them."""),
         /** {@code /problems/too-old}. */
         TOO_OLD(410, "too-old", "The change stream cannot be resumed", """
                 The event ID has expired, is unknown, or was issued by another cluster.""", """

@@ -317,12 +317,13 @@ final class KeyValueIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"MOVE", "TRACE", "FOO"})
+    @ValueSource(strings = {"PROPPATCH", "TRACE", "FOO"})
     void allowsNoOtherMethod(String method) throws Exception {
         String reply = gateway.raw((method + " /kv/a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII), Duration.ofSeconds(5));
         assertThat(reply).startsWith("HTTP/1.1 405").contains(
-                "\r\nAllow: GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, OPTIONS\r\n",
+                "\r\nAllow: GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, COPY, MOVE,"
+                        + " OPTIONS\r\n",
                 "/problems/method-not-allowed");
     }
 

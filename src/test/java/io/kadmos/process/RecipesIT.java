@@ -144,7 +144,7 @@ final class RecipesIT {
                 diff -r photos copy
                 rclone move kadmos:photos kadmos:moved
                 rclone check --download photos kadmos:moved
-                rclone delete kadmos:moved
+                rclone purge kadmos:
                 """);
 
         assertThat(output).doesNotContain("ERROR");

@@ -1,5 +1,9 @@
 package io.kadmos.dht.record;
 
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
 /**
  * Facts about a value that are stored as the last parameters of its content type. A mark is therefore written
  * atomically with the value, and survives updates, backups and nodes of versions that do not know it. Stateless.
@@ -11,11 +15,40 @@ public final class Marks {
     /** The value was written under a cache policy (protocol.md P2). */
     public static final String CACHE = ";kadmos-cache=1";
 
+    private static final String FILE_TIME = ";kadmos-mtime=";
+    private static final Pattern SECONDS = Pattern.compile("-?[0-9]{1,11}");
+
     private Marks() {}
 
     /** The content type that clients see. */
     public static String visible(String stored) {
-        return without(CACHE, stored);
+        return withoutFileTime(without(CACHE, stored));
+    }
+
+    /** The content type of a copy, which keeps the file time but is neither a lock nor a cache entry. */
+    public static String ofCopy(String stored) {
+        return without(LOCK, without(CACHE, stored));
+    }
+
+    /** Adds the modification time of a file, in seconds since 1970, to a content type without marks. */
+    public static String withFileTime(String type, long seconds) {
+        return type + FILE_TIME + seconds;
+    }
+
+    /** The modification time that a client stored with a file. */
+    public static Optional<Instant> fileTime(String stored) {
+        int start = stored.lastIndexOf(FILE_TIME);
+        return start < 0
+                ? Optional.empty()
+                : Optional.of(without(CACHE, stored).substring(start + FILE_TIME.length()))
+                        .filter(SECONDS.asMatchPredicate()).map(Long::parseLong).map(Instant::ofEpochSecond);
+    }
+
+    /** The content type after an update has changed the value, and with it the file time. */
+    public static String withoutFileTime(String stored) {
+        return fileTime(stored).isEmpty()
+                ? stored
+                : stored.substring(0, stored.lastIndexOf(FILE_TIME)) + (stored.endsWith(CACHE) ? CACHE : "");
     }
 
     /** The content type without any mark, so that a client cannot set one. */

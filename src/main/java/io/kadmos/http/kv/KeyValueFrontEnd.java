@@ -23,22 +23,28 @@ import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.FrontEnd;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.Query;
+import io.kadmos.http.common.RequestHeaders;
 import io.kadmos.http.common.ResponseBody;
 import io.kadmos.http.common.ValueResponse;
 import io.kadmos.http.listing.Listings;
 import io.kadmos.http.watch.LongPolls;
 import io.kadmos.http.watch.Streams;
+import io.kadmos.http.webdav.Destinations;
 import io.kadmos.http.webdav.Folders;
 import io.kadmos.problem.Outcomes;
+import io.kadmos.service.CopyService;
 import io.kadmos.service.KeyValueService;
+import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Reserved;
 
 /** {@code /kv/}: passes each request to its handler, and handles the reads of one key. */
 @Component
 record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes, Locks locks, Listings listings,
-        Batches batches, Streams streams, LongPolls waits, Folders folders) implements FrontEnd {
+        Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies)
+        implements FrontEnd {
 
-    private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, OPTIONS";
+    private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, COPY,"
+            + " MOVE, OPTIONS";
     /** A read ignores "ttl", so that a client can use one URL to write a key and to read it. */
     private static final Set<String> PARAMETERS_OF_READS = Set.of("consistency", "wait", "follow", "ttl");
     /** Without a key, the service layer checks each key of a batch and filters listings. */
@@ -56,7 +62,7 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
             return;
         }
         switch (request.getMethod()) {
-            case "GET", "HEAD" -> principal.require(Action.READ, paths.parse(path));
+            case "GET", "HEAD", "COPY", "MOVE" -> principal.require(Action.READ, paths.parse(path));
             case "PUT" -> principal.require(Action.PUT, paths.parse(path));
             case "POST" -> principal.require(isUpdate(request) ? Action.UPDATE : Action.PUT, paths.parse(path));
             case "PATCH", "LOCK", "UNLOCK" -> principal.require(Action.UPDATE, paths.parse(path));
@@ -76,7 +82,8 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
             case "PUT" -> writes.put(exchange, paths.parse(path));
             case "POST" -> post(exchange, path);
             case "PATCH" -> writes.patch(exchange, paths.parse(path));
-            case "DELETE" -> writes.delete(exchange, paths.parse(path));
+            case "DELETE" -> writes.delete(exchange, folders.requireSingleKey(exchange, paths.parse(path)));
+            case "COPY", "MOVE" -> transfer(exchange);
             case "LOCK" -> locks.lock(exchange, paths.parse(path));
             case "UNLOCK" -> locks.unlock(exchange, paths.parse(path));
             case "PROPFIND", "MKCOL" -> folders.handle(exchange);
@@ -121,6 +128,14 @@ record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes
         } else {
             writes.post(exchange, paths.parse(path));
         }
+    }
+
+    private void transfer(Exchange exchange) throws IOException {
+        HttpServletRequest request = exchange.request();
+        CopyService.Transfer transfer = Destinations.of(request, paths);
+        var _ = folders.requireSingleKey(exchange, transfer.source());
+        WriteOptions options = RequestHeaders.writeOptions(request, Query.checked(request, Set.of("ttl")).once("ttl"));
+        exchange.stored(copies.transfer(exchange.requester(), transfer, options));
     }
 
     private static boolean isUpdate(HttpServletRequest request) {

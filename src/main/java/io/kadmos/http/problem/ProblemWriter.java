@@ -73,6 +73,7 @@ public final class ProblemWriter {
     /** A POST under {@code /cluster} has no single outcome: a failed import keeps the keys that it has written. */
     private static boolean isWrite(@Nullable String method, @Nullable String path) {
         return "PUT".equals(method) || "DELETE".equals(method) || "PATCH".equals(method) || "LOCK".equals(method)
-                || "UNLOCK".equals(method) || ("POST".equals(method) && path != null && path.startsWith("/kv/"));
+                || "UNLOCK".equals(method) || "COPY".equals(method) || "MOVE".equals(method)
+                || ("POST".equals(method) && path != null && path.startsWith("/kv/"));
     }
 }

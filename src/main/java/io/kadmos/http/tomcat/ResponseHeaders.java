@@ -15,7 +15,6 @@ final class ResponseHeaders {
 
     private static final String POLICY = "Content-Security-Policy";
     private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
-    private static final String KEYS = "/kv";
     private static final Map<String, String> OF_KEYS = of("sandbox; " + NOTHING);
     private static final Map<String, String> OF_OTHERS = of(NOTHING);
 
@@ -27,18 +26,18 @@ final class ResponseHeaders {
     }
 
     /** A path that could not be read may have been one of a key. */
-    private static Map<String, String> of(@Nullable String path, String prefix) {
-        return path == null || path.startsWith(prefix) ? OF_KEYS : OF_OTHERS;
+    private static Map<String, String> ofPath(@Nullable String path) {
+        return path == null || path.startsWith("/kv") || path.startsWith("/dav") ? OF_KEYS : OF_OTHERS;
     }
 
     /** Sets them; a servlet may set another policy afterwards. */
     static void set(@Nullable String rawPath, HttpServletResponse response) {
-        of(rawPath, KEYS).forEach(response::setHeader);
+        ofPath(rawPath).forEach(response::setHeader);
     }
 
     /** The headers as text, each preceded by a line break. */
     static String lines(@Nullable String rawPath) {
-        return of(rawPath, KEYS).entrySet().stream().map(each -> "\r\n" + each.getKey() + ": " + each.getValue())
+        return ofPath(rawPath).entrySet().stream().map(each -> "\r\n" + each.getKey() + ": " + each.getValue())
                 .collect(Collectors.joining());
     }
 }

@@ -12,38 +12,36 @@ import java.util.Optional;
 import java.util.Set;
 import org.springframework.stereotype.Component;
 
-import io.kadmos.access.Permission;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.KeyRange;
 import io.kadmos.dht.register.RangePage.Entry;
 import io.kadmos.dht.register.RangePage.Folder;
 import io.kadmos.dht.register.RangePage.Found;
-import io.kadmos.dht.register.Read;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.EntityTags;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.common.ListingStreams;
 import io.kadmos.http.common.Query;
+import io.kadmos.http.problem.Clients;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
-import io.kadmos.service.KeyValueService;
+import io.kadmos.service.FolderService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.Reserved;
-import io.kadmos.service.value.Representation;
 
 /**
  * The part of WebDAV (RFC 4918) that file synchronization needs: PROPFIND with depth 0 and 1, and MKCOL. A folder is a
- * key prefix that ends with a slash. It exists while it contains a key, so MKCOL has nothing to do. Thread-safe.
+ * key prefix that ends with a slash. It exists while it contains a key, so MKCOL under {@code /kv/} does nothing.
+ * Thread-safe.
  */
 @Component
-public record Folders(KeyValueService service, ListingStreams pages, KeyPath keys, Admission admission) {
+public record Folders(FolderService service, ListingStreams pages, KeyPath keys, Admission admission) {
 
     private static final int SC_MULTI_STATUS = 207;
-    private static final int MAX_BODY_BYTES = 16 << 10;
+    static final int MAX_BODY_BYTES = 16 << 10;
     private static final String SLASH = "/";
 
 
@@ -52,7 +50,7 @@ public record Folders(KeyValueService service, ListingStreams pages, KeyPath key
         HttpServletRequest request = exchange.request();
         HttpServletResponse response = exchange.response();
         String path = request.getRequestURI();
-        String name = path.equals(KeyPath.PREFIX) ? "" : keys.parse(path).text();
+        String name = path.equals(keys.prefix()) ? "" : keys.parse(path).text();
         var _ = new Query(request.getQueryString()).of(Set.of());
         EntityTags.refuseConditions(request);
         try (Reserved<Bytes> body = new BodyReader(MAX_BODY_BYTES, admission).read(request)) {
@@ -70,12 +68,12 @@ public record Folders(KeyValueService service, ListingStreams pages, KeyPath key
     private void find(String name, PropertyRequest wanted, HttpServletRequest request, HttpServletResponse response,
             Requester requester) throws IOException {
         String depth = depth(request);
-        MultiStatus.Links links = MultiStatus.Links.of(name, request);
+        MultiStatus.Links links = MultiStatus.Links.of(name, keys, request);
         response.setStatus(SC_MULTI_STATUS);
         response.setContentType("application/xml");
         response.setHeader("Cache-Control", "no-store");
         boolean isFolder = name.isEmpty() || name.endsWith(SLASH);
-        Optional<Found> key = isFolder ? Optional.empty() : read(keys.names().of(name), requester);
+        Optional<Found> key = isFolder ? Optional.empty() : service.find(requester, keys.names().of(name));
         if (key.isPresent()) {
             respond(key.get(), wanted, links, response);
             return;
@@ -97,24 +95,12 @@ public record Folders(KeyValueService service, ListingStreams pages, KeyPath key
         }
     }
 
-    private static String depth(HttpServletRequest request) {
+    static String depth(HttpServletRequest request) {
         String depth = Objects.requireNonNullElse(request.getHeader("Depth"), "infinity").strip();
         if (!depth.equals("0") && !depth.equals("1") && !depth.equalsIgnoreCase("infinity")) {
-            throw Problem.invalid(Kind.BAD_REQUEST, "Depth", depth, "0 or 1");
+            throw Problem.invalid(Kind.BAD_REQUEST, "Depth", depth, "0, 1 or infinity");
         }
         return depth;
-    }
-
-    private Optional<Found> read(Key key, Requester requester) {
-        if (!requester.principal().allows(Permission.READ, key)) {
-            return Optional.empty();
-        }
-        try (Reserved<Optional<Read.Value>> found = service.open(requester, key, Consistency.LINEARIZABLE)) {
-            return found.get().map(value -> {
-                Representation content = Representation.of(value.body());
-                return new Found(key, value.version(), content.contentType(), content.length(), value.expiresAt());
-            });
-        }
     }
 
     /** The root always exists. */
@@ -161,7 +147,20 @@ public record Folders(KeyValueService service, ListingStreams pages, KeyPath key
         body.writeTo(response.getOutputStream());
     }
 
-    private static Problem notFound() {
+    static Problem notFound() {
         return new Problem(Kind.NOT_FOUND, "no key has this name, and no folder with this name contains a key");
+    }
+
+    /**
+     * Under {@code /kv/}, DELETE, COPY and MOVE affect one key, but rclone would report success for the whole folder.
+     *
+     * @throws Problem if rclone names a folder that has keys
+     */
+    public Key requireSingleKey(Exchange exchange, Key key) {
+        if (key.text().endsWith(SLASH) && Clients.isRclone(exchange.request())
+                && service.hasMembers(exchange.requester(), key)) {
+            throw new Problem(Kind.FOLDER_CONFLICT, "/kv/ cannot delete or move a whole folder; use /dav/ in the URL");
+        }
+        return key;
     }
 }

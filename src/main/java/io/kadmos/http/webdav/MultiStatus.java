@@ -28,8 +28,9 @@ import io.kadmos.http.common.HttpDate;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.problem.Clients;
 import io.kadmos.http.problem.ProxyPrefix;
+import io.kadmos.problem.Problem;
 
-/** Writes the response to a PROPFIND (RFC 4918 §13), one key or folder at a time. Not thread-safe. */
+/** Writes a 207 response (RFC 4918 §13), one key or folder at a time. Not thread-safe. */
 final class MultiStatus {
 
     private static final QName RESOURCE_TYPE = dav("resourcetype");
@@ -50,10 +51,10 @@ final class MultiStatus {
          * empty folder. It resolves relative references, which are right even if a proxy does not send its prefix.
          * Other clients may require absolute paths (RFC 4918 §8.3).
          */
-        static Links of(String name, HttpServletRequest request) {
+        static Links of(String name, KeyPath paths, HttpServletRequest request) {
             return Clients.isRclone(request) && request.getRequestURI().endsWith("/")
                     ? new Links(name, "./")
-                    : new Links("", ProxyPrefix.checked(request) + KeyPath.PREFIX);
+                    : new Links("", ProxyPrefix.checked(request) + paths.prefix());
         }
 
         /** Percent-encodes everything but slashes and unreserved characters, so the result needs no XML escaping. */
@@ -87,6 +88,21 @@ final class MultiStatus {
         });
     }
 
+    /** Reports that a request failed for one key of a folder. */
+    void addFailure(String name, Problem problem) throws IOException {
+        response(name, xml -> {
+            status(xml, HttpStatus.valueOf(problem.status()));
+            element(xml, dav("responsedescription"), String.valueOf(problem.getMessage()));
+        });
+    }
+
+    /** Reports that none of the properties can be changed. */
+    void addRefusal(String name) throws IOException {
+        Map<QName, String> refused = new LinkedHashMap<>();
+        wanted.names().forEach(each -> refused.put(each, ""));
+        response(name, xml -> propertyStatus(xml, refused, HttpStatus.FORBIDDEN));
+    }
+
     void end() throws IOException {
         write(xml -> {
             xml.writeEndDocument();
@@ -103,7 +119,7 @@ final class MultiStatus {
         properties.put(dav("displayname"), name.substring(name.lastIndexOf('/') + 1));
         if (entry instanceof Found key) {
             properties.put(RESOURCE_TYPE, "");
-            properties.put(dav("getlastmodified"), HttpDate.format(key.version().time()));
+            properties.put(dav("getlastmodified"), HttpDate.format(Marks.fileTime(key.contentType()).orElse(key.version().time())));
             properties.put(dav("getcontentlength"), Long.toString(key.bytes()));
             properties.put(dav("getcontenttype"), Marks.visible(key.contentType()));
             properties.put(dav("getetag"), EntityTags.of(key.version()));
@@ -142,9 +158,13 @@ final class MultiStatus {
                 element(xml, each.getKey(), each.getValue());
             }
             xml.writeEndElement();
-            element(xml, dav("status"), "HTTP/1.1 " + status.value() + " " + status.getReasonPhrase());
+            status(xml, status);
             xml.writeEndElement();
         }
+    }
+
+    private static void status(XMLStreamWriter xml, HttpStatus status) throws XMLStreamException {
+        element(xml, dav("status"), "HTTP/1.1 " + status.value() + " " + status.getReasonPhrase());
     }
 
     /** The parser has verified that the local part is an XML name. */

@@ -19,7 +19,7 @@ import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
 /**
- * The body of a PROPFIND (RFC 4918 §14.20).
+ * The body of a PROPFIND or PROPPATCH (RFC 4918 §14.19, §14.20).
  *
  * @param names the requested properties; empty for all
  * @param withValues false if the client asks only which properties exist
@@ -28,7 +28,7 @@ record PropertyRequest(List<QName> names, boolean withValues) {
 
     static final String DAV = "DAV:";
 
-    private static final PropertyRequest ALL = new PropertyRequest(List.of(), true);
+    static final PropertyRequest ALL = new PropertyRequest(List.of(), true);
     /** The response repeats the names for each key. */
     private static final int MAX_NAME_CHARACTERS = 8192;
 
@@ -44,18 +44,30 @@ record PropertyRequest(List<QName> names, boolean withValues) {
             } else if (isDav(child, "propname")) {
                 return new PropertyRequest(List.of(), false);
             } else if (isDav(child, "prop")) {
-                return new PropertyRequest(names(child), true);
+                return new PropertyRequest(names(children(child)), true);
             }
         }
         throw new Problem(Kind.BAD_REQUEST, "the body of PROPFIND must be empty, or a propfind element of the namespace"
                 + " DAV: that contains allprop, propname or prop");
     }
 
-    private static List<QName> names(Element prop) {
-        List<QName> names = children(prop).stream().map(each -> new QName(each.getNamespaceURI(), each.getLocalName()))
+    /** The properties that a PROPPATCH sets or removes. @throws Problem if the body is invalid */
+    static PropertyRequest parseUpdate(Bytes body) {
+        Element root = read(body);
+        List<Element> changed = children(root).stream().flatMap(action -> children(action).stream())
+                .filter(each -> isDav(each, "prop")).flatMap(prop -> children(prop).stream()).toList();
+        if (!isDav(root, "propertyupdate") || changed.isEmpty()) {
+            throw new Problem(Kind.BAD_REQUEST, "the body of PROPPATCH must be a propertyupdate element of the"
+                    + " namespace DAV: that sets or removes a property");
+        }
+        return new PropertyRequest(names(changed), false);
+    }
+
+    private static List<QName> names(List<Element> properties) {
+        List<QName> names = properties.stream().map(each -> new QName(each.getNamespaceURI(), each.getLocalName()))
                 .distinct().toList();
         if (names.stream().mapToInt(name -> name.toString().length()).sum() > MAX_NAME_CHARACTERS) {
-            throw new Problem(Kind.BAD_REQUEST, "the property names of a PROPFIND, with their namespaces, must have at"
+            throw new Problem(Kind.BAD_REQUEST, "the property names of a request, with their namespaces, must have at"
                     + " most " + MAX_NAME_CHARACTERS + " characters in total");
         }
         return names;
@@ -71,7 +83,7 @@ record PropertyRequest(List<QName> names, boolean withValues) {
             parser.setErrorHandler(new DefaultHandler()); // the parser's own handler prints to standard error
             return parser.parse(new ByteArrayInputStream(body.array())).getDocumentElement();
         } catch (SAXException | IOException e) {
-            throw new Problem(Kind.BAD_REQUEST, "the body of PROPFIND must be well-formed XML without a DOCTYPE: "
+            throw new Problem(Kind.BAD_REQUEST, "the request body must be well-formed XML without a DOCTYPE: "
                     + e.getMessage());
         } catch (ParserConfigurationException e) {
             throw new IllegalStateException("the JDK's XML parser lacks a feature", e);

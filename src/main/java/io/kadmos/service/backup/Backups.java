@@ -31,6 +31,7 @@ import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Results;
+import io.kadmos.service.store.RetryPolicy;
 
 /**
  * Backs the cluster up and restores it. A node runs one export and one import at a time, and refuses a second with a

@@ -31,6 +31,7 @@ import io.kadmos.service.backup.BackupLine.Entry;
 import io.kadmos.service.backup.BackupLine.Header;
 import io.kadmos.service.backup.BackupLine.LargeEntry;
 import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.store.RetryPolicy;
 
 /**
  * Streams a backup into the cluster, writing each key independently and with its expiry. Keys before a malformed line

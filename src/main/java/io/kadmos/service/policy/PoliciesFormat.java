@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -126,7 +125,10 @@ final class PoliciesFormat {
             };
         }
         Node except = members(node, "write-once", "except").get("except");
-        List<Node> patterns = except instanceof SequenceNode list ? list.getValue() : Stream.ofNullable(except).toList();
+        if (except == null) {
+            return List.of();
+        }
+        List<Node> patterns = except instanceof SequenceNode list ? list.getValue() : List.of(except);
         for (Node each : patterns) {
             if (text(each).isEmpty() || text(each).contains("/") || patterns.size() > MAX_PATTERNS) {
                 throw mustBe(each, "except", "at most " + MAX_PATTERNS + " patterns for the part of a key after its"

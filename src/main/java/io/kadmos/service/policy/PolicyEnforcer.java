@@ -31,6 +31,7 @@ import io.kadmos.service.limits.Reserved;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
 import io.kadmos.service.store.Write;
+import io.kadmos.service.value.Representation;
 
 /**
  * Applies the prefix policies. The services pass every client's read and write through it, so no front end can bypass a
@@ -179,7 +180,7 @@ public final class PolicyEnforcer {
     }
 
     private static boolean isMarked(Body value) {
-        return Manifest.of(value).map(Manifest::contentType).orElse(value.contentType()).endsWith(Marks.CACHE);
+        return Representation.of(value).storedType().endsWith(Marks.CACHE);
     }
 
     private @Nullable Policy cacheOf(Key key) {

@@ -20,6 +20,7 @@ import io.kadmos.dht.id.Key;
 import io.kadmos.dht.node.Consistency;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.record.Version;
 import io.kadmos.dht.register.ArchivingWrite;
 import io.kadmos.dht.register.Conditions;
@@ -130,11 +131,12 @@ record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
         /** Copies the bytes of a large value, because its chunks have one owner (protocol.md L5). */
         private WriteOutcome copy(Read.Value value, @Nullable Duration timeToLive) {
             Representation of = Representation.of(value.body());
+            String type = Marks.ofCopy(of.storedType());
             try (InputStream bytes = large.open(write.requester(), value.body())) {
                 return store.write(new Write(write.requester(), Key.of(folder + name(value.version())), "PUT",
                         new WriteOptions(Conditions.NONE, Optional.empty(), timeToLive), Manifest.isIn(value.body())
-                                ? new Write.Upload(new Content(of.contentType(), of.contentEncoding(), of.length(), bytes))
-                                : new Write.Put(new Body(of.contentType(), of.contentEncoding(), value.body().value()))));
+                                ? new Write.Upload(new Content(type, of.contentEncoding(), of.length(), bytes))
+                                : new Write.Put(new Body(type, of.contentEncoding(), value.body().value()))));
             } catch (Problem problem) { // the client's key is unchanged, whatever became of the copy
                 throw problem.kind() == Kind.OUTCOME_UNKNOWN ? Outcomes.notApplied(NotApplied.Reason.NO_QUORUM) : problem;
             } catch (IOException e) {

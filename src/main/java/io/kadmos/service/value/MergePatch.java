@@ -11,6 +11,7 @@ import io.kadmos.dht.message.Response.Disagrees.Cause;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -52,7 +53,7 @@ public record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
         }
         return merged.length() > maxValueBytes
                 ? new Next.None(Cause.TOO_LARGE)
-                : new Next.Value(new Body(present.contentType(), present.contentEncoding(), merged));
+                : new Next.Value(new Body(Marks.withoutFileTime(present.contentType()), present.contentEncoding(), merged));
     }
 
     /** The function MergePatch of RFC 7396 §2. The parser bounds how deep both are. */

@@ -5,10 +5,11 @@ import io.kadmos.dht.record.Manifest;
 import io.kadmos.dht.record.Marks;
 
 /** The content type, content encoding and length of a value, whether its record holds the bytes or a manifest. */
-public record Representation(String contentType, String contentEncoding, int length) {
+public record Representation(String storedType, String contentEncoding, int length) {
 
-    public Representation {
-        contentType = Marks.visible(contentType);
+    /** The content type that clients see. */
+    public String contentType() {
+        return Marks.visible(storedType);
     }
 
     /** Describes the value of a record. */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.record.Body;
 import io.kadmos.dht.record.Bytes;
 import io.kadmos.dht.record.Manifest;
+import io.kadmos.dht.record.Marks;
 import io.kadmos.dht.register.Mutation.Function;
 import io.kadmos.dht.register.Mutation.Next;
 import io.kadmos.dht.register.Refused.Reason;
@@ -126,6 +127,6 @@ public sealed interface Update extends Function
     }
 
     private static Body with(Body present, Bytes value) {
-        return new Body(present.contentType(), present.contentEncoding(), value);
+        return new Body(Marks.withoutFileTime(present.contentType()), present.contentEncoding(), value);
     }
 }

@@ -87,7 +87,7 @@ final class BrowserIT {
                 + "|Sec-Fetch-Site: cross-site");
         assertThat(preflight).startsWith("HTTP/1.1 204").contains("\r\nAccess-Control-Allow-Origin: " + FRIEND + "\r\n",
                 "\r\nAccess-Control-Allow-Methods: GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL,"
-                        + " OPTIONS\r\n",
+                        + " COPY, MOVE, OPTIONS\r\n",
                 "\r\nAccess-Control-Allow-Headers: authorization,if-match\r\n",
                 "\r\nAccess-Control-Allow-Credentials: true\r\n", "\r\nAccess-Control-Max-Age: 7200\r\n",
                 "\r\nVary: Origin\r\n");

@@ -35,6 +35,7 @@ import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Problem;
 import io.kadmos.service.store.OperationIds;
+import io.kadmos.service.store.RetryPolicy;
 import io.kadmos.service.value.KeyNames;
 
 final class ImportTest {

@@ -1,4 +1,4 @@
-package io.kadmos.service.backup;
+package io.kadmos.service.store;
 
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -17,7 +17,7 @@ public record RetryPolicy(Duration timeout) {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     /** Returns the first successful result. @throws Problem if the failure is permanent or the timeout has passed */
-    <T> T retry(Supplier<T> attempt) throws InterruptedException {
+    public <T> T retry(Supplier<T> attempt) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
             try {

@@ -1,0 +1,268 @@
+package io.kadmos.http.webdav;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.http.HttpStatus;
+
+import io.kadmos.access.Action;
+import io.kadmos.access.Permission;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.record.Body;
+import io.kadmos.dht.record.Bytes;
+import io.kadmos.dht.record.Marks;
+import io.kadmos.dht.register.RangePage.Found;
+import io.kadmos.http.common.BodyReader;
+import io.kadmos.http.common.EntityTags;
+import io.kadmos.http.common.Exchange;
+import io.kadmos.http.common.KeyPath;
+import io.kadmos.http.common.RequestBody;
+import io.kadmos.http.common.RequestHeaders;
+import io.kadmos.http.connection.ServedConnection;
+import io.kadmos.http.problem.Clients;
+import io.kadmos.http.problem.ProxyPrefix;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.CopyService;
+import io.kadmos.service.CopyService.Transfer;
+import io.kadmos.service.FolderService;
+import io.kadmos.service.FolderService.Failure;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.limits.Reserved;
+
+/** Handles the requests under {@code /dav/} that change files and folders. Thread-safe. */
+final class DavWrites {
+
+    private static final String FILE_TIME = "X-OC-Mtime";
+    private static final Pattern SECONDS = Pattern.compile("(-?[0-9]{1,11})(?:\\.[0-9]+)?");
+    /** Each holds a thread, a connection and a page of keys for as long as its folder takes. */
+    private static final int MAX_FOLDER_REQUESTS = 32;
+
+    private final FolderService folders;
+    private final KeyPath paths;
+    private final BodyReader bodies;
+    private final Semaphore running = new Semaphore(MAX_FOLDER_REQUESTS);
+
+    DavWrites(FolderService folders, KeyPath paths, BodyReader bodies) {
+        this.folders = folders;
+        this.paths = paths;
+        this.bodies = bodies;
+    }
+
+    void put(Exchange exchange, Key key) throws IOException {
+        Requester requester = exchange.requester();
+        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
+        Content sent = RequestBody.content(exchange.request(), null);
+        String time = exchange.request().getHeader(FILE_TIME);
+        String type = time == null ? sent.contentType() : withFileTime(sent.contentType(), time);
+        requireParent(exchange, key);
+        if (folder(requester, key).isPresent() && file(requester, key).isEmpty()) {
+            throw notAllowed("a folder has this name");
+        }
+        exchange.stored(folders.values().put(requester, key,
+                new Content(type, sent.contentEncoding(), sent.length(), sent.bytes()), options));
+        if (time != null) {
+            exchange.response().setHeader(FILE_TIME, "accepted");
+        }
+    }
+
+    private static String withFileTime(String contentType, String time) {
+        Matcher seconds = SECONDS.matcher(time.strip());
+        if (!seconds.matches()) {
+            throw Problem.invalid(Kind.BAD_REQUEST, FILE_TIME, time, "a number of seconds since 1970");
+        }
+        String marked = Marks.withFileTime(contentType, Long.parseLong(seconds.group(1)));
+        if (marked.length() > Body.MAX_CONTENT_TYPE) {
+            throw new Problem(Kind.BAD_REQUEST, "with " + FILE_TIME + ", Content-Type must be at most "
+                    + (Body.MAX_CONTENT_TYPE - marked.length() + contentType.length()) + " bytes");
+        }
+        return marked;
+    }
+
+    void createFolder(Exchange exchange, Key name) throws IOException {
+        Requester requester = exchange.requester();
+        EntityTags.refuseConditions(exchange.request());
+        if (new RequestBody(exchange.request()).read() >= 0) {
+            throw new Problem(Kind.UNSUPPORTED_MEDIA_TYPE, "MKCOL must not have a body");
+        }
+        Problem exists = notAllowed("a file or folder with this name exists");
+        if (folder(requester, name).isPresent() || file(requester, asFile(name)).isPresent()) {
+            throw exists;
+        }
+        requireParent(exchange, name);
+        try {
+            exchange.written(folders.create(requester, asFolder(name)), HttpServletResponse.SC_CREATED);
+        } catch (Problem problem) {
+            throw problem.kind() == Kind.PRECONDITION_FAILED ? exists : problem;
+        }
+    }
+
+    void delete(Exchange exchange, Key name) throws IOException {
+        Requester requester = exchange.requester();
+        requester.principal().requireInFolder(Permission.READ, name);
+        if (file(requester, name).isPresent()) {
+            WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
+            exchange.written(folders.values().delete(requester, name, options), HttpServletResponse.SC_NO_CONTENT);
+        } else {
+            Key folder = folder(requester, name).orElseThrow(Folders::notFound);
+            var _ = includesMembers(exchange.request());
+            onFolder(exchange, HttpServletResponse.SC_NO_CONTENT, detached -> folders.delete(detached, folder));
+        }
+    }
+
+    /** Whatever has the name of the destination is removed only after the transfer has succeeded. */
+    void transfer(Exchange exchange, Key name) throws IOException {
+        Requester requester = exchange.requester();
+        Transfer asked = Destinations.of(exchange.request(), paths);
+        String from = asFile(name).text() + "/";
+        String to = asFile(asked.destination()).text() + "/";
+        if (from.startsWith(to) || to.startsWith(from)) {
+            throw new Problem(Kind.FORBIDDEN, "the source and the destination must differ, and neither may contain the"
+                    + " other");
+        }
+        boolean isFile = file(requester, name).isPresent();
+        Transfer transfer = new Transfer(isFile ? name : folder(requester, name).orElseThrow(Folders::notFound),
+                isFile ? asFile(asked.destination()) : asFolder(asked.destination()), asked.isMove(), asked.overwrites());
+        requireParent(exchange, asked.destination());
+        Optional<Found> oldFile = file(requester, asFile(asked.destination()));
+        Optional<Key> oldFolder = folder(requester, asked.destination());
+        boolean isNew = oldFile.isEmpty() && oldFolder.isEmpty();
+        if (!isNew && !transfer.overwrites()) {
+            throw CopyService.destinationExists();
+        }
+        if (isFile) {
+            transferFile(exchange, transfer, oldFolder.filter(_ -> oldFile.isEmpty()));
+            return;
+        }
+        boolean withMembers = includesMembers(exchange.request());
+        Optional<Found> replaced = oldFile.filter(_ -> oldFolder.isEmpty());
+        replaced.ifPresent(file -> requester.principal().require(Action.DELETE, file.key()));
+        onFolder(exchange, isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_NO_CONTENT, detached -> {
+            List<Failure> failures = folders.transfer(detached, transfer, withMembers);
+            if (failures.isEmpty() && replaced.isPresent()) {
+                folders.deleteIfUnchanged(detached, replaced.get());
+            }
+            return failures;
+        });
+    }
+
+    private void transferFile(Exchange exchange, Transfer transfer, Optional<Key> replacedFolder) throws IOException {
+        replacedFolder.ifPresent(folder -> FolderService.authorizeDelete(exchange.requester(), folder));
+        WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
+        exchange.stored(folders.copies().transfer(exchange.requester(), transfer, options));
+        if (replacedFolder.isPresent()) {
+            onFolder(exchange, HttpServletResponse.SC_NO_CONTENT,
+                    detached -> folders.delete(detached, replacedFolder.get()));
+        }
+    }
+
+    /** RFC 4918 §9.2.1 lets a server refuse to change properties. */
+    void refuseProperties(Exchange exchange, Key name) throws IOException {
+        try (Reserved<Bytes> body = bodies.read(exchange.request())) {
+            PropertyRequest update = PropertyRequest.parseUpdate(body.get());
+            Key found = file(exchange.requester(), name).map(Found::key).or(() -> folder(exchange.requester(), name))
+                    .orElseThrow(Folders::notFound);
+            MultiStatus document = multiStatus(exchange, update);
+            document.addRefusal(found.text());
+            document.end();
+        }
+    }
+
+    /** Checks the headers of a request for a folder. */
+    private static boolean includesMembers(HttpServletRequest request) {
+        EntityTags.refuseConditions(request);
+        String depth = Folders.depth(request);
+        if (depth.equals("1") || (depth.equals("0") && !request.getMethod().equals("COPY"))) {
+            throw Problem.invalid(Kind.BAD_REQUEST, "Depth", depth, "infinity for a folder, or 0 for COPY");
+        }
+        return !depth.equals("0");
+    }
+
+    private interface FolderWork {
+
+        List<Failure> run(Requester detached) throws IOException;
+    }
+
+    private void onFolder(Exchange exchange, int status, FolderWork work) throws IOException {
+        if (!running.tryAcquire()) {
+            throw new Problem(Kind.NOT_APPLIED, "this node is already working on " + MAX_FOLDER_REQUESTS + " folders")
+                    .withHeader("Retry-After", "1").with("retryable", true);
+        }
+        List<Failure> failures;
+        try {
+            ServedConnection.markStream(exchange.request(), true);
+            ServedConnection.markWaiting(exchange.request());
+            failures = work.run(new Requester(exchange.requester().principal()));
+        } catch (Problem problem) {
+            throw problem.kind() == Kind.FORBIDDEN ? problem : problem.with("outcome", "unknown");
+        } finally {
+            running.release();
+            ServedConnection.markStream(exchange.request(), false);
+        }
+        if (failures.isEmpty()) {
+            exchange.response().setStatus(status);
+        } else if (Clients.isRclone(exchange.request())) { // it takes 207 for a success
+            Failure first = failures.getFirst();
+            throw first.problem().withDetail(failures.size() + " keys failed, such as " + first.key().text() + ": "
+                    + first.problem().getMessage()).with("outcome", "unknown");
+        } else {
+            MultiStatus document = multiStatus(exchange, PropertyRequest.ALL);
+            for (Failure each : failures) {
+                document.addFailure(each.key().text(), each.problem());
+            }
+            document.end();
+        }
+    }
+
+    private MultiStatus multiStatus(Exchange exchange, PropertyRequest properties) throws IOException {
+        exchange.response().setStatus(HttpStatus.MULTI_STATUS.value());
+        exchange.response().setContentType("application/xml");
+        return new MultiStatus(properties, new MultiStatus.Links("", ProxyPrefix.of(exchange.request()) + paths.prefix()),
+                exchange.response().getOutputStream());
+    }
+
+    /**
+     * A parent that the token may not read counts as present. So does any for rclone, which creates missing parents
+     * itself, but not the folder that its URL names.
+     */
+    private void requireParent(Exchange exchange, Key name) {
+        Requester requester = exchange.requester();
+        String parent = name.text().substring(0, asFile(name).text().lastIndexOf('/') + 1);
+        if (!parent.isEmpty() && !Clients.isRclone(exchange.request())
+                && requester.principal().allows(Permission.READ, Key.of(parent))
+                && !folders.exists(requester, Key.of(parent))) {
+            throw new Problem(Kind.FOLDER_CONFLICT, "the parent folder must exist; create it with MKCOL");
+        }
+    }
+
+    private Optional<Found> file(Requester requester, Key name) {
+        return name.text().endsWith("/") ? Optional.empty() : folders.find(requester, name);
+    }
+
+    private Optional<Key> folder(Requester requester, Key name) {
+        return asFile(name).length() < paths.names().maxBytes()
+                ? Optional.of(asFolder(name)).filter(folder -> folders.exists(requester, folder))
+                : Optional.empty();
+    }
+
+    private Key asFile(Key name) {
+        return name.text().endsWith("/") ? paths.names().of(name.text().substring(0, name.text().length() - 1)) : name;
+    }
+
+    private Key asFolder(Key name) {
+        return paths.names().of(asFile(name).text() + "/");
+    }
+
+    /** The problem of a method that this file or folder does not support. */
+    static Problem notAllowed(String detail) {
+        return new Problem(Kind.METHOD_NOT_ALLOWED, detail).withHeader("Allow",
+                "DELETE, PROPFIND, PROPPATCH, COPY, MOVE, OPTIONS");
+    }
+}

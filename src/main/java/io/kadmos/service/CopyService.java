@@ -1,0 +1,127 @@
+package io.kadmos.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+import io.kadmos.access.Action;
+import io.kadmos.access.Principal;
+import io.kadmos.dht.id.Key;
+import io.kadmos.dht.node.Consistency;
+import io.kadmos.dht.record.Marks;
+import io.kadmos.dht.record.Version;
+import io.kadmos.dht.register.Conditions;
+import io.kadmos.dht.register.PreconditionFailed;
+import io.kadmos.dht.register.Read;
+import io.kadmos.dht.register.Written;
+import io.kadmos.problem.Outcomes;
+import io.kadmos.problem.Problem;
+import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.Content;
+import io.kadmos.service.api.Requester;
+import io.kadmos.service.api.WriteOptions;
+import io.kadmos.service.policy.Policy;
+import io.kadmos.service.policy.PolicyEnforcer;
+import io.kadmos.service.store.LargeValues;
+import io.kadmos.service.value.Representation;
+
+/**
+ * Copies and moves one key of any size, with the permissions and policies of both keys. A move deletes its source only
+ * after the copy is stored, and only if the source is unchanged. Of two moves that cross, the later copy therefore
+ * makes the other move's delete fail, and one of the keys always remains. Thread-safe; blocks.
+ */
+@Component
+public final class CopyService {
+
+    private final KeyValueService values;
+    private final LargeValues large;
+    private final PolicyEnforcer policies;
+    private final ClusterService cluster;
+
+    CopyService(KeyValueService values, LargeValues large, PolicyEnforcer policies, ClusterService cluster) {
+        this.values = values;
+        this.large = large;
+        this.policies = policies;
+        this.cluster = cluster;
+    }
+
+    /** What to copy or move, and whether an existing destination is replaced. */
+    public record Transfer(Key source, Key destination, boolean isMove, boolean overwrites) {
+
+        void authorize(Principal principal) {
+            principal.require(Action.READ, source);
+            principal.require(Action.PUT, destination);
+            if (isMove) {
+                principal.require(Action.DELETE, source);
+            }
+        }
+    }
+
+    /** Returns the write of the destination. The conditions apply to the source, and the TTL to the destination. */
+    public Written transfer(Requester requester, Transfer transfer, WriteOptions options) throws IOException {
+        transfer.authorize(requester.principal());
+        if (transfer.source.equals(transfer.destination)) {
+            throw new Problem(Kind.FORBIDDEN, "the destination must differ from the source");
+        }
+        if (transfer.isMove && options.idempotencyKey().isPresent()) { // a retry would delete what it has not copied
+            throw new Problem(Kind.BAD_REQUEST, "a move must not have an Idempotency-Key; use If-Match to repeat it");
+        }
+        try (var found = values.open(requester, transfer.source, Consistency.LINEARIZABLE)) {
+            Read.Value value = found.get().orElseThrow(() -> Outcomes.notFound(Consistency.LINEARIZABLE));
+            if (!options.conditions().hold(Optional.of(value.version()))) {
+                throw Outcomes.preconditionFailed(new PreconditionFailed(Optional.of(value.version())));
+            }
+            Written copy = copy(requester, transfer, value, options);
+            if (transfer.isMove) {
+                deleteSource(requester, transfer.source, value.version(), copy);
+            }
+            return copy;
+        }
+    }
+
+    private Written copy(Requester requester, Transfer transfer, Read.Value value, WriteOptions options)
+            throws IOException {
+        Representation of = Representation.of(value.body());
+        Conditions conditions = transfer.overwrites ? Conditions.NONE : Conditions.NONE.andUnchanged(Optional.empty());
+        Duration timeToLive = options.timeToLive() == null ? timeLeft(transfer.source, value) : options.timeToLive();
+        try (InputStream bytes = large.open(requester, value.body())) {
+            return values.put(requester, transfer.destination,
+                    new Content(Marks.ofCopy(of.storedType()), of.contentEncoding(), of.length(), bytes),
+                    new WriteOptions(conditions, options.idempotencyKey(), timeToLive));
+        } catch (Problem problem) {
+            throw problem.kind() == Kind.PRECONDITION_FAILED ? destinationExists() : problem;
+        }
+    }
+
+    /** The problem of a transfer that must not overwrite. */
+    public static Problem destinationExists() {
+        return new Problem(Kind.PRECONDITION_FAILED, "the destination exists, and Overwrite is F");
+    }
+
+    /** A copy keeps the expiry, unless that comes from the policy of its source. */
+    private @Nullable Duration timeLeft(Key source, Read.Value value) {
+        Policy policy = policies.policies().of(source);
+        if (value.expiresAt() == null || (policy != null && (policy.isArchive() || policy.defaultTtl() != null))) {
+            return null;
+        }
+        return Duration.ofMillis(Math.max(1, Duration.between(cluster.time(), value.expiresAt()).toMillis()));
+    }
+
+    private void deleteSource(Requester requester, Key source, Version copied, Written copy) throws IOException {
+        if (copy.replicas() == 0) { // its version is unchanged, so a crossing move could still delete it
+            throw new Problem(Kind.WRITE_ONCE, "the destination is write-once and already has these bytes; delete the"
+                    + " source instead");
+        }
+        try {
+            values.delete(requester, source, WriteOptions.NONE.with(Conditions.NONE.andUnchanged(Optional.of(copied))));
+        } catch (Problem problem) {
+            throw new Problem(Kind.MOVE_INCOMPLETE, "the destination was written, but the source "
+                    + (problem.kind() == Kind.PRECONDITION_FAILED
+                            ? "has changed meanwhile"
+                            : "may remain: " + problem.getMessage())).with("outcome", "unknown");
+        }
+    }
+}
