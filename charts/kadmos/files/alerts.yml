@@ -214,6 +214,24 @@ groups:
           summary: 'The task {{ $labels.task }} of {{ $labels.instance }} makes no progress.'
           description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
           runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
+      - alert: KadmosQuotaNearlyFull
+        expr: max by (job, namespace, prefix) (kadmos_prefix_bytes / ignoring (kind) kadmos_prefix_limit_bytes{kind="quota"}) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The prefix {{ $labels.prefix }} uses more than 90% of its quota.'
+          description: Writes that grow the prefix will get 507. Delete keys, or raise the quota.
+          runbook_url: docs/troubleshooting.md#kadmosquotanearlyfull
+      - alert: KadmosPoliciesDiffer
+        expr: max by (job, namespace) (kadmos_policies_differing_nodes) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes have different prefix policies.
+          description: Policies are not enforced everywhere, and eviction is paused. Give all nodes the same valid file.
+          runbook_url: docs/troubleshooting.md#kadmospoliciesdiffer
       - alert: KadmosSlowDisk
         expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25
         for: 10m

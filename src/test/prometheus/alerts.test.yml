@@ -258,6 +258,37 @@ tests:
               description: Disk space is not freed, or corrupt data is not repaired. Check that all nodes are up, and read the log of this node.
               runbook_url: docs/troubleshooting.md#kadmosbackgroundstalled
 
+  - name: a nearly full quota and differing policies alert, and a full cache does not
+    interval: 1m
+    input_series:
+      - series: kadmos_prefix_bytes{job="kadmos", instance="a", prefix="q/"}
+        values: 95x15
+      - series: kadmos_prefix_limit_bytes{job="kadmos", instance="a", prefix="q/", kind="quota"}
+        values: 100x15
+      - series: kadmos_prefix_bytes{job="kadmos", instance="a", prefix="c/"}
+        values: 99x15
+      - series: kadmos_prefix_limit_bytes{job="kadmos", instance="a", prefix="c/", kind="cache"}
+        values: 100x15
+      - series: kadmos_policies_differing_nodes{job="kadmos", instance="a"}
+        values: 1x15
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: KadmosQuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos, prefix: q/}
+            exp_annotations:
+              summary: The prefix q/ uses more than 90% of its quota.
+              description: Writes that grow the prefix will get 507. Delete keys, or raise the quota.
+              runbook_url: docs/troubleshooting.md#kadmosquotanearlyfull
+      - eval_time: 12m
+        alertname: KadmosPoliciesDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kadmos}
+            exp_annotations:
+              summary: The nodes have different prefix policies.
+              description: Policies are not enforced everywhere, and eviction is paused. Give all nodes the same valid file.
+              runbook_url: docs/troubleshooting.md#kadmospoliciesdiffer
+
   - name: slow operations and slow disks alert by their 99th percentile
     interval: 30s
     input_series:

@@ -22,7 +22,7 @@ import io.kadmos.dht.record.NodeState;
 @Component
 final class NodeGauges implements MeterBinder {
 
-    private final Snapshot snapshot;
+    private final Snapshot<Measurements> snapshot;
 
     @Autowired
     NodeGauges(Node node) {
@@ -30,7 +30,7 @@ final class NodeGauges implements MeterBinder {
     }
 
     NodeGauges(Supplier<CompletableFuture<Measurements>> source) {
-        this.snapshot = new Snapshot(source, System::nanoTime);
+        this.snapshot = new Snapshot<>(source, System::nanoTime);
     }
 
     @Override
@@ -125,7 +125,7 @@ final class NodeGauges implements MeterBinder {
         }
     }
 
-    private Gauge.Builder<Snapshot> gauge(String name, String description, ToDoubleFunction<Measurements> value) {
+    private Gauge.Builder<Snapshot<Measurements>> gauge(String name, String description, ToDoubleFunction<Measurements> value) {
         return Gauge.builder(name, snapshot, each -> each.latest().map(value::applyAsDouble).orElse(Double.NaN))
                 .description(description).strongReference(true);
     }

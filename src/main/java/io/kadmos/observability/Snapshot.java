@@ -10,32 +10,30 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-import io.kadmos.dht.node.Measurements;
-
 /**
  * Caches the node's measurements for gauges that are read one after another. Queries the event loop at most once a
  * second, however many scrapes there are. Thread-safe; blocks for at most one second.
  */
-final class Snapshot {
+final class Snapshot<T> {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
     /** How long a scrape waits for a busy loop before it reports no values. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final Supplier<CompletableFuture<Measurements>> source;
+    private final Supplier<CompletableFuture<T>> source;
     private final LongSupplier nanoTime;
-    private @Nullable Measurements latest;
+    private @Nullable T latest;
     private long takenNanos;
 
     /** Creates a cache that measures its age with a clock such as {@link System#nanoTime}. */
-    Snapshot(Supplier<CompletableFuture<Measurements>> source, LongSupplier nanoTime) {
+    Snapshot(Supplier<CompletableFuture<T>> source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
         this.takenNanos = nanoTime.getAsLong() - MAX_AGE.toNanos();
     }
 
     /** The latest measurements; empty if the node is not running or not responding. */
-    synchronized Optional<Measurements> latest() {
+    synchronized Optional<T> latest() {
         if (nanoTime.getAsLong() - takenNanos >= MAX_AGE.toNanos()) {
             latest = take();
             takenNanos = nanoTime.getAsLong();
@@ -43,7 +41,7 @@ final class Snapshot {
         return Optional.ofNullable(latest);
     }
 
-    private @Nullable Measurements take() {
+    private @Nullable T take() {
         try {
             return source.get().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import io.kadmos.GeneratedPage;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.message.RequestType;
+import io.kadmos.service.policy.Policies;
+import io.kadmos.service.policy.PolicyEnforcer;
 
 /** Generates the metrics reference from a scrape of all meters. */
 final class MetricsPageTest {
@@ -62,6 +65,9 @@ final class MetricsPageTest {
         meters.queuedWrites(() -> 0);
         List.of("stream", "wait").forEach(kind -> meters.subscribers(kind, () -> 0));
         new NodeGauges(() -> CompletableFuture.failedFuture(new IllegalStateException("no node"))).bindTo(registry);
+        new PrefixMeters(registry, () -> CompletableFuture.failedFuture(new IllegalStateException("no node"))).track(
+                Policies.parse("policies: [{prefix: gradle/, cache-size: 1GB}, {prefix: maven/, quota: 1GB}]"),
+                _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()));
         CallTimers calls = new CallTimers(registry);
         for (RequestType type : RequestType.values()) {
             calls.made(type.typeName(), CallEnd.ANSWERED);
@@ -75,7 +81,7 @@ final class MetricsPageTest {
         LABEL.matcher(series).results().filter(label -> !label.group(1).equals("le")).forEach(label -> labels
                 .computeIfAbsent(label.group(1), _ -> new TreeSet<>()).add("`" + label.group(2) + "`"));
         return labels.entrySet().stream()
-                .map(label -> "- " + wrap("Label `" + label.getKey() + "`: " + String.join(", ", label.getValue()),
+                .map(label -> "- " + wrap("Label `" + label.getKey() + "`: " + (label.getKey().equals("prefix") ? "a prefix of the policies file" : String.join(", ", label.getValue())),
                         "\n  "))
                 .collect(Collectors.joining());
     }

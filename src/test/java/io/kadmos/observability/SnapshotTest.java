@@ -28,7 +28,7 @@ final class SnapshotTest {
     void asksTheNodeOnceForManyGaugesAndAgainASecondLater() {
         AtomicInteger asked = new AtomicInteger();
         AtomicLong nanos = new AtomicLong();
-        Snapshot snapshot = new Snapshot(() -> {
+        Snapshot<Measurements> snapshot = new Snapshot<>(() -> {
             asked.incrementAndGet();
             return CompletableFuture.completedFuture(NUMBERS);
         }, nanos::get);
@@ -45,7 +45,7 @@ final class SnapshotTest {
 
     @Test
     void hasNoNumbersOfANodeThatDoesNotRun() {
-        Snapshot snapshot = new Snapshot(() -> CompletableFuture.failedFuture(new IllegalStateException("stopped")),
+        Snapshot<Measurements> snapshot = new Snapshot<>(() -> CompletableFuture.failedFuture(new IllegalStateException("stopped")),
                 () -> 0);
 
         assertThat(snapshot.latest()).isEmpty();

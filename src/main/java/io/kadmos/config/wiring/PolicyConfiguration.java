@@ -1,6 +1,8 @@
 package io.kadmos.config.wiring;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -10,6 +12,8 @@ import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.settings.ReloadTimer;
 import io.kadmos.config.settings.Reloaded;
 import io.kadmos.config.settings.SettingFiles;
+import io.kadmos.dht.node.Node;
+import io.kadmos.observability.PrefixMeters;
 import io.kadmos.service.limits.Admission;
 import io.kadmos.service.limits.CacheShare;
 import io.kadmos.service.policy.Policies;
@@ -26,9 +30,15 @@ class PolicyConfiguration {
         return new CacheShare(admission, shares.clientBytes(), shares.streamedChunks());
     }
 
+    @Bean
+    PrefixMeters prefixMeters(MeterRegistry registry, Node node) {
+        return new PrefixMeters(registry, node::usage);
+    }
+
     /** Runs before the client port opens. */
     @Bean
-    SmartInitializingSingleton policyChanges(KadmosSettings settings, PolicyEnforcer enforcer, ReloadTimer timer) {
+    SmartInitializingSingleton policyChanges(KadmosSettings settings, PolicyEnforcer enforcer, ReloadTimer timer,
+            PrefixMeters meters) {
         String file = settings.policies().file();
         if (file == null || file.isBlank()) {
             return () -> {};
@@ -36,9 +46,13 @@ class PolicyConfiguration {
         var policies = Reloaded.read("kadmos.policies.file=" + file,
                 () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse);
         double reserve = settings.storage().cacheReserve().fraction();
+        Consumer<Policies> apply = next -> {
+            enforcer.replace(next, reserve);
+            meters.track(next, enforcer::readsOf);
+        };
         return () -> {
-            enforcer.replace(policies.first(), reserve);
-            timer.watch(policies, changed -> enforcer.replace(changed, reserve));
+            apply.accept(policies.first());
+            timer.watch(policies, apply);
         };
     }
 }

@@ -3,6 +3,7 @@ package io.kadmos.service.policy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
 
@@ -42,5 +43,21 @@ public record Policy(String prefix, long cacheBytes, long quotaBytes, @Nullable 
         return history == null || isArchive()
                 ? Optional.empty()
                 : Optional.of(history.prefix + key.text().substring(prefix.length()) + "/");
+    }
+
+    /** The cache size or the quota; 0 if there is neither. */
+    public long limitBytes() {
+        return Math.max(cacheBytes, quotaBytes);
+    }
+
+    /** The names of the options that apply, for reports. */
+    public List<String> options() {
+        if (history != null) {
+            return List.of(isArchive() ? "archive" : "history");
+        }
+        return isCache()
+                ? List.of("cache")
+                : Stream.of(quotaBytes > 0 ? "quota" : "", writeOnceExcept != null ? "write-once" : "",
+                        defaultTtl != null ? "default-ttl" : "").filter(name -> !name.isEmpty()).toList();
     }
 }

@@ -1,0 +1,54 @@
+package io.kadmos.http.admin;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+import io.kadmos.dht.record.PrefixUsage;
+import io.kadmos.dht.register.ClusterUsage;
+import io.kadmos.service.ClusterService;
+import io.kadmos.service.policy.Policies;
+import io.kadmos.service.policy.Policy;
+import io.kadmos.service.policy.PolicyEnforcer;
+
+/** {@code /cluster/usage}: the policies of this node, and what their prefixes use in the whole cluster. */
+@RestController
+final class UsageController {
+
+    private final ClusterService cluster;
+    private final PolicyEnforcer policies;
+
+    UsageController(ClusterService cluster, PolicyEnforcer policies) {
+        this.cluster = cluster;
+        this.policies = policies;
+    }
+
+    record UsageView(String policiesHash, List<String> differingNodes, boolean cacheReserveReached,
+            List<PrefixView> prefixes) {}
+
+    /** The counts are null until some node has counted the prefix. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record PrefixView(String prefix, List<String> policy, @Nullable Long keys, @Nullable Long bytes,
+            @Nullable Long limit, @Nullable Long unevictableBytes) {
+
+        static PrefixView of(Policy policy, Optional<PrefixUsage> usage) {
+            return new PrefixView(policy.prefix(), policy.options(), usage.map(PrefixUsage::keys).orElse(null),
+                    usage.map(PrefixUsage::bytes).orElse(null), policy.limitBytes() == 0 ? null : policy.limitBytes(),
+                    usage.filter(_ -> policy.isCache()).map(each -> each.bytes() - each.evictableBytes()).orElse(null));
+        }
+    }
+
+    @GetMapping("/cluster/usage")
+    UsageView usage() {
+        Policies inForce = policies.policies();
+        ClusterUsage usage = cluster.usage();
+        return new UsageView(HexFormat.of().toHexDigits(inForce.hash()), usage.differingNodes(),
+                usage.isInReserve() && inForce.all().stream().anyMatch(Policy::isCache), inForce.all().stream()
+                        .map(each -> PrefixView.of(each, Optional.ofNullable(usage.prefixes().get(each.prefix()))))
+                        .toList());
+    }
+}
