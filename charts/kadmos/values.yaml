@@ -52,6 +52,9 @@ replication:
 # Any setting, nested or with dots, such as kadmos.http.request-deadline: 3s. Takes precedence over all other values.
 config: {}
 
+# Caches, quotas, write-once prefixes and history, such as {prefix: gradle/, cache-size: 5GB}. See docs/policies.md.
+policies: []
+
 zones:
   # Where a pod finds the zone of its Kubernetes node. podLabel needs Kubernetes 1.35 and no permission. endpointSlice
   # needs the permission to list EndpointSlices in the namespace. auto uses podLabel from 1.35 on, and endpointSlice

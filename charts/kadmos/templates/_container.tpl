@@ -52,6 +52,9 @@ volumeMounts:
   {{- if .Values.tls.enabled }}
   - { name: tls, mountPath: /etc/kadmos/tls, readOnly: true }
   {{- end }}
+  {{- if .Values.policies }}
+  - { name: policies, mountPath: /etc/kadmos/policies, readOnly: true }
+  {{- end }}
   {{- with .Values.extraVolumeMounts }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
@@ -111,6 +114,9 @@ volumeMounts:
 - { name: KADMOS_HTTP_AUTH_MODE, value: token }
 - { name: KADMOS_HTTP_AUTH_TOKENSFILE, value: /etc/kadmos/tokens/tokens.yaml }
 {{- end }}
+{{- if .Values.policies }}
+- { name: KADMOS_POLICIES_FILE, value: /etc/kadmos/policies/policies.yaml }
+{{- end }}
 {{- /* With --reuse-values, a value that an earlier chart lacks is missing: the parentheses allow that. */}}
 {{- with (.Values.browsers).allowedOrigins }}
 - { name: KADMOS_HTTP_ALLOWEDORIGINS, value: {{ join "," . | quote }} }
@@ -167,6 +173,10 @@ volumeMounts:
 {{- if .Values.auth.enabled }}
 - name: tokens
   secret: { secretName: {{ include "kadmos.tokensSecretName" . }}, defaultMode: 0440 }
+{{- end }}
+{{- if .Values.policies }}
+- name: policies
+  configMap: { name: {{ include "kadmos.fullname" . }}-policies }
 {{- end }}
 {{- if .Values.tls.enabled }}
 - name: tls
