@@ -38,6 +38,9 @@ final class BackupCommand implements Action {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Export only the keys with this prefix.")
     String prefix = "";
 
+    @Option(names = "--include-caches", description = "Also export the values that a cache policy may evict.")
+    boolean includesCaches;
+
     @Option(names = "--keep", paramLabel = "N", description = "After a successful backup into a directory, delete all"
             + " but the N newest backups that this command wrote there for the same cluster and prefix.")
     @Nullable Integer keep;
@@ -98,6 +101,7 @@ final class BackupCommand implements Action {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         boolean compresses = file.toString().toLowerCase(Locale.ROOT).endsWith(".gz");
         Request request = new Request("GET", "/cluster/export").parameter("partial", "").prefix(prefix).slow()
+                .parameter("includeCaches", includesCaches ? "" : null)
                 .header("Accept-Encoding", compresses ? "gzip" : "identity");
         try (TemporaryFile temporary = BackupSeries.temporaryFileIn(directory)) {
             BackupScan backup = nodes.send(request,

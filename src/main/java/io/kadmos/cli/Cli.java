@@ -52,6 +52,9 @@ public final class Cli {
         commands.put("delete", DeleteCommand::new);
         commands.put("list", ListCommand::new);
         commands.put("watch", WatchCommand::new);
+        commands.put("history", HistoryCommand::new);
+        commands.put("revert", RevertCommand::new);
+        commands.put("usage", UsageCommand::new);
         commands.put("backup", BackupCommand::new);
         commands.put("restore", RestoreCommand::new);
         commands.put("can-stop", CanStopCommand::new);

@@ -9,12 +9,22 @@ import picocli.CommandLine.Parameters;
 import io.kadmos.service.value.Json;
 
 /** {@code kadmos delete}. */
-@Command(description = "Delete a key. Succeeds also if the key does not exist.", footer = {"%nExample:",
-        "  kadmos delete color"})
+@Command(description = "Delete a key, which need not exist, or all keys with a prefix.", footer = {"%nExample:",
+        "  kadmos delete color", "  kadmos delete --prefix gradle/"})
 final class DeleteCommand implements Action {
 
-    @Parameters(paramLabel = "KEY", description = "The key.")
-    String key = "";
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
+    @Nullable String key;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Delete all keys with this prefix, after a preview"
+            + " and a confirmation.")
+    @Nullable String prefix;
+
+    @Option(names = "--yes", description = "With --prefix, do not ask for confirmation.")
+    boolean isConfirmed;
+
+    @Option(names = "--dry-run", description = "With --prefix, only show the preview.")
+    boolean isDryRun;
 
     @Option(names = "--if-match", paramLabel = "ETAG", description = "Delete only if the key has this ETag.")
     @Nullable String ifMatch;
@@ -24,6 +34,15 @@ final class DeleteCommand implements Action {
 
     @Override
     public void run(Terminal terminal) {
+        if (prefix != null && !prefix.isEmpty() && key == null && ifMatch == null) {
+            Json result = new PrefixDelete(options.connect(terminal), terminal, prefix).run(isConfirmed, isDryRun);
+            terminal.print(options.isJson ? result.toString() : "Deleted " + result.number("deleted") + " keys");
+            return;
+        }
+        if (key == null || prefix != null || isDryRun) {
+            throw Failure.usage("the command must have either a KEY, optionally with --if-match, or a --prefix that is"
+                    + " not empty, optionally with --dry-run");
+        }
         Request request = Request.ofKey("DELETE", key).idempotent().header("If-Match", ifMatch);
         Json result = options.connect(terminal).send(request,
                 response -> new Json().put("key", key)

@@ -42,7 +42,7 @@ record NodeSpace(Json node) {
         return node.object("storage").number(member);
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / BITS_PER_UNIT;
         return String.format(Locale.ROOT, unit == 0 ? "%.0f%s" : "%.1f%s",
                 bytes / (double) (1L << (BITS_PER_UNIT * unit)), UNITS.get(unit));

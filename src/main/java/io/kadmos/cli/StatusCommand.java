@@ -3,8 +3,6 @@ package io.kadmos.cli;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -106,12 +104,7 @@ final class StatusCommand implements Action {
         state.nodes().stream().sorted(Comparator.comparing(node -> node.text("name")))
                 .forEach(node -> rows.add(Stream.concat(row(node, state).stream(), new NodeSpace(node).cells())
                         .map(Terminal::escape).toList()));
-        for (List<String> row : rows) {
-            terminal.print(IntStream.range(0, row.size()).mapToObj(column -> {
-                int width = rows.stream().mapToInt(each -> each.get(column).length()).max().orElseThrow();
-                return row.get(column) + " ".repeat(width - row.get(column).length());
-            }).collect(Collectors.joining("  ")).stripTrailing());
-        }
+        terminal.printTable(rows);
     }
 
     private static List<String> row(Json node, ClusterState state) {

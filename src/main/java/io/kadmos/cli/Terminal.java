@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The standard streams and the environment of a command. Results go to standard output, and everything else to standard
@@ -201,5 +203,15 @@ final class Terminal {
     static String escape(String text) {
         return UNSAFE.matcher(text)
                 .replaceAll(match -> Matcher.quoteReplacement("\\u%04x".formatted((int) match.group().charAt(0))));
+    }
+
+    /** Prints rows of equal length in aligned columns. */
+    void printTable(List<List<String>> rows) {
+        for (List<String> row : rows) {
+            print(IntStream.range(0, row.size()).mapToObj(column -> {
+                int width = rows.stream().mapToInt(each -> each.get(column).length()).max().orElseThrow();
+                return row.get(column) + " ".repeat(width - row.get(column).length());
+            }).collect(Collectors.joining("  ")).stripTrailing());
+        }
     }
 }

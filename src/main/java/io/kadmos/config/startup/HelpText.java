@@ -19,8 +19,9 @@ final class HelpText {
             java -jar kadmos.jar [serve] [--name=value ...]   start one node
             java -jar kadmos.jar --local-cluster              start five nodes in one process, for local trials
             java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete,
-                                                              list, watch, backup, restore, can-stop, drain,
-                                                              remove-node, recover, token, completion
+                                                              list, watch, history, revert, usage, backup, restore,
+                                                              can-stop, drain, remove-node, recover, token,
+                                                              completion
             java -jar kadmos.jar --help                       print this help
             java -jar kadmos.jar --version                    print the version
 

@@ -1,0 +1,53 @@
+package io.kadmos.cli;
+
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import io.kadmos.service.value.Json;
+
+/** {@code kadmos usage}. */
+@Command(description = "Show the keys, the size and the limit of each prefix that has a policy.", footer = {
+        "%nThe exit code is 1 if the nodes have different policies.", "%nExample:", "  kadmos usage"})
+final class UsageCommand implements Action {
+
+    @Mixin
+    ClientOptions options = new ClientOptions();
+
+    @Override
+    public void run(Terminal terminal) {
+        Json usage = options.connect(terminal).send(new Request("GET", "/cluster/usage"),
+                response -> response.jsonWith("prefixes", "differingNodes"));
+        List<Json> prefixes = usage.list("prefixes", Json.class);
+        if (options.isJson) {
+            terminal.print(usage.toString());
+        } else if (prefixes.isEmpty()) {
+            terminal.print("This node has no policies; see the setting kadmos.policies.file.");
+        } else {
+            terminal.printTable(Stream.concat(
+                    Stream.of(List.of("PREFIX", "POLICY", "KEYS", "SIZE", "LIMIT", "USED", "NOT EVICTABLE")),
+                    prefixes.stream().map(UsageCommand::row)).toList());
+        }
+        if (usage.isTrue("cacheReserveReached")) {
+            terminal.report("Warning: a disk has no space left for caches; run kadmos status");
+        }
+        List<String> differing = usage.list("differingNodes", String.class);
+        if (!differing.isEmpty()) {
+            throw new Failure("eviction is paused, because these nodes have other policies than the node that"
+                    + " responded: " + String.join(", ", differing));
+        }
+    }
+
+    private static List<String> row(Json prefix) {
+        boolean hasShare = prefix.has("bytes") && prefix.number("limit") > 0;
+        return List.of(Terminal.escape(prefix.text("prefix")), String.join(",", prefix.list("policy", String.class)),
+                prefix.has("keys") ? Long.toString(prefix.number("keys")) : "counting", size(prefix, "bytes"),
+                size(prefix, "limit"), hasShare ? 100 * prefix.number("bytes") / prefix.number("limit") + "%" : "-",
+                size(prefix, "unevictableBytes"));
+    }
+
+    private static String size(Json prefix, String member) {
+        return prefix.has(member) ? NodeSpace.size(prefix.number(member)) : "-";
+    }
+}
