@@ -7,6 +7,7 @@ import { Journal } from './journal.js';
 import { KeyPanel } from './keys.js';
 import { make, wireAccess } from './page.js';
 import { wireTheme } from './theme.js';
+import { showUsage } from './usage.js';
 import { size } from './words.js';
 
 /** Round-trip times and slot counts change without events, so the page also polls. */
@@ -115,7 +116,7 @@ async function refresh() {
   try {
     const [cluster, { nodes }] = await Promise.all([get('/cluster'), get('/cluster/nodes')]);
     show(cluster, nodes);
-    await Promise.all([keys.refreshMembers(), state.routing && showRouting(state.routing)]);
+    await Promise.all([get('/cluster/usage').then(showUsage), keys.refreshMembers(), state.routing && showRouting(state.routing)]);
   } catch (problem) {
     health(`request failed: ${problem.message}`, 'bad');
   }

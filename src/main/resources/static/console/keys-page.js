@@ -12,7 +12,10 @@ import { plain } from './words.js';
 const SETTLING_MS = 500;
 
 const element = id => document.getElementById(id);
-const value = new ValueView(() => list.reload());
+const value = new ValueView(() => list.reload(), key => {
+  choose(key);
+  list.reload();
+});
 const list = new KeyList(choose, follow);
 const changes = new Changes(key => refreshSoon(key === value.key), () => refreshSoon(true), choose);
 const uploads = new Transfer('upload');
@@ -85,6 +88,10 @@ element('upload').addEventListener('submit', async event => {
   if (await uploads.upload(key, element('upload-file').files[0], element('upload-replace').checked)) {
     refreshSoon(key === value.key);
   }
+});
+element('open-key').addEventListener('submit', event => {
+  event.preventDefault();
+  choose(element('open-name').value);
 });
 element('reload').addEventListener('click', reload);
 ['list', 'key'].forEach(each => element(`follow-${each}`).addEventListener('click', () => {

@@ -1,6 +1,7 @@
 // Shows the value of the selected key. Values are untrusted, so they are shown as text and never as HTML.
 
 import { escaped, pathOf, readStored, send, skipIfLarge, succeeded, timeOf } from './api.js';
+import { History } from './history.js';
 import { Transfer } from './transfer.js';
 import { advice, moment, plain, size, textOf } from './words.js';
 
@@ -9,7 +10,9 @@ const MAX_SHOWN = 20000;
 const element = id => document.getElementById(id);
 
 export class ValueView {
-  constructor(onDeleted) {
+  constructor(onDeleted, choose) {
+    this.history = new History(choose);
+    this.historyFolder = null;
     this.key = null;
     this.requestId = 0;
     this.isLarge = false;
@@ -40,7 +43,12 @@ export class ValueView {
     }
     const requestId = ++this.requestId;
     try {
-      const response = await succeeded(await readStored(this.key));
+      const response = await readStored(this.key);
+      if (requestId === this.requestId) {
+        this.historyFolder = response.headers.get('Kadmos-History');
+        this.history.show(this.key, this.historyFolder);
+      }
+      await succeeded(response);
       const largeSize = skipIfLarge(response);
       const bytes = largeSize ? null : await response.arrayBuffer();
       if (requestId === this.requestId) {
@@ -58,7 +66,7 @@ export class ValueView {
   /** Deletes the version that is shown, after a confirmation. */
   async delete() {
     const { key, version } = this;
-    if (!confirm(`Delete ${plain(key)}? This cannot be undone.`)) {
+    if (!confirm(`Delete ${plain(key)}? ${this.historyFolder ? 'Its prefix keeps a history.' : 'This cannot be undone.'}`)) {
       return;
     }
     try {
@@ -66,6 +74,7 @@ export class ValueView {
       if (key === this.key) {
         this.clear();
         this.note('', 'deleted');
+        this.history.show(key, this.historyFolder);
       }
     } catch (problem) {
       this.note('bad', `deleting ${plain(key)} failed: ${problem.status === 412 ? 'the value has changed; reload it first' : advice(problem)}`);
