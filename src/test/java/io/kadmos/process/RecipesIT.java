@@ -74,10 +74,14 @@ final class RecipesIT {
         Path tokens = Files.writeString(clusterDirectory.resolve("tokens.yaml"), "tokens:\n"
                 + Stream.of("tofu", "maven", "ccache", "clients")
                         .map(name -> TokenFile.token(name, name + "/", "read, write")).collect(Collectors.joining())
+                + TokenFile.token("operator", "", "read, write, delete, admin")
                 + TokenFile.token("files", "files/", "read, write, delete"));
+        Path policies = Files.writeString(clusterDirectory.resolve("policies.yaml"),
+                Pattern.compile("Policy: `(.*)`").matcher(Files.readString(Path.of("docs/recipes.md"))).results()
+                        .map(policy -> policy.group(1)).collect(Collectors.joining(", ", "policies: [", "]")));
         cluster = new ProcessCluster(clusterDirectory, List.of("a", "b", "c"), "--server.address=127.0.0.1",
                 "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens,
-                "--kadmos.http.request-deadline=20s");
+                "--kadmos.http.request-deadline=20s", "--kadmos.policies.file=" + policies);
         cluster.form();
     }
 
@@ -107,6 +111,36 @@ final class RecipesIT {
         assertThat(directory.resolve("local/example/library/1-SNAPSHOT/library-1-SNAPSHOT.jar"))
                 .hasSameBinaryContentAs(directory.resolve("library/target/library-1-SNAPSHOT.jar"));
         assertThat(largestValue("maven")).isGreaterThan(LARGE_BYTES);
+
+        assertThat(run("maven", """
+                deploy() {
+                  echo $2 > release.jar
+                  %s -f library deploy:deploy-file -Dfile=$PWD/release.jar -DgroupId=example -DartifactId=release \\
+                    -Dversion=$1 -DrepositoryId=kadmos -Durl=%s/kv/maven/releases
+                }
+                deploy 1 first
+                if deploy 1 changed; then exit 1; fi
+                deploy 2 changed
+                """.formatted(maven, url("a")))).contains("409");
+    }
+
+    @Test
+    void aDestroyedStateIsRevertedAndItsHistoryCanBeCleared() throws Exception {
+        Tool.named("tofu");
+        List<String> recipe = recipe("OpenTofu and Terraform", "a");
+        write("main.tf", recipe.getFirst().replace("prod", "test") + "resource \"terraform_data\" \"kept\" {}\n");
+
+        assertThat(run("operator", recipe.getLast() + """
+                kadmos() { KADMOS_URL=%s "$JAVA" -XX:TieredStopAtLevel=1 -jar '%s' "$@"; }
+                tofu destroy -auto-approve
+                kadmos revert tofu/test/state $(kadmos history tofu/test/state | awk 'NR == 2 { print $1 }')
+                tofu plan -detailed-exitcode
+                kadmos usage
+                if echo n | kadmos delete --prefix history/tofu/test/; then exit 1; fi
+                kadmos delete --prefix history/tofu/test/ --yes
+                kadmos history tofu/test/state
+                """.formatted(url("b"), ProcessNode.jar())))
+                .contains("No changes", "quota,write-once", "Deleted 2 keys", "no earlier values");
     }
 
     @Test
