@@ -22,7 +22,7 @@ x-node: &node
     SPRING_CONFIG_IMPORT: configtree:/secret/
   depends_on:
     secret: { condition: service_completed_successfully }
-  mem_limit: 512m
+  mem_limit: 1g
   read_only: true
   tmpfs: /tmp
   cap_drop: [ALL]
