@@ -125,6 +125,7 @@ async function refresh() {
 function take(message) {
   if (message.event === 'snapshot') {
     show(message.data.cluster, message.data.nodes);
+    refreshSoon(); // a snapshot lacks the usage
     return;
   }
   if (message.event === 'slots' || message.event === 'transfer') {

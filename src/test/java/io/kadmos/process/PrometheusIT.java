@@ -83,7 +83,8 @@ final class PrometheusIT {
     @Test
     void scrapesAllMetricsServesTheDashboardAndDetectsALoss() throws Exception {
         Tool.named("prometheus");
-        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
+        Path policies = Files.writeString(directory.resolve("policies"), "policies: [{prefix: c/, cache-size: 1GB}]");
+        try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, "--kadmos.policies.file=" + policies)) {
             cluster.form();
             work(cluster);
             tellsWhatIsPromised(cluster.node("alice").metrics());
