@@ -157,11 +157,11 @@ final class Terminal {
     }
 
     /** Asks a question, unless {@code --yes} was given. @throws Failure unless the operator confirms */
-    void confirm(String question, boolean isConfirmed) {
+    void confirm(String request, boolean isConfirmed) {
         if (isConfirmed) {
             return;
         }
-        err.print(escape(question) + " [y/N] ");
+        err.print(escape(request) + " [y/N] ");
         try {
             String reply = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
             if (reply == null) {

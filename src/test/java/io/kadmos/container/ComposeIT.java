@@ -115,7 +115,7 @@ final class ComposeIT {
     private static void awaitHandOver() {
         HttpRequest nodes = HttpRequest.newBuilder(URI.create("http://localhost:" + FIRST_PORT + "/cluster/nodes"))
                 .build();
-        await().atMost(ContainerNode.PATIENCE).pollInterval(Duration.ofSeconds(1))
+        await().atMost(ContainerNode.TIMEOUT).pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(JsonMapper.shared().readTree(send(nodes).body()).get("nodes")
                         .valueStream().map(node -> node.get("name").asString() + " " + node.get("slots")))
                         .contains("kadmos-4 2048", "kadmos-5 2048"));

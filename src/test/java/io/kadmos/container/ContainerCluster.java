@@ -28,16 +28,16 @@ final class ContainerCluster implements AutoCloseable {
     }
 
     /** Starts three nodes from an image and waits until they are ready. */
-    static ContainerCluster formed(String image) throws InterruptedException {
-        return formed(image, List.of("alice", "bob", "carol"));
+    static ContainerCluster bootstrapped(String image) throws InterruptedException {
+        return bootstrapped(image, List.of("alice", "bob", "carol"));
     }
 
     /** Starts a cluster of the one node alice and waits until it is ready. */
     static ContainerCluster single(String image) throws InterruptedException {
-        return formed(image, List.of("alice"));
+        return bootstrapped(image, List.of("alice"));
     }
 
-    private static ContainerCluster formed(String image, List<String> initialMembers) throws InterruptedException {
+    private static ContainerCluster bootstrapped(String image, List<String> initialMembers) throws InterruptedException {
         ContainerCluster cluster = new ContainerCluster(image, initialMembers);
         for (String initial : initialMembers) {
             cluster.add(initial, SECRET).start();
@@ -78,7 +78,7 @@ final class ContainerCluster implements AutoCloseable {
 
     /** Waits until every slot is fully replicated and every node holds slots, so that any one node may fail. */
     void awaitWhole() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + ContainerNode.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + ContainerNode.TIMEOUT.toNanos();
         for (ContainerNode node : nodes) {
             while (!isWhole(node)) {
                 if (System.nanoTime() > deadline) {

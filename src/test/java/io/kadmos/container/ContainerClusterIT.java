@@ -36,7 +36,7 @@ final class ContainerClusterIT {
     @BeforeAll
     static void form() throws IOException, InterruptedException {
         image = KadmosImage.build();
-        cluster = ContainerCluster.formed(image);
+        cluster = ContainerCluster.bootstrapped(image);
     }
 
     @BeforeEach

@@ -33,7 +33,7 @@ final class ContainerNode {
     private static final long MEMORY_BYTES = 512L << 20;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     /** Generous, because several nodes start at once on a busy build machine. */
-    static final Duration PATIENCE = Duration.ofMinutes(4);
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
     static final long POLL_MILLIS = 200;
     private static final int STOP_SECONDS = 30;
     /** In bytes, including the IP header. */
@@ -58,7 +58,7 @@ final class ContainerNode {
                 .withEnv(settings)
                 .withTmpFs(Map.of("/tmp", "rw"))
                 .withCreateContainerCmdModifier(this::harden)
-                .waitingFor(Wait.forListeningPorts(HTTP, MANAGEMENT).withStartupTimeout(PATIENCE));
+                .waitingFor(Wait.forListeningPorts(HTTP, MANAGEMENT).withStartupTimeout(TIMEOUT));
     }
 
     private void harden(CreateContainerCmd command) {
@@ -157,7 +157,7 @@ final class ContainerNode {
 
     /** Waits until the readiness response contains the text. */
     void await(String expected) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         String seen = readiness();
         while (!seen.contains(expected)) {
             if (System.nanoTime() > deadline) {

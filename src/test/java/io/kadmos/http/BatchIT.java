@@ -28,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class BatchIT {
 
     private static final String TYPE = "Content-Type: application/x-ndjson";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int LARGE = 100_000;
 
     private static RunningGateway gateway;
@@ -55,7 +55,7 @@ final class BatchIT {
 
     @Test
     void respondsLineByLine() {
-        List<JsonNode> answers = batch("""
+        List<JsonNode> responses = batch("""
                 {"put":"one","text":"hello"}
                 {"get":"one"}
                 {"put":"two","value":"AP8","contentType":"image/x","ttl":"1h"}
@@ -63,40 +63,40 @@ final class BatchIT {
                 {"put":"one","text":"again","ifNoneMatch":"*"}
                 {"delete":"one"}
                 {"get":"one"}""");
-        assertThat(answers).extracting(each -> each.get("status").asInt())
+        assertThat(responses).extracting(each -> each.get("status").asInt())
                 .containsExactly(201, 200, 201, 200, 412, 204, 404);
-        assertThat(answers.get(1).get("text").asString()).isEqualTo("hello");
-        assertThat(answers.get(1).get("contentType").asString()).isEqualTo("text/plain;charset=utf-8");
-        assertThat(answers.get(3).get("value").asString()).isEqualTo("AP8=");
-        assertThat(answers.get(3).has("expiresAt")).isTrue();
-        assertThat(answers.get(4).get("etag")).isEqualTo(answers.get(0).get("etag"));
-        assertThat(answers.get(6).get("type").asString()).isEqualTo("/problems/not-found");
+        assertThat(responses.get(1).get("text").asString()).isEqualTo("hello");
+        assertThat(responses.get(1).get("contentType").asString()).isEqualTo("text/plain;charset=utf-8");
+        assertThat(responses.get(3).get("value").asString()).isEqualTo("AP8=");
+        assertThat(responses.get(3).has("expiresAt")).isTrue();
+        assertThat(responses.get(4).get("etag")).isEqualTo(responses.get(0).get("etag"));
+        assertThat(responses.get(6).get("type").asString()).isEqualTo("/problems/not-found");
         assertThat(gateway.get("/kv/two").headers().firstValue("ETag"))
-                .contains('"' + answers.get(2).get("etag").asString() + '"');
+                .contains('"' + responses.get(2).get("etag").asString() + '"');
     }
 
     @Test
     void returnsValidTextAsText() {
         String text = "\"\\\n\u0001é😀".repeat(5_000);
         gateway.put("/kv/text", text, "Content-Type: text/plain");
-        List<JsonNode> answers = batch("""
+        List<JsonNode> responses = batch("""
                 {"get":"text"}
                 {"put":"text","value":"/w==","contentType":"text/plain"}
                 {"get":"text"}
                 """);
-        assertThat(answers.get(0).get("text").asString()).isEqualTo(text);
-        assertThat(answers.get(2).get("value").asString()).isEqualTo("/w==");
-        assertThat(answers.get(2).has("text")).isFalse();
+        assertThat(responses.get(0).get("text").asString()).isEqualTo(text);
+        assertThat(responses.get(2).get("value").asString()).isEqualTo("/w==");
+        assertThat(responses.get(2).has("text")).isFalse();
     }
 
     @Test
     void operationsOnOneKeyTakeEffectInTheOrderOfTheirLines() {
-        List<JsonNode> answers = batch(IntStream.range(0, 300)
+        List<JsonNode> responses = batch(IntStream.range(0, 300)
                 .mapToObj(i -> "{\"put\":\"same\",\"text\":\"" + i + "\"}\n{\"get\":\"same\"}")
                 .collect(Collectors.joining("\n")));
-        assertThat(answers).hasSize(600);
+        assertThat(responses).hasSize(600);
         for (int i = 0; i < 300; i++) {
-            assertThat(answers.get(2 * i + 1).path("text").asString()).isEqualTo(Integer.toString(i));
+            assertThat(responses.get(2 * i + 1).path("text").asString()).isEqualTo(Integer.toString(i));
         }
     }
 
@@ -111,21 +111,21 @@ final class BatchIT {
 
     @Test
     void aWrongLineStopsNoOther() {
-        List<JsonNode> answers = batch("{\"put\":\"w\",\"text\":\"1\"}\n{\"put\":\n{\"put\":\"w\",\"txt\":\"2\"}\n\n"
+        List<JsonNode> responses = batch("{\"put\":\"w\",\"text\":\"1\"}\n{\"put\":\n{\"put\":\"w\",\"txt\":\"2\"}\n\n"
                 + "{\"put\":\"w\",\"text\":\"" + "x".repeat(2 << 20) + "\"}\n{\"get\":\"w\"}\n");
-        assertThat(answers).extracting(each -> each.get("status").asInt()).containsExactly(201, 400, 400, 413, 200);
-        assertThat(answers.get(1).get("line").asInt()).isEqualTo(2);
-        assertThat(answers.get(1).get("outcome").asString()).isEqualTo("not-applied");
-        assertThat(answers.get(4).get("text").asString()).isEqualTo("1");
+        assertThat(responses).extracting(each -> each.get("status").asInt()).containsExactly(201, 400, 400, 413, 200);
+        assertThat(responses.get(1).get("line").asInt()).isEqualTo(2);
+        assertThat(responses.get(1).get("outcome").asString()).isEqualTo("not-applied");
+        assertThat(responses.get(4).get("text").asString()).isEqualTo("1");
     }
 
     @Test
     void stopsAtTheOperationLimitAndReportsWhere() {
-        List<JsonNode> answers = batch("{\"get\":\"none\"}\n".repeat(1002));
-        assertThat(answers).hasSize(1001);
-        assertThat(answers.get(999).get("status").asInt()).isEqualTo(404);
-        assertThat(answers.get(1000).get("type").asString()).isEqualTo("/problems/batch-too-large");
-        assertThat(answers.get(1000).get("line").asInt()).isEqualTo(1001);
+        List<JsonNode> responses = batch("{\"get\":\"none\"}\n".repeat(1002));
+        assertThat(responses).hasSize(1001);
+        assertThat(responses.get(999).get("status").asInt()).isEqualTo(404);
+        assertThat(responses.get(1000).get("type").asString()).isEqualTo("/problems/batch-too-large");
+        assertThat(responses.get(1000).get("line").asInt()).isEqualTo(1001);
     }
 
     /** The node runs only part of a batch at a time, which leaves capacity for other requests. */
@@ -155,11 +155,11 @@ final class BatchIT {
         }
         try {
             assertThat(batch("{\"get\":\"never-written\"}\n".repeat(3))).as("a small batch is served").hasSize(3)
-                    .allMatch(answer -> answer.get("status").asInt() == 404);
-            List<JsonNode> answers = batch("{\"get\":\"a\"}\n".repeat(200));
-            assertThat(answers).hasSizeLessThan(200);
-            assertThat(answers.getLast().get("status").asInt()).isEqualTo(503);
-            assertThat(answers.getLast().get("detail").asString()).contains("all later lines");
+                    .allMatch(response -> response.get("status").asInt() == 404);
+            List<JsonNode> responses = batch("{\"get\":\"a\"}\n".repeat(200));
+            assertThat(responses).hasSizeLessThan(200);
+            assertThat(responses.getLast().get("status").asInt()).isEqualTo(503);
+            assertThat(responses.getLast().get("detail").asString()).contains("all later lines");
         } finally {
             gateway.admission().release(taken);
         }
@@ -186,11 +186,11 @@ final class BatchIT {
     @Test
     void respondsWhileTheClientContinuesSending() throws IOException {
         try (Socket socket = connect("Transfer-Encoding: chunked")) {
-            BufferedReader answers = new BufferedReader(
+            BufferedReader responses = new BufferedReader(
                     new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
             for (int i = 0; i < 3; i++) {
                 sendChunk(socket, "{\"put\":\"talk\",\"text\":\"" + i + "\"}\n{\"get\":\"talk\"}\n");
-                assertThat(answers.lines().filter(line -> line.contains("\"text\"")).findFirst().orElseThrow())
+                assertThat(responses.lines().filter(line -> line.contains("\"text\"")).findFirst().orElseThrow())
                         .contains("\"text\":\"" + i + "\"");
             }
         }
@@ -240,7 +240,7 @@ final class BatchIT {
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as(gateway.admission().bytes() + " bytes are held").isLessThan(deadline);
             Thread.sleep(10);
@@ -249,7 +249,7 @@ final class BatchIT {
 
     private static Socket connect(String headers) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port("local.server.port"));
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         socket.getOutputStream().write(("POST /kv/ HTTP/1.1\r\nHost: x\r\n" + TYPE + "\r\n" + headers + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII));
         return socket;

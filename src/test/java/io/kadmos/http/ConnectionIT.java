@@ -193,7 +193,7 @@ final class ConnectionIT {
     /** A page that is reloaded repeatedly abandons its streams without notice. */
     @Test
     void closesConnectionsOfDepartedSubscribers() throws Exception {
-        for (int i = 0; i < EventFeed.MAX_FOLLOWERS / 2; i++) {
+        for (int i = 0; i < EventFeed.MAX_SUBSCRIBERS / 2; i++) {
             try (Socket page = connect(CLIENTS)) {
                 page.getOutputStream().write("GET /cluster/events HTTP/1.1\r\nHost: x\r\n\r\n"
                         .getBytes(US_ASCII));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 final class CountedRequestsIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SILENCE = Duration.ofMillis(500);
     private static final String KEY = "/kv/{key}";
     private static final String UNKNOWN = "UNKNOWN";
@@ -147,7 +147,7 @@ final class CountedRequestsIT {
 
     /** A response is counted only after it has been sent. */
     private void awaitCounts() throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!Answers.counted(gateway).equals(expected) && System.nanoTime() < deadline) {
             Thread.sleep(20);
         }

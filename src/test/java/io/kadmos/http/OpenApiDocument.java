@@ -37,7 +37,7 @@ final class OpenApiDocument {
     }
 
     /** An observed response. */
-    record Answer(int status, HttpHeaders headers, String body) {}
+    record Response(int status, HttpHeaders headers, String body) {}
 
     String version() {
         return document.get("openapi").asString();
@@ -53,7 +53,7 @@ final class OpenApiDocument {
     }
 
     /** Asserts that an observed response is documented and matches its description. */
-    void check(Operation operation, Answer reply) {
+    void check(Operation operation, Response reply) {
         String what = operation + " " + reply.status();
         JsonNode response = resolve(responses(operation).path(Integer.toString(reply.status())));
         assertThat(response.isMissingNode()).as("no schema describes " + what + ": " + reply.body()).isFalse();
@@ -86,7 +86,7 @@ final class OpenApiDocument {
         return document.get("paths").get(operation.path()).get(operation.method()).get("responses");
     }
 
-    private void checkBody(JsonNode response, Answer reply, String what) {
+    private void checkBody(JsonNode response, Response reply, String what) {
         Map.Entry<String, JsonNode> content = response.path("content").properties().stream()
                 .min(Comparator.comparing(each -> !each.getKey().equals("*/*"))).orElse(null);
         if (content == null) {

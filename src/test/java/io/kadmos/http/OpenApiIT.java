@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.core.io.ClassPathResource;
 
-import io.kadmos.http.OpenApiDocument.Answer;
+import io.kadmos.http.OpenApiDocument.Response;
 import io.kadmos.http.OpenApiDocument.Operation;
 
 /**
@@ -27,7 +27,7 @@ import io.kadmos.http.OpenApiDocument.Operation;
  */
 final class OpenApiIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String NO_ID = "0".repeat(40);
     private static final String NO_BODY = "";
     private static final String KEY = "/kv/{key}";
@@ -244,7 +244,7 @@ final class OpenApiIT {
     private void askOneWithAFullDisk(Path directory) throws InterruptedException {
         try (RunningGateway gateway = RunningGateway.start("--kadmos.storage.engine=rocksdb",
                 "--kadmos.node.data-dir=" + directory, "--kadmos.storage.high-watermark=0%")) {
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (gateway.put("/kv/a", "one").statusCode() != 507 && System.nanoTime() < deadline) {
                 Thread.sleep(100);
             }
@@ -253,23 +253,23 @@ final class OpenApiIT {
     }
 
     private void happens(Call call, RunningGateway gateway) {
-        Answer reply = reply(call, gateway);
+        Response reply = reply(call, gateway);
         assertThat(reply.status()).as(call.method() + " " + call.target() + ": " + reply.body())
                 .isEqualTo(call.status());
         document.check(new Operation(call.method(), call.path()), reply);
     }
 
-    private static Answer reply(Call call, RunningGateway gateway) {
+    private static Response reply(Call call, RunningGateway gateway) {
         String[] headers = call.headers().toArray(String[]::new);
         if (call.path().equals(EVENTS)) {
             HttpResponse<Stream<String>> reply = gateway.lines(call.target(), headers);
             try (Stream<String> lines = reply.body()) {
-                return new Answer(reply.statusCode(), reply.headers(), firstParagraph(lines));
+                return new Response(reply.statusCode(), reply.headers(), firstParagraph(lines));
             }
         }
         HttpResponse<String> reply = gateway.send(call.method().toUpperCase(Locale.ROOT), call.target(), call.body(),
                 headers);
-        return new Answer(reply.statusCode(), reply.headers(), reply.body());
+        return new Response(reply.statusCode(), reply.headers(), reply.body());
     }
 
     /** Reads one event or a problem document, because an event stream never ends. */

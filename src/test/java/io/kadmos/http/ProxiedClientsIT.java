@@ -61,7 +61,7 @@ final class ProxiedClientsIT {
 
     @Test
     void oneAddressMayOpenAllEventStreams() throws IOException {
-        for (int i = 0; i < EventFeed.MAX_FOLLOWERS; i++) {
+        for (int i = 0; i < EventFeed.MAX_SUBSCRIBERS; i++) {
             assertThat(status(send("GET /cluster/events", "Host: localhost", TokenFile.ADMIN))).isEqualTo(200);
         }
     }

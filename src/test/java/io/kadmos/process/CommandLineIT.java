@@ -105,7 +105,7 @@ final class CommandLineIT {
     }
 
     private void removeTheDeadNode() throws Exception {
-        ProcessNode spare = cluster.addNewcomer("d");
+        ProcessNode spare = cluster.addJoiner("d");
         spare.start();
         spare.awaitReady();
         cluster.awaitState("a", "suspect");

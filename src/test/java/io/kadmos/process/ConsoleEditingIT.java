@@ -165,11 +165,11 @@ final class ConsoleEditingIT {
     }
 
     private void press(String button, String expected) {
-        Locator answer = page.locator("#answer");
-        answer.evaluate("element => element.replaceChildren()");
+        Locator response = page.locator("#answer");
+        response.evaluate("element => element.replaceChildren()");
         page.locator("#" + button).click();
-        assertThat(answer).not().isEmpty();
-        assertThat(answer.textContent()).contains(expected);
+        assertThat(response).not().isEmpty();
+        assertThat(response.textContent()).contains(expected);
     }
 
     private static String header(String key, String name) {

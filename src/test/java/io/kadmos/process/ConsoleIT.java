@@ -32,7 +32,7 @@ import io.kadmos.container.HostNetwork;
 final class ConsoleIT {
 
     private static final List<String> NAMES = List.of("node-1", "node-2", "node-3", "node-4", "node-5");
-    private static final double PATIENCE_MILLIS = 30_000;
+    private static final double TIMEOUT_MILLIS = 30_000;
 
     /** Chromium's message for an error response that the test provoked. */
     private static final String REFUSED = "Failed to load resource: the server responded with a status of 40";
@@ -87,8 +87,8 @@ final class ConsoleIT {
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES)) {
             cluster.form();
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-            page.setDefaultTimeout(PATIENCE_MILLIS);
-            PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+            page.setDefaultTimeout(TIMEOUT_MILLIS);
+            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
             page.navigate("http://" + cluster.node("node-1").address() + "/");
 
             drawsFiveNodes(page);
@@ -117,8 +117,8 @@ final class ConsoleIT {
                 "--kadmos.http.auth.mode=token", "--kadmos.http.auth.tokens-file=" + tokens)) {
             cluster.form();
             Page page = browser.open(1360, 900, ColorScheme.LIGHT);
-            page.setDefaultTimeout(PATIENCE_MILLIS);
-            PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+            page.setDefaultTimeout(TIMEOUT_MILLIS);
+            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
             String address = "http://" + cluster.node("alone").address();
 
             page.navigate(address + "/console/");

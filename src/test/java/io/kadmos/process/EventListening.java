@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** A subscriber to a node's event stream. */
 final class EventListening implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final HttpResponse<InputStream> response;
@@ -34,7 +34,7 @@ final class EventListening implements AutoCloseable {
 
     /** Waits for a message that contains all these texts. */
     String await(String... texts) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         StringBuilder seen = new StringBuilder();
         while (System.nanoTime() < deadline) {
             String message = messages.poll(1, TimeUnit.SECONDS);

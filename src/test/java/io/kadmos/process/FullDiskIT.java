@@ -32,7 +32,7 @@ final class FullDiskIT {
     private static final int MEBIBYTES = Integer.getInteger("volume.mebibytes", 96);
     private static final int VALUE_BYTES = 1 << 20;
     private static final int CLIENTS = 4;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 100;
     private static final String NO_SPACE = "the volume has no space left";
 
@@ -93,9 +93,9 @@ final class FullDiskIT {
     }
 
     /** Writes new keys until a write returns one of these status codes. */
-    private void putUntil(ProcessNode node, Integer... answers) throws Exception {
-        List<Integer> expected = List.of(answers);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private void putUntil(ProcessNode node, Integer... responses) throws Exception {
+        List<Integer> expected = List.of(responses);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         int status;
         do {
             assertThat(System.nanoTime()).as("no write is answered with %s", expected).isLessThan(deadline);

@@ -48,7 +48,7 @@ final class GibibyteIT {
             for (ProcessNode node : cluster.nodes()) {
                 node.awaitReady();
             }
-            ProcessNode joining = cluster.addNewcomer("d");
+            ProcessNode joining = cluster.addJoiner("d");
             CheckedInputStream sent = new CheckedInputStream(content(mebibyte -> {
                 if (mebibyte == MEBIBYTES / 4) {
                     start(joining); // before the kill, because slots do not move to a node that has missed a member

@@ -22,9 +22,9 @@ final class IntrospectionIT {
     /** A node must report within this time that it is isolated. */
     private static final Duration ZOMBIE_BOUND = Duration.ofSeconds(15);
     /** The request deadline plus a margin for a busy machine. */
-    private static final Duration ANSWER_BOUND = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_BOUND = Duration.ofSeconds(3);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path directory;
@@ -40,8 +40,8 @@ final class IntrospectionIT {
             explainsAReadRoundByRound(alice);
             carriesTheTraceOfARequestToOtherNodes(cluster, alice);
             refusesWhatItDoesNotUnderstand(alice);
-            tellsOfANodeThatDiesAndReturns(cluster, alice);
-            isNotReadyWhileNoNodeAnswers(cluster, alice);
+            reportsANodeThatDiesAndReturns(cluster, alice);
+            isNotReadyWhileNoNodeResponds(cluster, alice);
         }
     }
 
@@ -66,13 +66,13 @@ final class IntrospectionIT {
 
     /** A busy machine may return 503 because the request deadline has passed. */
     private static JsonNode lookUp(ProcessNode alice) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        JsonNode answer = alice.cluster("/lookup?key=color");
-        while (!answer.has("target") && System.nanoTime() < deadline) {
-            answer = alice.cluster("/lookup?key=color");
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        JsonNode response = alice.cluster("/lookup?key=color");
+        while (!response.has("target") && System.nanoTime() < deadline) {
+            response = alice.cluster("/lookup?key=color");
         }
-        assertThat(answer.has("target")).as(answer.toString()).isTrue();
-        return answer;
+        assertThat(response.has("target")).as(response.toString()).isTrue();
+        return response;
     }
 
     private static void explainsAReadRoundByRound(ProcessNode alice) throws IOException, InterruptedException {
@@ -117,7 +117,7 @@ final class IntrospectionIT {
         assertThat(alice.send(alice.request("/cluster/events").HEAD())).isEqualTo(405);
     }
 
-    private static void tellsOfANodeThatDiesAndReturns(ProcessCluster cluster, ProcessNode alice) throws Exception {
+    private static void reportsANodeThatDiesAndReturns(ProcessCluster cluster, ProcessNode alice) throws Exception {
         try (EventListening events = new EventListening(alice)) {
             assertThat(events.contentType()).startsWith("text/event-stream");
             assertThat(events.await("event: snapshot")).contains("\"name\":\"carol\"", "\"underReplicated\":0");
@@ -131,14 +131,14 @@ final class IntrospectionIT {
     }
 
     /** The other nodes are paused, not killed: their sockets stay open, but they do not respond. */
-    private static void isNotReadyWhileNoNodeAnswers(ProcessCluster cluster, ProcessNode alice) throws Exception {
+    private static void isNotReadyWhileNoNodeResponds(ProcessCluster cluster, ProcessNode alice) throws Exception {
         cluster.node("bob").pause();
         cluster.node("carol").pause();
         long stopped = System.nanoTime();
         long asked = System.nanoTime();
         assertThat(alice.get("color").statusCode()).isEqualTo(503);
         assertThat(alice.put("color", "red")).isEqualTo(503);
-        assertThat(Duration.ofNanos(System.nanoTime() - asked)).isLessThan(ANSWER_BOUND.multipliedBy(2));
+        assertThat(Duration.ofNanos(System.nanoTime() - asked)).isLessThan(RESPONSE_BOUND.multipliedBy(2));
 
         alice.await("\"reason\":\"isolated\"");
         Duration noticed = Duration.ofNanos(System.nanoTime() - stopped);
@@ -147,7 +147,7 @@ final class IntrospectionIT {
 
         asked = System.nanoTime();
         assertThat(alice.cluster("/explain?key=color").get("outcome").asString()).isEqualTo("unavailable");
-        assertThat(Duration.ofNanos(System.nanoTime() - asked)).isLessThan(ANSWER_BOUND);
+        assertThat(Duration.ofNanos(System.nanoTime() - asked)).isLessThan(RESPONSE_BOUND);
 
         cluster.node("bob").resume();
         cluster.node("carol").resume();

@@ -26,7 +26,7 @@ final class KeepAliveClient implements Runnable {
     private final String key;
     private final Supplier<String> address;
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger answers = new AtomicInteger();
+    private final AtomicInteger responses = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
     private volatile boolean hasEnough;
 
@@ -41,8 +41,8 @@ final class KeepAliveClient implements Runnable {
         return failures;
     }
 
-    int answers() {
-        return answers.get();
+    int responses() {
+        return responses.get();
     }
 
     int connections() {
@@ -78,19 +78,19 @@ final class KeepAliveClient implements Runnable {
             String request = (writes ? "PUT" : "GET") + " /kv/" + key + " HTTP/1.1\r\nHost: " + peer + "\r\n"
                     + (writes ? "Content-Length: 3\r\n\r\none" : "\r\n");
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-            Answer reply = Answer.read(in);
+            Response reply = Response.read(in);
             if (reply.status() >= 500) {
                 failures.add(peer + " " + reply);
             }
-            answers.incrementAndGet();
+            responses.incrementAndGet();
             open = !reply.closes();
             Thread.sleep(PAUSE_MILLIS);
         }
     }
 
-    private record Answer(int status, boolean closes, String body) {
+    private record Response(int status, boolean closes, String body) {
 
-        static Answer read(InputStream in) throws IOException {
+        static Response read(InputStream in) throws IOException {
             int status = Integer.parseInt(line(in).split(" ", 3)[1], 10);
             boolean closes = false;
             int length = 0;
@@ -105,7 +105,7 @@ final class KeepAliveClient implements Runnable {
             if (body.length < length) {
                 throw new IOException("the answer broke off");
             }
-            return new Answer(status, closes, new String(body, ISO_8859_1));
+            return new Response(status, closes, new String(body, ISO_8859_1));
         }
 
         private static String line(InputStream in) throws IOException {

@@ -32,10 +32,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class KeyFollowers implements AutoCloseable {
 
-    private static final int FOLLOWERS = 3;
+    private static final int SUBSCRIBERS = 3;
     private static final int KEYS = 200;
     static final String PREFIX = "followed/";
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Duration PAUSE = Duration.ofMillis(100);
     /** The pause between writes, which leaves CPU time for the nodes. */
     private static final Duration THOUGHT = Duration.ofMillis(5);
@@ -45,7 +45,7 @@ final class KeyFollowers implements AutoCloseable {
             .connectTimeout(Duration.ofSeconds(1)).build();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final ProcessCluster cluster;
-    private final List<Follower> followers = new ArrayList<>();
+    private final List<Subscriber> followers = new ArrayList<>();
     private final Semaphore mayWrite = new Semaphore(1);
     private final Queue<String> mistakes = new ConcurrentLinkedQueue<>();
     private final AtomicInteger writes = new AtomicInteger();
@@ -55,17 +55,17 @@ final class KeyFollowers implements AutoCloseable {
     /** Starts immediately. No keys with the prefix exist yet. */
     KeyFollowers(ProcessCluster cluster) throws InterruptedException {
         this.cluster = cluster;
-        for (int i = 0; i < FOLLOWERS; i++) {
-            Follower follower = new Follower(i);
-            followers.add(follower);
-            threads.execute(follower);
-            follower.begun.acquire();
+        for (int i = 0; i < SUBSCRIBERS; i++) {
+            Subscriber subscriber = new Subscriber(i);
+            followers.add(subscriber);
+            threads.execute(subscriber);
+            subscriber.begun.acquire();
         }
-        threads.execute(() -> write(new SplittableRandom(FOLLOWERS)));
+        threads.execute(() -> write(new SplittableRandom(SUBSCRIBERS)));
     }
 
     /** One subscriber and its view of the keys. */
-    private final class Follower implements Runnable {
+    private final class Subscriber implements Runnable {
 
         /** The index of its gateway among the running nodes. The subscribers cover all nodes, so some lose theirs. */
         private int gateway;
@@ -73,7 +73,7 @@ final class KeyFollowers implements AutoCloseable {
         private final Map<String, String> tags = new ConcurrentSkipListMap<>();
         private String lastId = "";
 
-        private Follower(int gateway) {
+        private Subscriber(int gateway) {
             this.gateway = gateway;
         }
 
@@ -168,7 +168,7 @@ final class KeyFollowers implements AutoCloseable {
     void compare() throws IOException, InterruptedException {
         mayWrite.acquire();
         try {
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             Map<String, String> truth = truth();
             while (!followers.stream().allMatch(each -> each.tags.equals(truth)) && System.nanoTime() < deadline) {
                 Thread.sleep(PAUSE);

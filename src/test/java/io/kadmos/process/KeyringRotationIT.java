@@ -19,7 +19,7 @@ import io.kadmos.http.MountedSecret;
 @Tag("long")
 final class KeyringRotationIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String OLD = "correct horse battery staple";
     private static final String NEW = "staple battery horse correct";
 
@@ -67,7 +67,7 @@ final class KeyringRotationIT {
     }
 
     private static void await(ProcessNode node, String line, int times) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (count(node, line) < times) {
             assertThat(System.nanoTime()).as(node::tail).isLessThan(deadline);
             Thread.sleep(100);

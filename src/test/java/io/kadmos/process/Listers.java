@@ -30,7 +30,7 @@ final class Listers implements AutoCloseable {
     private static final int LISTERS = 2;
     private static final int PAGE = 70;
     private static final int CHANGING = 40;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** The pause between a client's requests, which leaves CPU time for the nodes. */
     private static final Duration THOUGHT = Duration.ofMillis(10);
     private static final JsonMapper JSON = new JsonMapper();
@@ -131,7 +131,7 @@ final class Listers implements AutoCloseable {
     void awaitLists(int count) throws InterruptedException {
         lists.drainPermits();
         for (int i = 0; i < count + LISTERS; i++) {
-            if (!lists.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!lists.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new AssertionError("no further list in time: " + this);
             }
         }

@@ -43,9 +43,9 @@ final class ListingAndFollowingIT {
                 victim.awaitReady();
                 work(listers, followers);
 
-                ProcessNode newcomer = cluster.addNewcomer("dave");
-                newcomer.start();
-                newcomer.awaitReady();
+                ProcessNode joiner = cluster.addJoiner("dave");
+                joiner.start();
+                joiner.awaitReady();
                 cluster.awaitWhole();
                 work(listers, followers);
                 ProcessNode leaver = cluster.node("alice");

@@ -33,7 +33,7 @@ final class Load implements AutoCloseable {
     private static final int LONGEST_BACKOFF_MILLIS = 200;
     private static final int ONCE_PERCENT = 15;
     private static final int REPEATED_ONE_IN = 10;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ProcessCluster cluster;
     private final String prefix;
@@ -159,8 +159,8 @@ final class Load implements AutoCloseable {
         long calledAt = System.nanoTime();
         Outcome outcome = client.attempt(drawGateway(random), key, action);
         while (!KeyValueClient.identifiesItself(outcome)) {
-            if (System.nanoTime() - calledAt > PATIENCE.toNanos()) {
-                throw new AssertionError(action + " of " + key + " has no answer after " + PATIENCE);
+            if (System.nanoTime() - calledAt > TIMEOUT.toNanos()) {
+                throw new AssertionError(action + " of " + key + " has no answer after " + TIMEOUT);
             }
             Thread.sleep(random.nextInt(LONGEST_BACKOFF_MILLIS));
             outcome = client.attempt(drawGateway(random), key, action);

@@ -5,21 +5,21 @@ import java.time.Duration;
 /** Measures how long the clients of a cluster had to wait. Thread-safe. */
 final class Pauses {
 
-    private long lastAnswer;
+    private long lastResponse;
     private long longestSilence;
     private long longestRequest;
     private long longestOperation;
 
     Pauses(long nowNanos) {
-        lastAnswer = nowNanos;
+        lastResponse = nowNanos;
     }
 
     /** Records a completed request. Only a definite result counts as a response. */
     synchronized void requestEnded(long calledAt, long endedAt, boolean isAnswered) {
         longestRequest = Math.max(longestRequest, endedAt - calledAt);
         if (isAnswered) {
-            longestSilence = Math.max(longestSilence, endedAt - lastAnswer);
-            lastAnswer = Math.max(lastAnswer, endedAt);
+            longestSilence = Math.max(longestSilence, endedAt - lastResponse);
+            lastResponse = Math.max(lastResponse, endedAt);
         }
     }
 
@@ -30,7 +30,7 @@ final class Pauses {
 
     /** The longest interval so far in which no client got a response. */
     synchronized Duration longestSilence(long nowNanos) {
-        return Duration.ofNanos(Math.max(longestSilence, nowNanos - lastAnswer));
+        return Duration.ofNanos(Math.max(longestSilence, nowNanos - lastResponse));
     }
 
     synchronized Duration longestRequest() {

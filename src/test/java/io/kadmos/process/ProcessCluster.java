@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 final class ProcessCluster implements AutoCloseable {
 
     static final String SECRET = "correct horse battery staple";
-    private static final Duration PATIENCE = Duration.ofMinutes(6);
+    private static final Duration TIMEOUT = Duration.ofMinutes(6);
     private static final long POLL_MILLIS = 250;
 
     private final Path directory;
@@ -62,7 +62,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Adds a joining node that knows only the secret and the seeds, without starting it. */
-    ProcessNode addNewcomer(String name) {
+    ProcessNode addJoiner(String name) {
         return add(name, FreePorts.draw(), List.of("--kadmos.cluster.secret=" + SECRET));
     }
 
@@ -94,7 +94,7 @@ final class ProcessCluster implements AutoCloseable {
      * move, and that every running node holds slots.
      */
     void awaitWhole() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (ProcessNode node : running()) {
             JsonNode status = node.cluster("");
             while (!isWhole(status) || !everyNodeHoldsSlots(node)) {
@@ -126,7 +126,7 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Waits until every other running node reports the named node in the given state. */
     void awaitState(String name, String state) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!statesOf(name).stream().allMatch(state::equals)) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(name + " is " + statesOf(name) + " to the others");

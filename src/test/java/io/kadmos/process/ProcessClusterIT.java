@@ -110,10 +110,10 @@ final class ProcessClusterIT {
                     thread.join();
                 }
                 System.out.println("rolling restart: "
-                        + clients.stream().mapToInt(KeepAliveClient::answers).sum() + " answers over "
+                        + clients.stream().mapToInt(KeepAliveClient::responses).sum() + " answers over "
                         + clients.stream().mapToInt(KeepAliveClient::connections).sum() + " connections");
                 assertThat(clients.stream().flatMap(each -> each.failures().stream())).isEmpty();
-                assertThat(clients).allMatch(each -> each.answers() > 100);
+                assertThat(clients).allMatch(each -> each.responses() > 100);
             }
         }
     }

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A real Prometheus server that scrapes nodes every second and evaluates the shipped rules. */
 final class Prometheus implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 200;
     private static final Path RULES = Path.of("charts/kadmos/files/alerts.yml");
 
@@ -62,7 +62,7 @@ final class Prometheus implements AutoCloseable {
 
     /** Repeats a query until its result is not empty. */
     JsonNode await(String expression) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 JsonNode result = query(expression);

@@ -87,10 +87,10 @@ final class PrometheusIT {
         try (ProcessCluster cluster = new ProcessCluster(directory, NAMES, "--kadmos.policies.file=" + policies)) {
             cluster.form();
             work(cluster);
-            tellsWhatIsPromised(cluster.node("alice").metrics());
+            reportsWhatIsPromised(cluster.node("alice").metrics());
             try (Prometheus prometheus = Prometheus.watching(directory.resolve("prometheus"), cluster.nodes())) {
                 knowsEveryMetric(prometheus);
-                answersTheDashboard(prometheus, cluster);
+                fillsTheDashboard(prometheus, cluster);
                 rulesAreSilent(prometheus);
                 followsALoss(prometheus, cluster);
             }
@@ -119,7 +119,7 @@ final class PrometheusIT {
                 .PUT(BodyPublishers.ofString("x")))).isEqualTo(412);
     }
 
-    private static void tellsWhatIsPromised(String text) {
+    private static void reportsWhatIsPromised(String text) {
         Map<String, String> types = new TreeMap<>();
         TYPE.matcher(text).results().forEach(match -> types.put(match.group(1), match.group(2)));
         List<String> explained = HELP.matcher(text).results().map(match -> match.group(1)).toList();
@@ -149,7 +149,7 @@ final class PrometheusIT {
         assertThat(prometheus.query("min(kadmos_storage_bytes) > 0")).hasSize(1);
     }
 
-    private static void answersTheDashboard(Prometheus prometheus, ProcessCluster cluster) throws Exception {
+    private static void fillsTheDashboard(Prometheus prometheus, ProcessCluster cluster) throws Exception {
         assertThat(cluster.node("alice").get("key-1").statusCode()).isEqualTo(200);
         prometheus.await("sum(rate(kadmos_kv_operations_seconds_count[10s])) > 0");
         List<String> empty = new ArrayList<>();

@@ -45,10 +45,10 @@ final class ReadyNodes implements AutoCloseable {
     }
 
     private boolean isReady(ProcessNode node) {
-        HttpRequest question = HttpRequest.newBuilder(URI.create("http://" + node.managementAddress()
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.managementAddress()
                 + "/actuator/health/readiness")).timeout(INTERVAL).build();
         try {
-            return client.send(question, BodyHandlers.discarding()).statusCode() == 200;
+            return client.send(request, BodyHandlers.discarding()).statusCode() == 200;
         } catch (IOException e) {
             return false;
         } catch (InterruptedException e) {

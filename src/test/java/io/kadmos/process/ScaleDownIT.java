@@ -54,7 +54,7 @@ final class ScaleDownIT {
             leaver.awaitOutput("waiting until the grace period ends");
             assertThat(leaver.output()).contains("4096 slots would lose their majority", ": 0, 1, 2, ");
 
-            ProcessNode heir = cluster.addNewcomer("heir");
+            ProcessNode heir = cluster.addJoiner("heir");
             heir.start();
             leaver.awaitEnd();
             heir.awaitReady();

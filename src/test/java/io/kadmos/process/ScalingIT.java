@@ -57,12 +57,12 @@ final class ScalingIT {
 
     private static void growAndShrink(Phase phase, ProcessCluster cluster) throws Exception {
         long now = System.nanoTime();
-        List<ProcessNode> newcomers = List.of(cluster.addNewcomer("dave"), cluster.addNewcomer("erin"));
-        for (ProcessNode newcomer : newcomers) {
-            newcomer.start();
+        List<ProcessNode> joiners = List.of(cluster.addJoiner("dave"), cluster.addJoiner("erin"));
+        for (ProcessNode joiner : joiners) {
+            joiner.start();
         }
-        for (ProcessNode newcomer : newcomers) {
-            newcomer.awaitReady();
+        for (ProcessNode joiner : joiners) {
+            joiner.awaitReady();
         }
         phase.awaitWhole("with 5 nodes", now);
         for (ProcessNode leaver : List.of(cluster.node("alice"), cluster.node("dave"))) {

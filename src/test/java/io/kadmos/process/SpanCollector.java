@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /** A minimal OpenTelemetry collector that stores the spans it receives. */
 final class SpanCollector implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long POLL_MILLIS = 50;
 
     private final List<Received> spans = new CopyOnWriteArrayList<>();
@@ -72,7 +72,7 @@ final class SpanCollector implements AutoCloseable {
 
     /** Waits until the spans of a trace satisfy the predicate. */
     List<Received> await(String trace, Predicate<List<Received>> complete) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         List<Received> found = of(trace);
         while (!complete.test(found)) {
             if (System.nanoTime() > deadline) {

@@ -35,13 +35,13 @@ final class StrangeRequestIT {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int MANAGEMENT_IN = 4;
     private static final String STATUS_LINE = "HTTP/1.1 200";
-    private static final String NO_ANSWER = "none";
+    private static final String NO_RESPONSE = "none";
     /** A node may be out of capacity or time, or be asked for a feature that it need not implement. */
     private static final Set<String> FAILURES = Set.of("501", "503", "507");
 
     @TempDir
     private Path directory;
-    private final Map<String, Integer> answers = new ConcurrentSkipListMap<>();
+    private final Map<String, Integer> responses = new ConcurrentSkipListMap<>();
 
     @Test
     @SuppressWarnings("checkstyle:ConsoleOutput") // the counts are the purpose of a run with many requests
@@ -53,7 +53,7 @@ final class StrangeRequestIT {
             node.awaitOutput("readiness=ready");
             long before = node.output().lines().count();
             sendAll(node);
-            System.out.println(REQUESTS + " requests from seed " + SEED + ", answers by status: " + answers);
+            System.out.println(REQUESTS + " requests from seed " + SEED + ", answers by status: " + responses);
             assertThat(node.output().lines().skip(before).limit(5)).as("lines that strangers have written").isEmpty();
             assertThat(node.put("after", "all")).isIn(201, 204);
         } finally {
@@ -82,7 +82,7 @@ final class StrangeRequestIT {
     private void send(int number, String address) throws IOException {
         StrangeRequest request = StrangeRequest.draw(new SplittableRandom(SEED + number));
         String status = status(request, Integer.parseInt(address.substring(address.indexOf(':') + 1)));
-        answers.merge(status, 1, Integer::sum);
+        responses.merge(status, 1, Integer::sum);
         boolean isFailure = status.startsWith("5")
                 && (!FAILURES.contains(status) || (status.equals("501") && !request.namesTransferCoding()));
         assertThat(isFailure).as("%s answers %s to request %d of seed %d: %s", address, status, number, SEED,
@@ -98,9 +98,9 @@ final class StrangeRequestIT {
             String line = new String(socket.getInputStream().readNBytes(STATUS_LINE.length()),
                     StandardCharsets.ISO_8859_1);
             assertThat(line).matches("(HTTP/1.1 [1-5][0-9][0-9])?");
-            return line.isEmpty() ? NO_ANSWER : line.substring(line.indexOf(' ') + 1);
+            return line.isEmpty() ? NO_RESPONSE : line.substring(line.indexOf(' ') + 1);
         } catch (SocketException e) {
-            return NO_ANSWER; // the node closed the connection before reading the whole request
+            return NO_RESPONSE; // the node closed the connection before reading the whole request
         }
     }
 }

@@ -130,9 +130,9 @@ final class TracingIT {
         Map<String, Received> byId = trace.stream().collect(Collectors.toMap(Received::id, Function.identity()));
         for (Received each : trace) {
             if (!each.equals(root) && each.kind() == SpanKind.SPAN_KIND_SERVER) {
-                isAnAnswer(each, Objects.requireNonNull(byId.get(each.parent())));
+                isAResponse(each, Objects.requireNonNull(byId.get(each.parent())));
             } else if (!each.equals(root)) {
-                isAQuestion(each, root);
+                isARequest(each, root);
             }
         }
         assertThat(trace).extracting(Received::kind).contains(SpanKind.SPAN_KIND_SERVER, SpanKind.SPAN_KIND_CLIENT,
@@ -149,17 +149,17 @@ final class TracingIT {
         assertThat(root.says("http.response.status_code")).isEqualTo("204");
     }
 
-    private static void isAQuestion(Received question, Received root) {
-        assertThat(question.node()).isEqualTo("alice");
-        assertThat(question.parent()).isEqualTo(root.id());
-        assertThat(question.says("rpc.method")).isEqualTo(question.name());
-        assertThat(question.says("rpc.response.status_code")).isEqualTo("answered");
+    private static void isARequest(Received request, Received root) {
+        assertThat(request.node()).isEqualTo("alice");
+        assertThat(request.parent()).isEqualTo(root.id());
+        assertThat(request.says("rpc.method")).isEqualTo(request.name());
+        assertThat(request.says("rpc.response.status_code")).isEqualTo("answered");
     }
 
-    private static void isAnAnswer(Received reply, Received question) {
+    private static void isAResponse(Received reply, Received request) {
         assertThat(reply.node()).isIn("bob", "carol");
-        assertThat(question.kind()).isEqualTo(SpanKind.SPAN_KIND_CLIENT);
-        assertThat(reply.name()).isEqualTo(question.name());
+        assertThat(request.kind()).isEqualTo(SpanKind.SPAN_KIND_CLIENT);
+        assertThat(reply.name()).isEqualTo(request.name());
         assertThat(reply.says("rpc.response.status_code")).isIn("promised", "accepted");
     }
 }

@@ -36,7 +36,7 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     private static final int MAX_BATCH_OPERATIONS = 100_000;
     private static final long MAX_BATCH_BYTES = 1 << 30;
     private static final int MAX_PAGE_KEYS = 1_000;
-    private static final int MAX_FOLLOWERS = 1_000_000;
+    private static final int MAX_SUBSCRIBERS = 1_000_000;
 
     /** A node that talks to other nodes needs a secret, a keyring directory, or {@code kadmos.peer.insecure}. */
     public KadmosSettings {
@@ -377,7 +377,7 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
             Setting.range("kadmos.http.max-batch-operations", maxBatchOperations, 1, MAX_BATCH_OPERATIONS);
             Setting.range("kadmos.http.max-batch-bytes", maxBatchBytes, MAX_BATCH_BYTES);
             Setting.range("kadmos.http.max-page-keys", maxPageKeys, 1, MAX_PAGE_KEYS);
-            Setting.range("kadmos.http.max-followers", maxFollowers, 1, MAX_FOLLOWERS);
+            Setting.range("kadmos.http.max-followers", maxFollowers, 1, MAX_SUBSCRIBERS);
             if (!OFF.contains(rateLimit) && !REQUESTS_PER_SECOND.matcher(rateLimit).matches()) {
                 throw Setting.refusal("kadmos.http.rate-limit", rateLimit, "off, or between 1 and 999999");
             }

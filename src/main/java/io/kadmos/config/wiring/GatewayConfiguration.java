@@ -76,12 +76,12 @@ class GatewayConfiguration {
     }
 
     @Bean
-    SubscriberQuota streamingFollowers(KadmosSettings settings, ClientLimits limits, NodeMeters meters) {
+    SubscriberQuota streamingSubscribers(KadmosSettings settings, ClientLimits limits, NodeMeters meters) {
         return followers("stream", limits.streams(), settings, meters);
     }
 
     @Bean
-    SubscriberQuota waitingFollowers(KadmosSettings settings, ClientLimits limits, NodeMeters meters) {
+    SubscriberQuota waitingSubscribers(KadmosSettings settings, ClientLimits limits, NodeMeters meters) {
         return followers("wait", limits.waits(), settings, meters);
     }
 

@@ -24,7 +24,7 @@ import io.kadmos.service.ClusterService;
 class KubernetesConfiguration {
 
     private static final String DETECTION = "kadmos.kubernetes.scale-down-detection=true requires ";
-    private static final Duration API_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration API_TIMEOUT = Duration.ofSeconds(30);
 
     @Bean
     PodDrain departure(KadmosSettings settings, NodeIdentity identity, Node node, ClusterService checks,
@@ -35,7 +35,7 @@ class KubernetesConfiguration {
         ApiServer server = ApiServers.of(settings.kubernetes(), environment, DETECTION);
         SafeStop safeStop = new SafeStop(() -> server.turnOf(pod),
                 turn -> checks.checkStop(identity.nodeName(), turn::isLeaving), InstantSource.system());
-        return new PodDrain(node, () -> server.terminationKindOf(pod, API_PATIENCE), () -> server.isTornDown(pod),
+        return new PodDrain(node, () -> server.terminationKindOf(pod, API_TIMEOUT), () -> server.isTornDown(pod),
                 safeStop, settings.kubernetes().drainTimeout());
     }
 }

@@ -208,7 +208,7 @@ class NodeConfiguration {
 
     @Bean
     EventFeed eventFeed(KadmosSettings settings) {
-        return new EventFeed(settings.http().ofOneAddress(EventFeed.MAX_FOLLOWERS));
+        return new EventFeed(settings.http().ofOneAddress(EventFeed.MAX_SUBSCRIBERS));
     }
 
     @Bean(initMethod = "start")

@@ -22,7 +22,7 @@ import io.kadmos.service.ClusterService;
 
 /**
  * {@code GET /cluster/events}: streams this node's infrequent events until the subscriber disconnects or the node shuts
- * down. Returns 503 beyond {@link EventFeed#MAX_FOLLOWERS} subscribers.
+ * down. Returns 503 beyond {@link EventFeed#MAX_SUBSCRIBERS} subscribers.
  */
 @RestController
 final class EventController {
@@ -47,7 +47,7 @@ final class EventController {
         }
         EventBuffer buffer = feed.follow(ClientNetwork.of(request.getRemoteAddr()))
                 .orElseThrow(() -> new Problem(Kind.NOT_APPLIED,
-                        "this node already serves " + EventFeed.MAX_FOLLOWERS + " event streams")
+                        "this node already serves " + EventFeed.MAX_SUBSCRIBERS + " event streams")
                         .withHeader("Retry-After", "10"));
         boolean isStarted = false;
         try {

@@ -15,7 +15,7 @@ import io.kadmos.dht.event.NodeEvent;
 public final class EventFeed implements Consumer<NodeEvent> {
 
     /** Each subscriber costs a thread, a connection and a buffer, and few operators watch one node. */
-    public static final int MAX_FOLLOWERS = 32;
+    public static final int MAX_SUBSCRIBERS = 32;
 
     private final ClientQuota<EventBuffer> quota;
     /** A copy of the quota's clients, so that the event loop takes no lock. */
@@ -24,13 +24,13 @@ public final class EventFeed implements Consumer<NodeEvent> {
 
     /** An empty feed with a guaranteed share of subscribers per address. */
     public EventFeed(int ofOneAddress) {
-        this.quota = new ClientQuota<>(MAX_FOLLOWERS, ofOneAddress);
+        this.quota = new ClientQuota<>(MAX_SUBSCRIBERS, ofOneAddress);
     }
 
     @Override
     public void accept(NodeEvent event) {
         if (!followers.isEmpty() && isRare(event)) {
-            followers.forEach(follower -> follower.offer(event));
+            followers.forEach(subscriber -> subscriber.offer(event));
         }
     }
 

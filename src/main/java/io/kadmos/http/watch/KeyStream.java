@@ -41,7 +41,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
 
     /** What all streams share. */
     @Component
-    record Parts(Watches follows, @Qualifier("streamingFollowers") SubscriberQuota followers, Messages messages,
+    record Parts(Watches follows, @Qualifier("streamingSubscribers") SubscriberQuota followers, Messages messages,
             Admission budget, WatchListener listener) {}
 
     /**
@@ -80,7 +80,7 @@ final class KeyStream implements SubscriberQuota.Client, EventStreamWriter.Sourc
     public void writeTo(EventStreamWriter out) throws IOException, InterruptedException {
         writer = out;
         long position = buffer.position();
-        out.write(isReset ? parts.messages().reset(position) : parts.messages().greeting(position));
+        out.write(isReset ? parts.messages().reset(position) : parts.messages().opening(position));
         try {
             sendChanges(out);
         } catch (Problem e) {

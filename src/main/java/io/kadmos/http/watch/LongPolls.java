@@ -47,7 +47,7 @@ public final class LongPolls {
     private final Duration deadline;
     private final KeyValueService service;
 
-    LongPolls(Watches follows, @Qualifier("waitingFollowers") SubscriberQuota followers, Admission admission,
+    LongPolls(Watches follows, @Qualifier("waitingSubscribers") SubscriberQuota followers, Admission admission,
             KeyValueService service,
             GatewaySettings settings) {
         this.service = service;

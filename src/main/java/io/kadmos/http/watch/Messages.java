@@ -49,7 +49,7 @@ final class Messages {
     }
 
     /** The start of a stream, which gives the client a resume position before the first event. */
-    byte[] greeting(long position) {
+    byte[] opening(long position) {
         return ascii("retry: " + RETRY.toMillis() + "\n" + id(position) + "\n");
     }
 

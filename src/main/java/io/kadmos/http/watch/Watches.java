@@ -9,5 +9,5 @@ import io.kadmos.dht.register.WatchedKeys;
 public interface Watches {
 
     /** Starts a subscription. The subscriber is called on the event loop. */
-    WatchHandle follow(WatchedKeys keys, long since, Subscriber follower);
+    WatchHandle follow(WatchedKeys keys, long since, Subscriber subscriber);
 }

@@ -18,7 +18,7 @@ import io.kadmos.http.RunningGateway;
 final class BrowserIT {
 
     private static final String FRIEND = "https://app.example.com";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static RunningGateway gateway;
 
@@ -134,7 +134,7 @@ final class BrowserIT {
 
     @Test
     void respondsToClientsThatNameNoHost() throws IOException {
-        assertThat(gateway.raw("GET /cluster HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII), PATIENCE))
+        assertThat(gateway.raw("GET /cluster HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII), TIMEOUT))
                 .startsWith("HTTP/1.1 200");
     }
 
@@ -142,11 +142,11 @@ final class BrowserIT {
     void keepsConnectionsAsSpringsSettingsSay() throws IOException {
         String one = "GET /kv/none HTTP/1.1\r\nHost: localhost\r\nConnection: keep-alive\r\n\r\n";
         long began = System.nanoTime();
-        String idle = gateway.raw(one.getBytes(StandardCharsets.US_ASCII), PATIENCE); // reads until the node closes
+        String idle = gateway.raw(one.getBytes(StandardCharsets.US_ASCII), TIMEOUT); // reads until the node closes
         assertThat(idle).contains("\r\nKeep-Alive: timeout=2\r\n");
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isBetween(Duration.ofSeconds(1),
                 Duration.ofSeconds(15));
-        String three = gateway.raw(one.repeat(3).getBytes(StandardCharsets.US_ASCII), PATIENCE);
+        String three = gateway.raw(one.repeat(3).getBytes(StandardCharsets.US_ASCII), TIMEOUT);
         assertThat(three.split("HTTP/1.1 404", -1)).as("two answers").hasSize(3);
     }
 
@@ -154,7 +154,7 @@ final class BrowserIT {
     @Test
     void usesSpringsTimeoutForRequestHeaders() throws IOException {
         long began = System.nanoTime();
-        gateway.raw("GET /kv/none HTTP/1.1\r\nHost: loc".getBytes(StandardCharsets.US_ASCII), PATIENCE);
+        gateway.raw("GET /kv/none HTTP/1.1\r\nHost: loc".getBytes(StandardCharsets.US_ASCII), TIMEOUT);
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(11));
     }
 
@@ -162,6 +162,6 @@ final class BrowserIT {
         String end = headers.contains("||") ? "" : "||";
         String request = line + " HTTP/1.1|Host: " + host + "|Connection: close|" + headers + end;
         return gateway.raw(request.replace("HERE", String.valueOf(gateway.port("local.server.port")))
-                .replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII), PATIENCE);
+                .replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII), TIMEOUT);
     }
 }

@@ -25,9 +25,9 @@ final class DamagedKeysTest {
 
     @Test
     void readsTheKeyOfAnIdempotencyRecordWhichNoPathNames() {
-        Key receipt = Key.idempotencyRecord("b", _ -> true);
-        assertThat(parse(new JsonMapper().writeValueAsString(Map.of("keys", List.of(receipt.text())))))
-                .isEqualTo(List.of(receipt));
+        Key idempotencyRecord = Key.idempotencyRecord("b", _ -> true);
+        assertThat(parse(new JsonMapper().writeValueAsString(Map.of("keys", List.of(idempotencyRecord.text())))))
+                .isEqualTo(List.of(idempotencyRecord));
     }
 
     @ParameterizedTest

@@ -18,7 +18,7 @@ final class EventFeedTest {
 
     private static final ClientNetwork CLIENT = ClientNetwork.of("192.0.2.1");
 
-    private final EventFeed feed = new EventFeed(EventFeed.MAX_FOLLOWERS);
+    private final EventFeed feed = new EventFeed(EventFeed.MAX_SUBSCRIBERS);
 
     @Test
     void reportsRareEventsToEverySubscriberAndFrequentOnesToNone() throws InterruptedException {
@@ -51,7 +51,7 @@ final class EventFeedTest {
     @Test
     void rejectsSubscribersBeyondTheLimit() {
         List<EventBuffer> followers = Stream.generate(() -> feed.follow(CLIENT).orElseThrow())
-                .limit(EventFeed.MAX_FOLLOWERS).toList();
+                .limit(EventFeed.MAX_SUBSCRIBERS).toList();
 
         assertThat(feed.follow(CLIENT)).isEmpty();
         feed.leave(followers.getFirst());
@@ -72,7 +72,7 @@ final class EventFeedTest {
     void appliesTheShareOfAnAddressOnlyAtTheLimit() {
         EventFeed shared = new EventFeed(2);
         List<EventBuffer> all = Stream.generate(() -> shared.follow(CLIENT).orElseThrow())
-                .limit(EventFeed.MAX_FOLLOWERS).toList();
+                .limit(EventFeed.MAX_SUBSCRIBERS).toList();
         assertThat(shared.follow(CLIENT)).isEmpty();
 
         ClientNetwork other = ClientNetwork.of("192.0.2.2");
@@ -81,6 +81,6 @@ final class EventFeedTest {
         assertThat(shared.follow(other)).isEmpty();
 
         assertThat(all.stream().filter(EventBuffer::isClosed)).containsExactlyElementsOf(all.subList(30, 32));
-        assertThat(shared.followers()).isEqualTo(EventFeed.MAX_FOLLOWERS);
+        assertThat(shared.followers()).isEqualTo(EventFeed.MAX_SUBSCRIBERS);
     }
 }

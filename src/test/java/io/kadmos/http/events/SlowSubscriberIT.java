@@ -34,23 +34,23 @@ final class SlowSubscriberIT {
     private static final long MAX_UNDER_WAY_BYTES = 32 << 20;
     private static final int SMALL_WINDOW = 4_096;
     /** The node aborts a write that makes no progress for ten seconds. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @Test
     void aSlowSubscriberIsDisconnectedWithoutAffectingOthers() throws Exception {
         try (RunningGateway gateway = RunningGateway.start(); Socket slow = follow(gateway)) {
-            AtomicInteger told = new AtomicInteger();
-            Thread quick = Thread.startVirtualThread(() -> read(gateway, told));
+            AtomicInteger reported = new AtomicInteger();
+            Thread quick = Thread.startVirtualThread(() -> read(gateway, reported));
             await(() -> gateway.eventFeed().followers() == 2);
             long before = usedBytes();
             long growth = 0;
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
 
             int rounds = 0;
             while (gateway.eventFeed().followers() == 2 || happenedBytes(rounds) <= 2 * MAX_GROWTH_BYTES) {
                 assertThat(System.nanoTime()).as("cut off in time").isLessThan(deadline);
                 rounds++;
-                oneRound(gateway, told, rounds);
+                oneRound(gateway, reported, rounds);
                 growth = Math.max(growth, rounds % 10 == 0 ? usedBytes() - before : 0);
             }
 
@@ -59,7 +59,7 @@ final class SlowSubscriberIT {
                     + " MiB");
             assertThat(growth).isLessThan(MAX_GROWTH_BYTES);
             assertThat(bytesUntilTheEnd(slow)).isLessThan(MAX_UNDER_WAY_BYTES);
-            oneRound(gateway, told, rounds + 1);
+            oneRound(gateway, reported, rounds + 1);
             gateway.eventFeed().close();
             quick.join();
         }
@@ -72,12 +72,12 @@ final class SlowSubscriberIT {
     /**
      * Publishes a round of events, and checks that the fast subscriber receives all and the node still serves requests.
      */
-    private static void oneRound(RunningGateway gateway, AtomicInteger told, int round) throws InterruptedException {
+    private static void oneRound(RunningGateway gateway, AtomicInteger reported, int round) throws InterruptedException {
         for (int i = 0; i < EVENTS_A_ROUND; i++) {
             gateway.eventFeed().accept(new NodeEvent.BugCaught(LONG_TEXT + i));
         }
         assertThat(gateway.put("/kv/meanwhile", "value").statusCode()).isIn(201, 204);
-        await(() -> told.get() >= round * EVENTS_A_ROUND);
+        await(() -> reported.get() >= round * EVENTS_A_ROUND);
     }
 
     private static Socket follow(RunningGateway gateway) throws IOException {
@@ -89,16 +89,16 @@ final class SlowSubscriberIT {
         return socket;
     }
 
-    private static void read(RunningGateway gateway, AtomicInteger told) {
+    private static void read(RunningGateway gateway, AtomicInteger reported) {
         HttpResponse<Stream<String>> reply = gateway.lines("/cluster/events");
         try (Stream<String> lines = reply.body()) {
-            lines.filter("event: trouble"::equals).forEach(_ -> told.incrementAndGet());
+            lines.filter("event: trouble"::equals).forEach(_ -> reported.incrementAndGet());
         }
     }
 
     /** Reads the bytes that were in transit when the connection was closed. */
     private static long bytesUntilTheEnd(Socket socket) throws IOException {
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         byte[] buffer = new byte[1 << 16];
         long bytes = 0;
         try {
@@ -117,7 +117,7 @@ final class SlowSubscriberIT {
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
             Thread.sleep(20);

@@ -14,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A subscriber that watches keys and reads one message at a time, on demand. */
 final class EventReader implements AutoCloseable {
 
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Socket socket;
@@ -44,7 +44,7 @@ final class EventReader implements AutoCloseable {
     /** Sends a request and reads the status line and headers of the response. */
     static EventReader open(int port, String path, String... headers) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
         socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n" + more + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII));

@@ -29,21 +29,21 @@ final class RememberedChanges implements Watches, AutoCloseable {
 
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final SequencedMap<Key, KeyChange> latest = new LinkedHashMap<>();
-    private final List<Told> followers = new ArrayList<>();
+    private final List<Reported> followers = new ArrayList<>();
     private long position = HybridClock.at(Instant.parse("2026-01-01T00:00:00Z"));
     private long forgotten;
     private @Nullable End refusal;
 
     /** One subscription. */
-    private final class Told implements WatchHandle {
+    private final class Reported implements WatchHandle {
 
         private final WatchedKeys keys;
-        private final Subscriber follower;
+        private final Subscriber subscriber;
         private volatile long reached;
 
-        private Told(WatchedKeys keys, Subscriber follower) {
+        private Reported(WatchedKeys keys, Subscriber subscriber) {
             this.keys = keys;
-            this.follower = follower;
+            this.subscriber = subscriber;
         }
 
         @Override
@@ -59,53 +59,53 @@ final class RememberedChanges implements Watches, AutoCloseable {
         private void begin(long since) {
             End end = refusal != null ? refusal : since != NOW && since < forgotten ? End.TOO_OLD : null;
             if (end != null) {
-                follower.ended(end);
+                subscriber.ended(end);
                 return;
             }
             followers.add(this);
             reached = since == NOW ? position : since;
-            follower.live();
+            subscriber.live();
             if (since != NOW) {
-                latest.values().stream().filter(change -> change.position() > since).toList().forEach(this::tell);
+                latest.values().stream().filter(change -> change.position() > since).toList().forEach(this::report);
             }
             reached = position;
         }
 
-        private void tell(KeyChange change) {
+        private void report(KeyChange change) {
             if (switch (keys) {
                 case WatchedKeys.One(var key) -> key.equals(change.key());
                 case WatchedKeys.Many(var ranges) -> ranges.parts().stream()
                         .anyMatch(part -> part.within(change.key().text()).isPresent());
             }) {
-                follower.changed(change);
+                subscriber.changed(change);
             }
             reached = Math.max(reached, change.position());
         }
     }
 
     @Override
-    public WatchHandle follow(WatchedKeys keys, long since, Subscriber follower) {
-        Told told = new Told(keys, follower);
-        loop.execute(() -> told.begin(since));
-        return told;
+    public WatchHandle follow(WatchedKeys keys, long since, Subscriber subscriber) {
+        Reported reported = new Reported(keys, subscriber);
+        loop.execute(() -> reported.begin(since));
+        return reported;
     }
 
     /** Sets a key to a value of the given size. */
     void put(String key, Version version, int bytes) {
         Key changed = Key.of(key);
-        tell(changed, Kind.PUT, new Found(changed, version, "text/plain", bytes, Instant.EPOCH));
+        report(changed, Kind.PUT, new Found(changed, version, "text/plain", bytes, Instant.EPOCH));
     }
 
     /** Removes the value of a key. */
     void end(String key, Kind kind) {
-        tell(Key.of(key), kind, null);
+        report(Key.of(key), kind, null);
     }
 
-    private void tell(Key key, Kind kind, @Nullable Found value) {
+    private void report(Key key, Kind kind, @Nullable Found value) {
         loop.execute(() -> {
             KeyChange change = new KeyChange(key, kind, value, position += STEP);
             latest.putLast(key, change);
-            List.copyOf(followers).forEach(each -> each.tell(change));
+            List.copyOf(followers).forEach(each -> each.report(change));
         });
     }
 

@@ -40,7 +40,7 @@ final class WatchIT {
     }
 
     @BeforeEach
-    void awaitNoFollowers() {
+    void awaitNoSubscribers() {
         await().atMost(Duration.ofSeconds(15)).until(() -> gateway.followers("stream") == 0);
     }
 
@@ -153,7 +153,7 @@ final class WatchIT {
             assertThat(gateway.get("/kv/a?follow", TokenFile.ADMIN).body()).contains("kadmos.http.max-followers");
             assertThat(one.status()).isEqualTo(other.status());
         }
-        awaitNoFollowers();
+        awaitNoSubscribers();
         follow("/kv/a?follow", TokenFile.ADMIN).close();
     }
 
