@@ -18,8 +18,9 @@ import io.kadmos.platform.process.NativeHeap;
  * of the client if the first argument names one. Spring scans only the
  * packages that contain beans: reading the hundreds of core classes would add 100 ms to every startup.
  */
-@SpringBootApplication(scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.service", "io.kadmos.observability",
-        "io.kadmos.console"})
+@SpringBootApplication(
+        scanBasePackages = {"io.kadmos.config.wiring", "io.kadmos.http", "io.kadmos.service", "io.kadmos.observability",
+                "io.kadmos.console"})
 @AutoConfigurationPackage(basePackages = "io.kadmos.console") // or Jackson would search all classes for mix-ins
 public class Kadmos {
 

@@ -38,13 +38,13 @@ import io.kadmos.platform.rocksdb.TestVolume;
 public final class CacheBenchmark {
 
     private static final int VOLUME_MEBIBYTES = 384;
-    private static final long GOAL_BYTES = 5L * VOLUME_MEBIBYTES << 20;
+    private static final long GOAL_BYTES = (5L * VOLUME_MEBIBYTES) << 20;
     private static final int CACHE_BYTES = 80 << 20;
     private static final int ENTRY_BYTES = 200_000;
     private static final String TOFU = """
             terraform {
               backend "http" {
-                address   = "%s"
+                address   = "URL"
                 retry_max = 0
               }
             }
@@ -73,7 +73,8 @@ public final class CacheBenchmark {
                 + CACHE_BYTES + "}, {prefix: tofu/, history: {prefix: history/, keep: 30s}}]");
         List<TestVolume> volumes = new ArrayList<>();
         for (int node = 0; node < 3; node++) {
-            volumes.add(TestVolume.inMemory(Files.createDirectory(directory.resolve("node-" + node)), VOLUME_MEBIBYTES));
+            volumes.add(
+                    TestVolume.inMemory(Files.createDirectory(directory.resolve("node-" + node)), VOLUME_MEBIBYTES));
         }
         List<String> java = List.of("-Dkadmos.policies.file=" + policies);
         try (Nodes nodes = Nodes.start(Store.KADMOS_UNCACHED, 3, java, directory)) {
@@ -93,12 +94,13 @@ public final class CacheBenchmark {
 
     private void flood(List<String> java) throws IOException, InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        List<Future<Integer>> writers = Stream.of(100_000, 900_000, 3_000_000, 8_000_000).map(bytes -> threads.submit(() -> {
-            while (written.get() < GOAL_BYTES) {
-                put("cache/" + names.incrementAndGet(), bytes);
-            }
-            return bytes;
-        })).toList();
+        List<Future<Integer>> writers = Stream.of(100_000, 900_000, 3_000_000, 8_000_000)
+                .map(bytes -> threads.submit(() -> {
+                    while (written.get() < GOAL_BYTES) {
+                        put("cache/" + names.incrementAndGet(), bytes);
+                    }
+                    return bytes;
+                })).toList();
         Future<Integer> applies = threads.submit(this::applyStates);
         while (written.get() < GOAL_BYTES / 3 && writers.stream().noneMatch(Future::isDone)) {
             Thread.sleep(Duration.ofSeconds(1));
@@ -120,7 +122,7 @@ public final class CacheBenchmark {
 
     private int applyStates() throws IOException, InterruptedException {
         Files.writeString(directory.resolve("large.txt"), Base64.getEncoder().encodeToString(random(3_750_000)));
-        Files.writeString(directory.resolve("main.tf"), TOFU.formatted(url("tofu/state")));
+        Files.writeString(directory.resolve("main.tf"), TOFU.replace("URL", url("tofu/state").toString()));
         var _ = run("tofu", "init");
         int applies = 0;
         for (; written.get() < GOAL_BYTES; applies++) {
@@ -136,7 +138,8 @@ public final class CacheBenchmark {
         int hits = 0;
         for (int read = 0; read < (rounds + 1) * hot; read++) {
             String key = "cache/hot-" + read % hot;
-            if (http.send(HttpRequest.newBuilder(url(key)).HEAD().build(), BodyHandlers.discarding()).statusCode() == 200) {
+            if (http.send(HttpRequest.newBuilder(url(key)).HEAD().build(), BodyHandlers.discarding()).statusCode()
+                    == 200) {
                 hits++;
             } else {
                 put(key, ENTRY_BYTES);
@@ -175,7 +178,7 @@ public final class CacheBenchmark {
         if (!requests.find() || report.contains("Non-2xx")) {
             throw new IOException("reads failed: " + report);
         }
-        return (used.total() - used.nanos(CpuTime.Purpose.)) / Double.parseDouble(requests.group(1));
+        return (used.total() - used.nanos(CpuTime.Purpose.C2)) / Double.parseDouble(requests.group(1));
     }
 
     private void put(String key, int bytes) throws IOException, InterruptedException {

@@ -39,7 +39,8 @@ final class HistoryCommand implements Action {
         } else {
             terminal.printTable(Stream.concat(Stream.of(List.of("VERSION", "WRITTEN", "SIZE", "HISTORY KEY")),
                     versions.stream().map(each -> List.of(each.text("version"), each.text("writtenAt"),
-                            NodeSpace.size(each.number("bytes")), Terminal.escape(each.text("key"))))).toList());
+                            NodeSpace.size(each.number("bytes")), Terminal.escape(each.text("key")))))
+                    .toList());
         }
     }
 

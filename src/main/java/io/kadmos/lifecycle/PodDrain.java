@@ -29,7 +29,11 @@ import io.kadmos.lifecycle.DrainTimeout.Verdict;
  * because the volume outlives the pod. This bean stops first, so the gateway and the node keep serving meanwhile.
  * Blocks the shutdown thread for as long as {@link DrainTimeout} or {@link SafeStop} decides.
  */
-public final class PodDrain implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>>, Ordered {
+public final class PodDrain
+        implements
+            SmartLifecycle,
+            ApplicationListener<AvailabilityChangeEvent<ReadinessState>>,
+            Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(PodDrain.class);
     private static final Duration POLL = Duration.ofMillis(500);

@@ -125,7 +125,8 @@ final class NodeGauges implements MeterBinder {
         }
     }
 
-    private Gauge.Builder<Snapshot<Measurements>> gauge(String name, String description, ToDoubleFunction<Measurements> value) {
+    private Gauge.Builder<Snapshot<Measurements>> gauge(String name, String description,
+            ToDoubleFunction<Measurements> value) {
         return Gauge.builder(name, snapshot, each -> each.latest().map(value::applyAsDouble).orElse(Double.NaN))
                 .description(description).strongReference(true);
     }

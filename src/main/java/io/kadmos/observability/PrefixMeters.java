@@ -41,7 +41,8 @@ public final class PrefixMeters {
         for (Policy policy : policies.all()) {
             String prefix = policy.prefix();
             gauge("kadmos.prefix.keys", "Keys under a prefix in the whole cluster", prefix, PrefixUsage::keys);
-            gauge("kadmos.prefix.bytes", "Size of one copy of a prefix in the whole cluster", prefix, PrefixUsage::bytes);
+            gauge("kadmos.prefix.bytes", "Size of one copy of a prefix in the whole cluster", prefix,
+                    PrefixUsage::bytes);
             if (policy.limitBytes() > 0) {
                 meters.add(Gauge.builder("kadmos.prefix.limit.bytes", policy::limitBytes)
                         .description("The cache size or quota of a prefix")
@@ -51,7 +52,8 @@ public final class PrefixMeters {
                 AtomicLong known = new AtomicLong(); // a counter must not fall while the node does not respond
                 meters.add(FunctionCounter.builder("kadmos.evictions", usage, _ -> known.accumulateAndGet(
                         (long) read(all -> all.evictions().getOrDefault(prefix, 0L)), Math::max))
-                        .description("Cache entries that this node has evicted").tag("prefix", prefix).register(registry));
+                        .description("Cache entries that this node has evicted").tag("prefix", prefix)
+                        .register(registry));
                 reads(prefix, "hit", reads.apply(policy).hits());
                 reads(prefix, "miss", reads.apply(policy).misses());
             }

@@ -17,6 +17,7 @@ public final class Outcomes {
 
     private Outcomes() {}
 
+    /** The metric label of a read. */
     public static String word(ReadOutcome outcome) {
         return switch (outcome) {
             case Read(var value) -> value.isPresent() ? "found" : "absent";
@@ -24,6 +25,7 @@ public final class Outcomes {
         };
     }
 
+    /** The metric label of a write. */
     public static String word(WriteOutcome outcome) {
         return switch (outcome) {
             case Written _ -> "written";

@@ -88,7 +88,8 @@ public final class ClusterService {
     public Set<Id> responding(List<Id> nodes) {
         Map<Id, CompletableFuture<Boolean>> probes = new HashMap<>();
         nodes.forEach(id -> probes.put(id, node.routingTable(id, call).thenApply(Optional::isPresent)));
-        return nodes.stream().filter(id -> calls.await(Objects.requireNonNull(probes.get(id)), call)).collect(Collectors.toSet());
+        return nodes.stream().filter(id -> calls.await(Objects.requireNonNull(probes.get(id)), call))
+                .collect(Collectors.toSet());
     }
 
     public RoutingReport routingTable() {

@@ -121,7 +121,8 @@ public final class CopyService {
             throw new Problem(Kind.MOVE_INCOMPLETE, "the destination was written, but the source "
                     + (problem.kind() == Kind.PRECONDITION_FAILED
                             ? "has changed meanwhile"
-                            : "may remain: " + problem.getMessage())).with("outcome", "unknown");
+                            : "may remain: " + problem.getMessage()))
+                    .with("outcome", "unknown");
         }
     }
 }

@@ -63,7 +63,7 @@ public final class KeyValueService {
         requester.principal().require(Action.PUT, key);
         try (var _ = policies.admitBody(key, content.length());
                 IncomingBody body = new IncomingBody(content.bytes(), content.length(), large.limit().bytes(),
-                large.limit()::exceeded, admission)) {
+                        large.limit()::exceeded, admission)) {
             Optional<Bytes> small = body.readIfAtMost(results.maxValueBytes());
             if (small.filter(TerraformStates::isLock).isPresent()) {
                 var _ = states.requireNoState(requester, key);
@@ -99,7 +99,8 @@ public final class KeyValueService {
         Write write = value == null
                 ? new Write(requester, key, "DELETE", options, new Write.Delete())
                 : new Write(requester, key, "PUT", options, new Write.Put(value));
-        return policies.begin(write, turn).map(outcome -> results.written(outcome, options.idempotencyKey().isPresent()));
+        return policies.begin(write, turn)
+                .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent()));
     }
 
     /** Reads a key. {@link Representation} describes the value, and {@link #transfer} delivers its bytes. */

@@ -36,7 +36,8 @@ public record StopCheck(String node, boolean safe, int slotsAtRisk, boolean wait
      * @param staying whether a node certainly remains available. Only those nodes count after the stop, whereas every
      *     node that may be serving counts before it, so that any doubt makes the stop unsafe
      */
-    public static StopCheck of(Peer target, List<Peer> nodes, List<ConfigurationTransition> slots, Predicate<Peer> staying) {
+    public static StopCheck of(Peer target, List<Peer> nodes, List<ConfigurationTransition> slots,
+            Predicate<Peer> staying) {
         Map<Id, String> names = new HashMap<>();
         Set<Member> before = new HashSet<>();
         Set<Member> after = new HashSet<>();

@@ -42,7 +42,6 @@ record TerraformStates(KeyOperations store, LargeValues large) {
             "check_results");
     private static final byte[] START_OF_LOCK = "{\"ID\":".getBytes(StandardCharsets.US_ASCII);
 
-
     /** Whether a value is what Terraform sends if its {@code lock_method} is PUT or POST. */
     static boolean isLock(Bytes value) {
         return Arrays.mismatch(value.array(), START_OF_LOCK) == START_OF_LOCK.length && value.length() <= HEAD_BYTES

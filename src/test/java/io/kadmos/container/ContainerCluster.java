@@ -37,7 +37,8 @@ final class ContainerCluster implements AutoCloseable {
         return bootstrapped(image, List.of("alice"));
     }
 
-    private static ContainerCluster bootstrapped(String image, List<String> initialMembers) throws InterruptedException {
+    private static ContainerCluster bootstrapped(String image, List<String> initialMembers)
+            throws InterruptedException {
         ContainerCluster cluster = new ContainerCluster(image, initialMembers);
         for (String initial : initialMembers) {
             cluster.add(initial, SECRET).start();

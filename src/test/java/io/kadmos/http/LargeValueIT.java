@@ -115,7 +115,8 @@ final class LargeValueIT {
     @Test
     void aLengthThatExceedsTheFreeAndReclaimableSpaceGets507() {
         try (RunningGateway empty = RunningGateway.start("--kadmos.http.request-deadline=20s")) {
-            LargeValues nearlyFull = new LargeValues(empty.bean(Node.class), empty.bean(NodeCalls.class), empty.bean(ValueLimit.class), new ChunkBudget(2),
+            LargeValues nearlyFull = new LargeValues(empty.bean(Node.class), empty.bean(NodeCalls.class),
+                    empty.bean(ValueLimit.class), new ChunkBudget(2),
                     () -> MIB);
             nearlyFull.requireSpace(MIB);
             assertThatThrownBy(() -> nearlyFull.requireSpace(MIB + 1))
@@ -209,10 +210,12 @@ final class LargeValueIT {
 
     @Test
     void moreStreamsThanPermitsWaitForTheirTurn() {
-        LargeValues scarce = new LargeValues(gateway.bean(Node.class), gateway.bean(NodeCalls.class), gateway.bean(ValueLimit.class), new ChunkBudget(2), () -> 0);
+        LargeValues scarce = new LargeValues(gateway.bean(Node.class), gateway.bean(NodeCalls.class),
+                gateway.bean(ValueLimit.class), new ChunkBudget(2), () -> 0);
         assertThat(IntStream.range(0, 4).boxed().gather(Gatherers.mapConcurrent(4, i -> {
             try {
-                return scarce.write(Requester.NODE, Key.of("queued/" + i), -1, new ByteArrayInputStream(new byte[2 * MIB]),
+                return scarce.write(Requester.NODE, Key.of("queued/" + i), -1,
+                        new ByteArrayInputStream(new byte[2 * MIB]),
                         () -> new Commit(OpId.once(1), Conditions.NONE, "a/b", "", null));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

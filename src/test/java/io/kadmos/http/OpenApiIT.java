@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.core.io.ClassPathResource;
 
-import io.kadmos.http.OpenApiDocument.Response;
 import io.kadmos.http.OpenApiDocument.Operation;
+import io.kadmos.http.OpenApiDocument.Response;
 
 /**
  * Tests that the OpenAPI document matches the node: every served route is documented, every documented response is

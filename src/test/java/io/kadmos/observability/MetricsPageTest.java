@@ -81,7 +81,11 @@ final class MetricsPageTest {
         LABEL.matcher(series).results().filter(label -> !label.group(1).equals("le")).forEach(label -> labels
                 .computeIfAbsent(label.group(1), _ -> new TreeSet<>()).add("`" + label.group(2) + "`"));
         return labels.entrySet().stream()
-                .map(label -> "- " + wrap("Label `" + label.getKey() + "`: " + (label.getKey().equals("prefix") ? "a prefix of the policies file" : String.join(", ", label.getValue())),
+                .map(label -> "- " + wrap(
+                        "Label `" + label.getKey() + "`: "
+                                + (label.getKey().equals("prefix")
+                                        ? "a prefix of the policies file"
+                                        : String.join(", ", label.getValue())),
                         "\n  "))
                 .collect(Collectors.joining());
     }

@@ -45,7 +45,8 @@ final class SnapshotTest {
 
     @Test
     void hasNoNumbersOfANodeThatDoesNotRun() {
-        Snapshot<Measurements> snapshot = new Snapshot<>(() -> CompletableFuture.failedFuture(new IllegalStateException("stopped")),
+        Snapshot<Measurements> snapshot = new Snapshot<>(
+                () -> CompletableFuture.failedFuture(new IllegalStateException("stopped")),
                 () -> 0);
 
         assertThat(snapshot.latest()).isEmpty();

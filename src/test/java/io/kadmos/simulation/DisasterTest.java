@@ -58,7 +58,8 @@ class DisasterTest {
                 .withSpares(random.nextInt(1, 3), random.nextInt(1, machines + 1)).withTinyCache());
         cluster = scenario.cluster();
         writeEveryKey();
-        scenario.network().conditions(new NetworkConditions(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
+        scenario.network()
+                .conditions(new NetworkConditions(Duration.ofMillis(random.nextInt(1, 100)), 0, 0.02, 0.02, 0));
         cluster.machines().forEach(cluster::boot);
         scenario.untilReady();
         scenario.pass(Duration.ofMillis(random.nextInt(4_000)));

@@ -27,7 +27,8 @@ import io.kadmos.simulation.faults.Fault;
  *     disk has lost
  */
 public record SimulationOptions(long seed, int machines, int spares, int copies, SlotSpace slots, Set<Fault> faults,
-        boolean bootstrapsWithoutFaults, int clients, int attempts, boolean bigValues, Duration trouble, long rowCacheBytes,
+        boolean bootstrapsWithoutFaults, int clients, int attempts, boolean bigValues, Duration trouble,
+        long rowCacheBytes,
         boolean restartsAtTheEnd, Topology topology) {
 
     public static final SlotSpace FEW_SLOTS = new SlotSpace(4);
@@ -94,21 +95,24 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
 
     /** These options with a row cache that holds almost nothing. */
     public SimulationOptions withTinyCache() {
-        return new SimulationOptions(seed, machines, spares, copies, slots, faults, bootstrapsWithoutFaults, clients, attempts,
+        return new SimulationOptions(seed, machines, spares, copies, slots, faults, bootstrapsWithoutFaults, clients,
+                attempts,
                 bigValues,
                 trouble, 1, restartsAtTheEnd, topology);
     }
 
     /** These options with machines that may join later, and a different replication factor. */
     public SimulationOptions withSpares(int count, int copiesOfEach) {
-        return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, bootstrapsWithoutFaults, clients,
+        return new SimulationOptions(seed, machines, count, copiesOfEach, slots, faults, bootstrapsWithoutFaults,
+                clients,
                 attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 
     /** These options with another placement rule and other zones. */
     public SimulationOptions with(Topology other) {
-        return new SimulationOptions(seed, machines, spares, copies, slots, faults, bootstrapsWithoutFaults, clients, attempts,
+        return new SimulationOptions(seed, machines, spares, copies, slots, faults, bootstrapsWithoutFaults, clients,
+                attempts,
                 bigValues, trouble, rowCacheBytes, restartsAtTheEnd, other);
     }
 
@@ -119,7 +123,8 @@ public record SimulationOptions(long seed, int machines, int spares, int copies,
 
     /** These options with 2^{@code bits} slots. */
     public SimulationOptions withSlotBits(int bits) {
-        return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults, bootstrapsWithoutFaults, clients,
+        return new SimulationOptions(seed, machines, spares, copies, new SlotSpace(bits), faults,
+                bootstrapsWithoutFaults, clients,
                 attempts, bigValues, trouble, rowCacheBytes, restartsAtTheEnd, topology);
     }
 

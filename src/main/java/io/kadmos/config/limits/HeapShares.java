@@ -25,7 +25,8 @@ import io.kadmos.dht.record.Body;
  * @param connectionBytes for connections and change streams together
  * @param blockCacheBytes for the block cache, which is off-heap but sized in proportion to the heap
  */
-public record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWay, int reassemblyBytes, int sendingBytes,
+public record HeapShares(long clientBytes, int streamedChunks, int valuesUnderWay, int reassemblyBytes,
+        int sendingBytes,
         long diskQueueBytes,
         long rowCacheBytes, long memoryDiskBytes, int backupValues, int connections, long connectionBytes,
         long blockCacheBytes) {

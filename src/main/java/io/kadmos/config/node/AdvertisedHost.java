@@ -29,7 +29,8 @@ public final class AdvertisedHost {
     }
 
     /** Calls the consumer for every later change, on the timer's thread; never for a numeric address. */
-    public static void follow(KadmosSettings.Peer peer, InetAddress bind, ReloadTimer timer, Consumer<Endpoint> changed) {
+    public static void follow(KadmosSettings.Peer peer, InetAddress bind, ReloadTimer timer,
+            Consumer<Endpoint> changed) {
         String host = peer.advertisedHost();
         if (host == null || Addresses.isNumeric(host)) {
             return;

@@ -61,7 +61,8 @@ class GatewayConfiguration {
     @Bean
     Backups backups(GatewaySettings settings, HeapShares shares, KeyOperations operations, LargeValues large,
             ClusterService cluster, PolicyEnforcer policies) {
-        return new Backups(cluster, operations, large, new BackupFormat(new KeyNames(settings.maxKeyBytes()), settings.maxValueBytes()), policies,
+        return new Backups(cluster, operations, large,
+                new BackupFormat(new KeyNames(settings.maxKeyBytes()), settings.maxValueBytes()), policies,
                 shares.backupValues());
     }
 

@@ -218,7 +218,8 @@ public final class Channel {
         if (closed) {
             return;
         }
-        if (seal.isOfUnknownInstance(datagram) && !proofs.isProven(from) && !unauthenticatedLimit.admit(loop.uptime())) {
+        if (seal.isOfUnknownInstance(datagram) && !proofs.isProven(from)
+                && !unauthenticatedLimit.admit(loop.uptime())) {
             drop(DropReason.OVERLOAD);
             return;
         }

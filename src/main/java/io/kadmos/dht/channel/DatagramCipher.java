@@ -168,7 +168,8 @@ final class DatagramCipher {
         return open(from, datagram, addressing, clusterKey, header.getLong());
     }
 
-    private DecryptionResult open(Endpoint from, byte[] datagram, Addressing addressing, ClusterKey clusterKey, long number) {
+    private DecryptionResult open(Endpoint from, byte[] datagram, Addressing addressing, ClusterKey clusterKey,
+            long number) {
         long packetNumber = ByteBuffer.wrap(datagram).getLong(PACKET_NUMBER_OFFSET);
         Instance instance = new Instance(clusterKey.id(), number);
         Session admitted = sessions.get(instance);

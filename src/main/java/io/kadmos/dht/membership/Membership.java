@@ -283,7 +283,8 @@ public final class Membership {
 
     /** The state of membership, for readiness and operators. */
     public MembershipStatus status() {
-        return new MembershipStatus(bootstrap.bootstrapRecord().isPresent(), bootstrap.missing(), bootstrap.disagreement(),
+        return new MembershipStatus(bootstrap.bootstrapRecord().isPresent(), bootstrap.missing(),
+                bootstrap.disagreement(),
                 identityConflicts.nameTaken(), identityConflicts.lately(), skew(), time.isOutOfReach(), paths.narrow());
     }
 
@@ -374,7 +375,8 @@ public final class Membership {
     }
 
     private void conflict(String name, Id theirs) {
-        String ours = bootstrap.bootstrapRecord().map(bootstrapRecord -> bootstrapRecord.clusterId().toString()).orElse("none yet");
+        String ours = bootstrap.bootstrapRecord().map(bootstrapRecord -> bootstrapRecord.clusterId().toString())
+                .orElse("none yet");
         String explanation = "node " + name + " belongs to another cluster of the same name "
                 + self.clusterName() + ": cluster id " + theirs + ", here " + ours
                 + "; separately bootstrapped clusters must not contact each other: change the name or seeds of one";
@@ -387,7 +389,8 @@ public final class Membership {
                 LOG.info("cluster identified id={} initial-members={}", bootstrapRecord.clusterId(),
                         bootstrapRecord.members().size());
                 plan.differences(bootstrapRecord, self.clusterName()).forEach(LOG::warn);
-                events.accept(new NodeEvent.BootstrapAdopted(bootstrapRecord.clusterId(), bootstrapRecord.members().size()));
+                events.accept(
+                        new NodeEvent.BootstrapAdopted(bootstrapRecord.clusterId(), bootstrapRecord.members().size()));
                 listeners.bootstrapped().accept(bootstrapRecord);
                 introduceEverywhere();
             }

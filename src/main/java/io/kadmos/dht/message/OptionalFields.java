@@ -39,7 +39,8 @@ import io.kadmos.dht.record.TraceContext;
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
-        @Nullable Endpoint competitor, long since, ClosedTimestamp closedTimestamp, boolean isRestored, Announcement announcement,
+        @Nullable Endpoint competitor, long since, ClosedTimestamp closedTimestamp, boolean isRestored,
+        Announcement announcement,
         FeatureSet features) {
 
     private static final int MANDATORY_TAG = 0x80;
@@ -68,7 +69,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Hello(var who, var competitor) -> {
                 writeIntroduction(who, out);
                 if (competitor != null) {
-                    out.u8(TAG_COMPETITOR).u16(Byte.BYTES + competitor.address().length + Short.BYTES).endpoint(competitor);
+                    out.u8(TAG_COMPETITOR).u16(Byte.BYTES + competitor.address().length + Short.BYTES)
+                            .endpoint(competitor);
                 }
             }
             case Blank(_, var supported) -> writeFeatures(supported, out);
@@ -77,7 +79,9 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
             case StateTransferPage page -> writeClosedTimestamp(page.closedTimestamp(), out);
             case SlotsListed(var replies) -> writeClosedTimestamp(replies.stream()
-                    .map(reply -> reply instanceof StateTransferPage page ? page.closedTimestamp() : ClosedTimestamp.NONE)
+                    .map(reply -> reply instanceof StateTransferPage page
+                            ? page.closedTimestamp()
+                            : ClosedTimestamp.NONE)
                     .reduce(ClosedTimestamp.NONE, ClosedTimestamp::and), out);
             case Message _ -> {
                 // It has no optional field of its own.
@@ -161,7 +165,8 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             }
             bytes.position(end);
         }
-        return new OptionalFields(trace, cause, agreedMillis, start, competitor, since, closedTimestamp, isRestored, announcement,
+        return new OptionalFields(trace, cause, agreedMillis, start, competitor, since, closedTimestamp, isRestored,
+                announcement,
                 features);
     }
 
@@ -188,9 +193,11 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case Welcome(var who) -> new Welcome(complete(who));
             case Hello(var who, _) -> new Hello(complete(who), competitor);
             case Blank(var disk, _) -> new Blank(disk, features);
-            case OfferBootstrapRecord(var coordinator, var bootstrapped) -> new OfferBootstrapRecord(coordinator, bootstrapped.with(features));
+            case OfferBootstrapRecord(var coordinator, var bootstrapped) ->
+                new OfferBootstrapRecord(coordinator, bootstrapped.with(features));
             case AlreadyBootstrapped(var bootstrapped) -> new AlreadyBootstrapped(bootstrapped.with(features));
-            case ListKeys(var range, var limit, var expectedDigest, _) -> new ListKeys(range, limit, expectedDigest, since);
+            case ListKeys(var range, var limit, var expectedDigest, _) ->
+                new ListKeys(range, limit, expectedDigest, since);
             case StateTransferPage page -> withClosedTimestamp(page);
             case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withClosedTimestamp).toList());
             case Message other -> other;

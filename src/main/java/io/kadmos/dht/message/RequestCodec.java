@@ -52,7 +52,8 @@ final class RequestCodec {
             case FindSlot(var slot) -> out.slot(slot);
             case ProposeBootstrap(var coordinator, var names, var factor, var slotBits) ->
                 out.disk(coordinator).list(names, Writer::text).u8(factor).u8(slotBits);
-            case OfferBootstrapRecord(var coordinator, var bootstrapRecord) -> out.disk(coordinator).bootstrapRecord(bootstrapRecord);
+            case OfferBootstrapRecord(var coordinator, var bootstrapRecord) ->
+                out.disk(coordinator).bootstrapRecord(bootstrapRecord);
             case AskBootstrapRecord(), AskRoutingTable() -> {
                 // These have no fields.
             }
@@ -97,7 +98,8 @@ final class RequestCodec {
             case FIND_NODE -> new FindNode(in.id());
             case FIND_SLOT -> new FindSlot(in.slot());
             case PROPOSE_BOOTSTRAP -> new ProposeBootstrap(in.disk(),
-                    in.list(BootstrapRecord.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES)), in.u8(), in.u8());
+                    in.list(BootstrapRecord.MAX_MEMBERS, name -> name.text(Introduction.MAX_NAME_BYTES)), in.u8(),
+                    in.u8());
             case OFFER_BOOTSTRAP_RECORD -> new OfferBootstrapRecord(in.disk(), in.bootstrapRecord());
             case QUERY -> new Query(in.where(), in.key(), in.choice(Writer.BODIES));
             case PREPARE -> new Prepare(in.where(), in.key(), in.ballot(), in.choice(Writer.BODIES));
@@ -105,8 +107,10 @@ final class RequestCodec {
             case COMPARE_SLOTS -> new CompareSlots(in.list(CompareSlots.MAX_SLOTS, RequestCodec::readDigest));
             case LIST_ROWS -> new ListRows(in.where(), in.optional(Reader::key));
             case ASK_BOOTSTRAP_RECORD -> new AskBootstrapRecord();
-            case PREPARE_RECONFIGURATION -> new PrepareReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
-            case ACCEPT_RECONFIGURATION -> new AcceptReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.decree());
+            case PREPARE_RECONFIGURATION ->
+                new PrepareReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.ballot());
+            case ACCEPT_RECONFIGURATION ->
+                new AcceptReconfiguration(in.list(Request.MAX_BATCH, Reader::where), in.decree());
             case ANNOUNCE_TRANSITIONS -> new AnnounceTransitions(in.list(Request.MAX_BATCH, Reader::slotTransition));
             case COMPARE_CONFIGURATIONS ->
                 new CompareConfigurations(in.list(CompareConfigurations.MAX_GROUPS, Reader::u64));

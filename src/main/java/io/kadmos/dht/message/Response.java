@@ -286,7 +286,8 @@ public sealed interface Response extends Message {
      * @param more whether the responder has more rows after these
      * @param closedTimestamp the responder's closed timestamp, which also binds the new members (protocol.md R22)
      */
-    record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> corrupt, boolean more, ClosedTimestamp closedTimestamp)
+    record StateTransferPage(boolean active, List<RowDigest> rows, List<Key> corrupt, boolean more,
+            ClosedTimestamp closedTimestamp)
             implements
                 Response {
 

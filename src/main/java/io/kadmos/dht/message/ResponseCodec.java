@@ -118,7 +118,8 @@ final class ResponseCodec {
             case ROWS -> new Rows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
             case SALVAGED_ROWS ->
                 new SalvagedRows(in.list(Rows.MAX_ROWS, ResponseCodec::readRow), in.flag());
-            case RECONFIGURATION_VERDICTS -> new ReconfigurationVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
+            case RECONFIGURATION_VERDICTS ->
+                new ReconfigurationVerdicts(in.list(Request.MAX_BATCH, VerdictCodec::read));
             case SLOT_STATUSES -> new SlotStatuses(in.list(Request.MAX_BATCH, ResponseCodec::readStatus));
             case TRANSITIONS -> new Transitions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
             case PRE_COPIED -> new PreCopied(in.list(Request.MAX_BATCH, Reader::slot));

@@ -13,7 +13,8 @@ final class VerdictCodec {
     static void write(Writer out, ReconfigurationVerdict verdict) {
         out.slot(verdict.slot());
         switch (verdict) {
-            case ReconfigurationVerdict.Granted(var _, var accepted) -> out.u8(GRANTED).optional(accepted, Writer::decree);
+            case ReconfigurationVerdict.Granted(var _, var accepted) ->
+                out.u8(GRANTED).optional(accepted, Writer::decree);
             case ReconfigurationVerdict.Preempted(var _, var promised) -> out.u8(PREEMPTED).ballot(promised);
             case ReconfigurationVerdict.Moved(var _, var newer) -> out.u8(MOVED).transition(newer);
             case ReconfigurationVerdict.NoVote(var _) -> out.u8(NO_VOTE);

@@ -238,7 +238,8 @@ final class Writer {
 
     Writer usage(UsageReport report) {
         return u64(report.policies()).u32(report.slots())
-                .list(report.prefixes(), (out, each) -> out.u64(each.keys()).u64(each.bytes()).u64(each.evictableBytes()))
+                .list(report.prefixes(),
+                        (out, each) -> out.u64(each.keys()).u64(each.bytes()).u64(each.evictableBytes()))
                 .flag(report.isInReserve()).flag(report.needsEviction());
     }
 }

@@ -90,7 +90,8 @@ final class SlotParts {
         placement = new PlacementReport(membership, table, ownView, peerViews);
         rebalancing = new Rebalancing(context, membership, tombstones::wantsNewEpoch, ownView, peerViews);
         releases = new Releases(context, rebalancing::proposed);
-        drain = new Drain(context, membership, new Drain.Steps(preCopies, retirement, releases), rebalancing::checkSoon);
+        drain = new Drain(context, membership, new Drain.Steps(preCopies, retirement, releases),
+                rebalancing::checkSoon);
         recoveryServer = new RecoveryServer(context.table(), storage.watermarks());
         recovery = new Recovery(context, membership);
         verifiers = new RollbackDetector(context, storage, membership::isSuspect, contradicted);

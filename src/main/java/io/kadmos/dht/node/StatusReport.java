@@ -94,7 +94,8 @@ final class StatusReport {
         Map<NodeState, Integer> nodes = new EnumMap<>(NodeState.class);
         nodes.merge(state(), 1, Integer::sum);
         membership.peers().forEach(peer -> nodes.merge(
-                peer.isSuspect() && parts.isForceRemoved(peer.asMember()) ? NodeState.GONE : peer.state(), 1, Integer::sum));
+                peer.isSuspect() && parts.isForceRemoved(peer.asMember()) ? NodeState.GONE : peer.state(), 1,
+                Integer::sum));
         Reach reach = reach();
         int held = table.count(known -> known.contains(self.asMember()));
         return new Measurements(readiness().reason(), nodes, contacts(), slots(), held, reach.total() - reach.slots(),

@@ -14,7 +14,8 @@ public record RpcTimeouts(Duration overdue, Duration abandonAfter) {
     /** Checks the order. */
     public RpcTimeouts {
         if (abandonAfter.compareTo(overdue) < 0) {
-            throw new IllegalArgumentException("timeout " + abandonAfter + " must be at least the hedge delay " + overdue);
+            throw new IllegalArgumentException(
+                    "timeout " + abandonAfter + " must be at least the hedge delay " + overdue);
         }
     }
 }

@@ -120,7 +120,8 @@ public final class NodeMetadata {
             disk.write(List.of(record), durable);
         } else {
             turnOn(bootstrapped.features().permanent(),
-                    List.of(record, fact(BOOTSTRAP_FEATURES, MetadataFormat.features(bootstrapped.features()))), durable);
+                    List.of(record, fact(BOOTSTRAP_FEATURES, MetadataFormat.features(bootstrapped.features()))),
+                    durable);
         }
     }
 
@@ -286,7 +287,7 @@ public final class NodeMetadata {
             coordinator = MetadataFormat.readDisk(value);
         } else if (Arrays.equals(fact, BOOTSTRAP_RECORD)) {
             bootstrapRecord = MetadataFormat.readBootstrapRecord(value);
-        } else if (Arrays.equals(fact, BOOTSTRAP_FEATURES) && bootstrapRecord != null) { // its key sorts after FORMATION
+        } else if (Arrays.equals(fact, BOOTSTRAP_FEATURES) && bootstrapRecord != null) { // it sorts after the record
             bootstrapRecord = bootstrapRecord.with(MetadataFormat.readFeatures(value));
         } else if (Arrays.equals(fact, PERMANENT_FEATURES)) {
             permanentFeatures = MetadataFormat.readFeatures(value);

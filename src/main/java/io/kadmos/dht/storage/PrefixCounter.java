@@ -56,7 +56,6 @@ public final class PrefixCounter {
         }
     }
 
-
     /** A scan in progress. It applies changes before its cursor, and remembers those that the next page may miss. */
     private final class Recount {
 

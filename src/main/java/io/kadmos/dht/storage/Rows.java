@@ -100,7 +100,6 @@ public final class Rows {
         counters = List.copyOf(current);
     }
 
-
     /** Reads the digests of all slots. The rows must not be used until the callback has run. */
     public void start(Consumer<Optional<StorageException>> started) {
         byte[][] range = Layout.digests();

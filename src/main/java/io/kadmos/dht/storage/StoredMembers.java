@@ -32,9 +32,10 @@ public final class StoredMembers {
                 return;
             }
             // A slot without a stored state is still in its first configuration.
-            disk.scan(BOOTSTRAP_RECORD, Layout.next(BOOTSTRAP_RECORD), Bounds.of(1), scanned -> result.accept(bootstrapRecord(scanned)
-                    .stream().anyMatch(first -> states.size() < first.slots().count()
-                            && hasOthers(first.members(), self))));
+            disk.scan(BOOTSTRAP_RECORD, Layout.next(BOOTSTRAP_RECORD), Bounds.of(1),
+                    scanned -> result.accept(bootstrapRecord(scanned)
+                            .stream().anyMatch(first -> states.size() < first.slots().count()
+                                    && hasOthers(first.members(), self))));
         });
     }
 

@@ -10,7 +10,6 @@ import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.Routes;
-import io.kadmos.problem.Problem;
 
 /**
  * Authenticates a request by the token in its {@link Credentials}, and checks what its request line shows, so that no

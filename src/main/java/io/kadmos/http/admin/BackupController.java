@@ -62,7 +62,8 @@ final class BackupController {
         boolean succeeded = false;
         try {
             succeeded = spools.send(request, response,
-                    out -> backups.exportTo(prefix, includesCaches, header -> open(header, request, response, out)) || mayBePartial);
+                    out -> backups.exportTo(prefix, includesCaches, header -> open(header, request, response, out))
+                            || mayBePartial);
         } catch (Problem problem) {
             if (!response.isCommitted()) {
                 response.setHeader("Content-Encoding", null);

@@ -39,7 +39,7 @@ public final class Batches {
     private final BatchListener listener;
     private final Spools spools;
 
-    Batches(BatchLimits limits, BatchOperationReader.Parts parts,  BatchListener listener,
+    Batches(BatchLimits limits, BatchOperationReader.Parts parts, BatchListener listener,
             Spools spools) {
         this.limits = limits;
         this.parts = parts;

@@ -46,7 +46,8 @@ public final class ListingStreams {
     }
 
     /** Sends a response of any length. A failure after its first byte breaks the connection. */
-    public void stream(HttpServletRequest request, HttpServletResponse response, Spools.Source source) throws IOException {
+    public void stream(HttpServletRequest request, HttpServletResponse response, Spools.Source source)
+            throws IOException {
         if (!streams.tryAcquire()) {
             throw new Problem(Kind.NOT_APPLIED, "this node is already streaming " + MAX_STREAMS + " listings; request"
                     + " pages instead")

@@ -45,7 +45,9 @@ public final class RequestHeaders {
     /** The Idempotency-Key of a request, if it has one. @throws Problem if it has several or a malformed one */
     public static Optional<String> idempotencyKey(HttpServletRequest request) {
         List<String> given = Collections.list(request.getHeaders("Idempotency-Key"));
-        return given.isEmpty() ? Optional.empty() : Optional.of(WriteOptions.checked(given.size() > 1 ? "" : given.getFirst()));
+        return given.isEmpty()
+                ? Optional.empty()
+                : Optional.of(WriteOptions.checked(given.size() > 1 ? "" : given.getFirst()));
     }
 
     /** The content type of a request's body. @throws Problem if it is malformed or too long */

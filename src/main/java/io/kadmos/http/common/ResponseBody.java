@@ -52,6 +52,7 @@ public final class ResponseBody {
         send(status, new ByteRange(0, length()), downloads);
     }
 
+    /** Sends a range of the value. */
     public void send(int status, ByteRange range, Downloads downloads) throws IOException {
         if (request.getMethod().equals("HEAD")) {
             begin(status, range);

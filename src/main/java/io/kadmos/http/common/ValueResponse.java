@@ -22,6 +22,7 @@ public record ValueResponse(Value value, HttpServletRequest request, HttpServlet
     /** A write gets its version when it starts, and is acknowledged within the request deadline: 2 s by default. */
     private static final Duration WRITE_TIME = Duration.ofSeconds(2);
 
+    /** Writes the status, the headers and the value. @throws Problem if a condition is false */
     public void write(Conditions conditions, ResponseBody.Downloads downloads) throws IOException {
         boolean modified = isModified(conditions);
         response.setHeader("Date", HttpDate.format(now));

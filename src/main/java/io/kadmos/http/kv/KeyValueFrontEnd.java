@@ -41,7 +41,8 @@ import io.kadmos.service.limits.Reserved;
 @Component
 record KeyValueFrontEnd(KeyPath paths, KeyValueService service, KeyWrites writes, Locks locks, Listings listings,
         Batches batches, Streams streams, LongPolls waits, Folders folders, CopyService copies)
-        implements FrontEnd {
+        implements
+            FrontEnd {
 
     private static final String METHODS = "GET, HEAD, PUT, POST, PATCH, DELETE, LOCK, UNLOCK, PROPFIND, MKCOL, COPY,"
             + " MOVE, OPTIONS";

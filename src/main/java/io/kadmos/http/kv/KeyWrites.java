@@ -145,7 +145,6 @@ record KeyWrites(KeyValueService service, LockService locks, KeyPath paths, Body
         exchange.written(service.delete(exchange.requester(), key, options), HttpServletResponse.SC_NO_CONTENT);
     }
 
-
     /** Whether a DELETE is what Terraform sends as its {@code unlock_method}: it describes a body, even if empty. */
     private static boolean isUnlock(HttpServletRequest delete) {
         return delete.getHeader("Content-MD5") != null && "application/json".equals(delete.getHeader("Content-Type"));

@@ -28,7 +28,6 @@ public record Listings(KeyValueService service, ListingStreams pages, JsonMapper
     /** The content type of a stream. */
     static final String LINES = "application/x-ndjson";
 
-
     /** Writes the response. */
     public void handle(Exchange exchange) throws IOException {
         HttpServletRequest request = exchange.request();

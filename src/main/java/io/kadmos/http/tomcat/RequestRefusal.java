@@ -47,7 +47,8 @@ final class RequestRefusal {
     /** Whether a proxy, Tomcat or Spring could misread the path, or the path or query is not UTF-8. */
     static boolean isMalformed(HttpServletRequest request, boolean isKey) {
         String path = request.getRequestURI();
-        return isPathMalformed(path) || (!isKey && isAmbiguous(path)) || !PercentEncoding.isUtf8(request.getQueryString());
+        return isPathMalformed(path) || (!isKey && isAmbiguous(path))
+                || !PercentEncoding.isUtf8(request.getQueryString());
     }
 
     private static boolean isPathMalformed(@Nullable String path) {

@@ -30,7 +30,8 @@ record ChangeView(String key, @Nullable String etag, @Nullable Integer bytes, @N
 
     /** An event without the value, even if the client requested values. */
     static ChangeView of(Found found, boolean isWanted) {
-        return new ChangeView(found.name(), found.version().text(), found.bytes(), Marks.visible(found.contentType()), null,
+        return new ChangeView(found.name(), found.version().text(), found.bytes(), Marks.visible(found.contentType()),
+                null,
                 text(found.expiresAt()), null, isWanted ? true : null);
     }
 

@@ -101,7 +101,8 @@ public final class LongPolls {
     }
 
     /** Returns the new state, or null if the key did not change in time. */
-    private @Nullable Reserved<Optional<Read.Value>> waitForNews(SubscriberBuffer changes, Supplier<@Nullable Reserved<Optional<Read.Value>>> look,
+    private @Nullable Reserved<Optional<Read.Value>> waitForNews(SubscriberBuffer changes,
+            Supplier<@Nullable Reserved<Optional<Read.Value>>> look,
             WaitLimit timeout) {
         changes.begin(follows, new WatchedKeys.One(timeout.key()), WatchHandle.NOW);
         changes.awaitLive(deadline);

@@ -31,7 +31,7 @@ public final class Streams {
     private final Duration deadline;
     private final KeyStream.Parts parts;
 
-    Streams(GatewaySettings settings,  KeyStream.Parts parts) {
+    Streams(GatewaySettings settings, KeyStream.Parts parts) {
         this.keys = new KeyPath(settings.maxKeyBytes());
         this.deadline = settings.requestDeadline();
         this.parts = parts;
@@ -51,7 +51,8 @@ public final class Streams {
         List<String> readable = principal.readable();
         WatchedKeys followed = query.keys(principal, readable);
         try {
-            resumeOrReset(query, () -> new KeyStream(parts, followed, query.hasValues(), client, principal, readable), request,
+            resumeOrReset(query, () -> new KeyStream(parts, followed, query.hasValues(), client, principal, readable),
+                    request,
                     response);
         } catch (Problem problem) {
             if (problem.kind() != Kind.NOT_APPLIED || !isEventSource(request)) {

@@ -129,7 +129,8 @@ final class DavWrites {
         }
         boolean isFile = file(requester, name).isPresent();
         Transfer transfer = new Transfer(isFile ? name : folder(requester, name).orElseThrow(Folders::notFound),
-                isFile ? asFile(asked.destination()) : asFolder(asked.destination()), asked.isMove(), asked.overwrites());
+                isFile ? asFile(asked.destination()) : asFolder(asked.destination()), asked.isMove(),
+                asked.overwrites());
         requireParent(exchange, asked.destination());
         Optional<Found> oldFile = file(requester, asFile(asked.destination()));
         Optional<Key> oldFolder = folder(requester, asked.destination());
@@ -224,7 +225,8 @@ final class DavWrites {
     private MultiStatus multiStatus(Exchange exchange, PropertyRequest properties) throws IOException {
         exchange.response().setStatus(HttpStatus.MULTI_STATUS.value());
         exchange.response().setContentType("application/xml");
-        return new MultiStatus(properties, new MultiStatus.Links("", ProxyPrefix.of(exchange.request()) + paths.prefix()),
+        return new MultiStatus(properties,
+                new MultiStatus.Links("", ProxyPrefix.of(exchange.request()) + paths.prefix()),
                 exchange.response().getOutputStream());
     }
 

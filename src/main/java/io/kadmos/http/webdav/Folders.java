@@ -44,7 +44,6 @@ public record Folders(FolderService service, ListingStreams pages, KeyPath keys,
     static final int MAX_BODY_BYTES = 16 << 10;
     private static final String SLASH = "/";
 
-
     /** Writes the response. */
     public void handle(Exchange exchange) throws IOException {
         HttpServletRequest request = exchange.request();

@@ -119,7 +119,8 @@ final class MultiStatus {
         properties.put(dav("displayname"), name.substring(name.lastIndexOf('/') + 1));
         if (entry instanceof Found key) {
             properties.put(RESOURCE_TYPE, "");
-            properties.put(dav("getlastmodified"), HttpDate.format(Marks.fileTime(key.contentType()).orElse(key.version().time())));
+            properties.put(dav("getlastmodified"),
+                    HttpDate.format(Marks.fileTime(key.contentType()).orElse(key.version().time())));
             properties.put(dav("getcontentlength"), Long.toString(key.bytes()));
             properties.put(dav("getcontenttype"), Marks.visible(key.contentType()));
             properties.put(dav("getetag"), EntityTags.of(key.version()));

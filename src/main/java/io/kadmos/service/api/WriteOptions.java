@@ -22,7 +22,8 @@ public record WriteOptions(Conditions conditions, Optional<String> idempotencyKe
     public static String checked(String idempotencyKey) {
         if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_LENGTH
                 || !idempotencyKey.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new Problem(Kind.BAD_REQUEST, "Idempotency-Key must be 1 to " + MAX_LENGTH + " visible ASCII characters");
+            throw new Problem(Kind.BAD_REQUEST,
+                    "Idempotency-Key must be 1 to " + MAX_LENGTH + " visible ASCII characters");
         }
         return idempotencyKey;
     }

@@ -55,7 +55,8 @@ public final class Backups {
     private final Semaphore imports = new Semaphore(1);
 
     /** Backs up through these operations; {@code values} is the most values in memory at once. */
-    public Backups(ClusterService cluster, KeyOperations operations, LargeValues largeValues, BackupFormat format, PolicyEnforcer policies,
+    public Backups(ClusterService cluster, KeyOperations operations, LargeValues largeValues, BackupFormat format,
+            PolicyEnforcer policies,
             int values) {
         this.largeValues = largeValues;
         this.operations = operations;

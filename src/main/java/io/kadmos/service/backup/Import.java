@@ -194,7 +194,9 @@ public final class Import {
         try {
             BackupFormat.checkExpiry(expiresAt, clock);
         } catch (Problem problem) {
-            throw problem.kind() == Problem.Kind.BAD_REQUEST ? lines.bad(String.valueOf(problem.getMessage())) : problem;
+            throw problem.kind() == Problem.Kind.BAD_REQUEST
+                    ? lines.bad(String.valueOf(problem.getMessage()))
+                    : problem;
         }
     }
 

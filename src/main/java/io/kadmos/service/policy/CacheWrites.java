@@ -34,7 +34,8 @@ record CacheWrites(KeyOperations store, CacheShare memory) {
                 }
             }
             case Write.Apply update -> store
-                    .write(write.with(CheckedUpdate.of(update, (present, next) -> present == null ? marked(next) : next)));
+                    .write(write
+                            .with(CheckedUpdate.of(update, (present, next) -> present == null ? marked(next) : next)));
             case Write.Delete _ -> throw new IllegalArgumentException("a delete must not wait for space");
         };
     }

@@ -24,7 +24,6 @@ import io.kadmos.problem.Problem;
 import io.kadmos.service.value.KeyNames;
 import io.kadmos.service.value.Quantities;
 import io.kadmos.service.value.TimeToLive;
-import io.kadmos.simulation.checkers.History;
 
 /**
  * Parses the policies file. A message names the line and the cause. A prefix that probably matches no key is an error,
@@ -146,7 +145,8 @@ final class PoliciesFormat {
     }
 
     private static Duration duration(Node node, String name) {
-        return Quantities.duration(text(node)).filter(time -> time.compareTo(TimeToLive.MAX) <= 0 && time.toMillis() > 0)
+        return Quantities.duration(text(node))
+                .filter(time -> time.compareTo(TimeToLive.MAX) <= 0 && time.toMillis() > 0)
                 .orElseThrow(() -> mustBe(node, name, "a duration of at most 10 years with a unit, such as 30m, 12h,"
                         + " 90d or 2w"));
     }

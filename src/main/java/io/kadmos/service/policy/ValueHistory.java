@@ -138,7 +138,9 @@ record ValueHistory(KeyOperations store, LargeValues large, int maxKeyBytes) {
                                 ? new Write.Upload(new Content(type, of.contentEncoding(), of.length(), bytes))
                                 : new Write.Put(new Body(type, of.contentEncoding(), value.body().value()))));
             } catch (Problem problem) { // the client's key is unchanged, whatever became of the copy
-                throw problem.kind() == Kind.OUTCOME_UNKNOWN ? Outcomes.notApplied(NotApplied.Reason.NO_QUORUM) : problem;
+                throw problem.kind() == Kind.OUTCOME_UNKNOWN
+                        ? Outcomes.notApplied(NotApplied.Reason.NO_QUORUM)
+                        : problem;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -29,7 +29,6 @@ import io.kadmos.dht.register.Read;
 import io.kadmos.dht.register.ReadOutcome;
 import io.kadmos.dht.register.WriteOutcome;
 import io.kadmos.problem.Outcomes;
-import io.kadmos.problem.Problem;
 import io.kadmos.service.api.Content;
 import io.kadmos.service.api.PendingOperation;
 import io.kadmos.service.api.Requester;
@@ -136,7 +135,8 @@ public final class KeyOperations {
      *
      * @param ofCache the budget if the key is in a cache
      */
-    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, @Nullable MemoryBudget ofCache,
+    public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key,
+            @Nullable MemoryBudget ofCache,
             CompletableFuture<?> turn,
             CompletableFuture<?> next) {
         Timed timed = new Timed(requester);
@@ -146,7 +146,8 @@ public final class KeyOperations {
         CompletableFuture<Reserved<ReadOutcome>> result = timed
                 .admitted(turn, call -> hold(get.apply(call), admission.spare()))
                 .thenCompose(first -> first.get().equals(NO_MEMORY)
-                        ? timed.admitted(next, call -> hold(get.apply(call), ofCache == null ? admission.single() : ofCache))
+                        ? timed.admitted(next,
+                                call -> hold(get.apply(call), ofCache == null ? admission.single() : ofCache))
                         : CompletableFuture.completedFuture(first));
         return new PendingOperation<>(result, () -> timed.awaitRead(result).get(), () -> abandon(result));
     }

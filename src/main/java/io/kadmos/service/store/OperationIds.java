@@ -16,7 +16,6 @@ import io.kadmos.dht.record.OpId;
  */
 public final class OperationIds {
 
-
     private final AtomicLong next;
 
     /** Counts from a random number, which makes a collision with another gateway as unlikely as random IDs do. */

@@ -107,6 +107,7 @@ public final class Json {
         return members.get(name) instanceof Json object ? object : new Json();
     }
 
+    /** The elements of an array member that have a type. */
     public <T> List<T> list(String name, Class<T> type) {
         return members.get(name) instanceof List<?> list
                 ? list.stream().filter(type::isInstance).map(type::cast).toList()

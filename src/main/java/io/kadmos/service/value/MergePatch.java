@@ -27,7 +27,8 @@ public record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
     public static final int MAX_BYTES = 64 << 10;
 
     /** The requirements on a patch and its target, for error messages. */
-    public static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH + " levels deep, without duplicate"
+    public static final String FORM = "JSON in UTF-8, at most " + LiteralJson.MAX_DEPTH
+            + " levels deep, without duplicate"
             + " members";
 
     /** Parses a patch. @throws Problem if it is too large or not JSON */
@@ -53,7 +54,8 @@ public record MergePatch(JsonNode patch, int maxValueBytes) implements Update {
         }
         return merged.length() > maxValueBytes
                 ? new Next.None(Cause.TOO_LARGE)
-                : new Next.Value(new Body(Marks.withoutFileTime(present.contentType()), present.contentEncoding(), merged));
+                : new Next.Value(
+                        new Body(Marks.withoutFileTime(present.contentType()), present.contentEncoding(), merged));
     }
 
     /** The function MergePatch of RFC 7396 §2. The parser bounds how deep both are. */

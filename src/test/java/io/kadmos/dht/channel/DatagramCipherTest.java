@@ -107,9 +107,11 @@ class DatagramCipherTest {
         assertThat(bob.open(HERE, sealedForBob())).isInstanceOf(DecryptionResult.Decrypted.class);
         for (Keyring ring : List.of(both, next, Keyring.of("the next secret!"))) {
             alice.replace(ring);
-            assertThat(bob.open(HERE, sealedForBob())).as("ahead, %s", ring).isInstanceOf(DecryptionResult.Decrypted.class);
+            assertThat(bob.open(HERE, sealedForBob())).as("ahead, %s", ring)
+                    .isInstanceOf(DecryptionResult.Decrypted.class);
             bob.replace(ring);
-            assertThat(bob.open(HERE, sealedForBob())).as("both, %s", ring).isInstanceOf(DecryptionResult.Decrypted.class);
+            assertThat(bob.open(HERE, sealedForBob())).as("both, %s", ring)
+                    .isInstanceOf(DecryptionResult.Decrypted.class);
         }
         assertThat(keyId(sealedForBob())).isEqualTo(next.primary().id());
     }

@@ -40,7 +40,8 @@ class KeyTest {
     void anIdempotencyRecordKeyIsPlacedLikeAnyOther() throws NoSuchAlgorithmException {
         Key idempotencyRecord = Key.idempotencyRecord("b", id -> id.bit(0));
         assertThat(idempotencyRecord.id().toBytes())
-                .isEqualTo(MessageDigest.getInstance("SHA-1").digest(idempotencyRecord.text().getBytes(StandardCharsets.UTF_8)));
+                .isEqualTo(MessageDigest.getInstance("SHA-1")
+                        .digest(idempotencyRecord.text().getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

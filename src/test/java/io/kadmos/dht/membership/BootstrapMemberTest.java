@@ -36,7 +36,8 @@ class BootstrapMemberTest {
     private final MembershipFixture town = new MembershipFixture(1);
     private final String initiatorsName = nodeId("ada").compareTo(nodeId("bob")) < 0 ? "ada" : "bob";
     private final Resident member = town.settle(initiatorsName.equals("ada") ? "bob" : "ada", 2, NAMES, List.of());
-    private final LossyNetwork.Plug coordinator = town.network.plug(new Contact(nodeId(initiatorsName), INITIATORS_HOME));
+    private final LossyNetwork.Plug coordinator = town.network
+            .plug(new Contact(nodeId(initiatorsName), INITIATORS_HOME));
     private DiskId present = OLD_DISK;
 
     BootstrapMemberTest() {

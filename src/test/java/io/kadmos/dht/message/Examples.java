@@ -55,7 +55,8 @@ final class Examples {
     private static final Version VERSION = new Version(0x0190_0000_0000_0000L, 0x99aabbccddeeff00L);
     private static final WriteHistory WRITE_HISTORY = new WriteHistory(12, 6,
             List.of(new AppliedOp(new OpId(1, 2), VERSION, true)));
-    private static final RecordHeader HEADER = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L, WRITE_HISTORY);
+    private static final RecordHeader HEADER = new RecordHeader(BALLOT, VERSION, false, 1_700_000_000_000L,
+            WRITE_HISTORY);
     private static final Body BODY = new Body("text/plain", Bytes.wrap("hello".getBytes(StandardCharsets.US_ASCII)));
     private static final Member MEMBER = new Member(NODE, DISK);
     private static final Configuration CONFIGURATION = new Configuration(7, List.of(MEMBER));
@@ -66,6 +67,8 @@ final class Examples {
     private static final Contact CONTACT = new Contact(NODE, ENDPOINT);
     private static final Introduction INTRODUCTION = new Introduction("node-1", DISK, 3, ENDPOINT, NODE,
             NodeState.ACTIVE, 1_700_000_000_000L, "0.1.0", 0, false, Announcement.NONE);
+
+    private static final UsageReport USAGE = new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false);
 
     private Examples() {}
 
@@ -102,7 +105,7 @@ final class Examples {
                 new Request.EndRound(WHERE, KEY, BALLOT),
                 new Request.VerifyRow(WHERE, KEY),
                 new Request.ReportStorage(new StorageReport(3, 2, 1)),
-                new Request.ReportUsage(new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false)),
+                new Request.ReportUsage(USAGE),
                 new Request.ReportReads(List.of(0x0102030405060708L)),
                 new Request.CheckUploads(List.of(KEY), List.of(NODE)),
                 new Request.AskRelease(DISK),
@@ -117,10 +120,8 @@ final class Examples {
 
     private static List<Message> responses() {
         return List.of(
-                new Response.Welcome(INTRODUCTION),
-                new Response.Pong(1_700_000_000_000L),
-                new Response.Nodes(List.of(CONTACT)),
-                new Response.SlotFound(TRANSITION, List.of(CONTACT)),
+                new Response.Welcome(INTRODUCTION), new Response.Pong(1_700_000_000_000L),
+                new Response.Nodes(List.of(CONTACT)), new Response.SlotFound(TRANSITION, List.of(CONTACT)),
                 new Response.Blank(DISK, FeatureSet.NONE),
                 new Response.AlreadyBootstrapped(BOOTSTRAP_RECORD),
                 new Response.Disagrees("another list of initial members"),
@@ -138,7 +139,8 @@ final class Examples {
                 new Response.SlotStatuses(List.of(new SlotStatus(WHERE, true))),
                 new Response.Transitions(List.of(new SlotTransition(SLOT, TRANSITION)), true),
                 new Response.PreCopied(List.of(SLOT)),
-                new Response.StateTransferPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true, ClosedTimestamp.NONE),
+                new Response.StateTransferPage(true, List.of(new RowDigest(KEY, BALLOT)), List.of(KEY), true,
+                        ClosedTimestamp.NONE),
                 new Response.Records(List.of(new KeyedRecord(KEY, new StoredRecord(HEADER, BODY)))),
                 new Response.DiskSeen(0x0102030405060708L),
                 new Response.RoutingTable(new RoutingReport(NODE, List.of(new RoutingReport.Bucket("0110",
@@ -147,8 +149,7 @@ final class Examples {
                 new Response.Surveyed(List.of(new SlotSurvey(SLOT, TRANSITION, ReplicaState.SEALED, 6))),
                 new Response.RoundEnded(),
                 new Response.Storage(new StorageReport(3, 2, 1)), new Response.Downloading(List.of(KEY)),
-                new Response.Usage(new UsageReport(1, 2, List.of(new PrefixUsage(3, 5, 4)), true, false)),
-                new Response.ReadsRecorded(), new Response.Released(),
+                new Response.Usage(USAGE), new Response.ReadsRecorded(), new Response.Released(),
                 new Response.View(0x0102030405060708L, true, List.of(MEMBER), List.of(NODE)),
                 new Response.DisksForceRemoved(),
                 new Response.PathProbed(5),

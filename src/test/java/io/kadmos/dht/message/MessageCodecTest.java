@@ -83,7 +83,8 @@ class MessageCodecTest {
         Response.StateTransferPage plain = Examples.all().stream().filter(Response.StateTransferPage.class::isInstance)
                 .map(Response.StateTransferPage.class::cast).findFirst().orElseThrow();
         Envelope envelope = new Envelope(0x1020304050607080L, 0, 0x0190_0000_0000_0002L, new Response.StateTransferPage(
-                plain.active(), plain.rows(), plain.corrupt(), plain.more(), new ClosedTimestamp(0x0190_0000_0000_0001L, 3)));
+                plain.active(), plain.rows(), plain.corrupt(), plain.more(),
+                new ClosedTimestamp(0x0190_0000_0000_0001L, 3)));
         assertThat(hex(codec.encode(envelope))).isEqualTo(hex(golden("StateTransferPage-closed")))
                 .startsWith(hex(golden("StateTransferPage")));
         assertThat(decode(golden("StateTransferPage-closed"))).isEqualTo(new Decoded.Valid(envelope));

@@ -11,7 +11,8 @@ final class BootstrapRecordReplacedMutant {
     private BootstrapRecordReplacedMutant() {}
 
     static Configuration configuration(BootstrapRecord bootstrapRecord, Slot slot) {
-        Shares shares = new Shares(bootstrapRecord.members().stream().collect(Collectors.toMap(member -> member, _ -> "")),
+        Shares shares = new Shares(
+                bootstrapRecord.members().stream().collect(Collectors.toMap(member -> member, _ -> "")),
                 bootstrapRecord.replicationFactor(), bootstrapRecord.slots());
         return new Configuration(BootstrapRecord.EPOCH, new Targets(shares).of(slot));
     }

@@ -46,7 +46,8 @@ class BootstrapRecordTest {
                 new Member(first.node(), new DiskId(1, 0)), new Member(Id.ofNode("c", "another"), first.disk()))) {
             List<Member> others = new ArrayList<>(FIVE);
             others.set(0, another);
-            assertThat(new BootstrapRecord(others, 3, SlotSpace.DEFAULT).clusterId()).as("%s", another).isNotEqualTo(id);
+            assertThat(new BootstrapRecord(others, 3, SlotSpace.DEFAULT).clusterId()).as("%s", another)
+                    .isNotEqualTo(id);
         }
     }
 

@@ -49,7 +49,8 @@ class ConfigurationTransitionTest {
     void whereAllMembersAreNewTheFirstIsTheTieBreaker() {
         Configuration next = new Configuration(2, List.of(new Member(new Id(2, 0, 0), new DiskId(2, 2)),
                 new Member(new Id(3, 0, 0), new DiskId(3, 3))));
-        assertThat(new ConfigurationTransition(in(1).current(), next).tieBreaker()).isEqualTo(next.members().getFirst());
+        assertThat(new ConfigurationTransition(in(1).current(), next).tieBreaker())
+                .isEqualTo(next.members().getFirst());
     }
 
     private static ConfigurationTransition in(int epoch) {

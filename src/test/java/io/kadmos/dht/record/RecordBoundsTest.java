@@ -28,8 +28,10 @@ class RecordBoundsTest {
     private static final Version VERSION = new Version(4, 5);
     private static final AppliedOp WRITE = new AppliedOp(new OpId(6, 7), VERSION, true);
     private static final WriteHistory WRITE_HISTORY = WriteHistory.beginningIn(1);
-    private static final RecordHeader VALUE = new RecordHeader(BALLOT, VERSION, false, RecordHeader.NEVER, WRITE_HISTORY);
-    private static final RecordHeader TOMBSTONE = new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, WRITE_HISTORY);
+    private static final RecordHeader VALUE = new RecordHeader(BALLOT, VERSION, false, RecordHeader.NEVER,
+            WRITE_HISTORY);
+    private static final RecordHeader TOMBSTONE = new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER,
+            WRITE_HISTORY);
     private static final RoutingReport.Entry CONTACT = new RoutingReport.Entry("", new Id(1, 2, 3),
             Endpoint.of(new byte[4], 1), NodeState.ACTIVE);
 
@@ -87,7 +89,8 @@ class RecordBoundsTest {
         Body body = new Body("", Bytes.wrap(new byte[1]));
         assertThatIllegalArgumentException().isThrownBy(() -> new StoredRecord(TOMBSTONE, body));
         assertThatIllegalArgumentException().isThrownBy(() -> new Summary(TOMBSTONE, "", 1));
-        assertThatIllegalArgumentException().isThrownBy(() -> new RecordHeader(BALLOT, VERSION, true, 1, WRITE_HISTORY));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new RecordHeader(BALLOT, VERSION, true, 1, WRITE_HISTORY));
     }
 
     @Test

@@ -57,7 +57,8 @@ class RecordCodecTest {
 
     @Test
     void spendsNoBodyOnATombstone() {
-        StoredRecord tombstone = new StoredRecord(new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, WRITE_HISTORY),
+        StoredRecord tombstone = new StoredRecord(
+                new RecordHeader(BALLOT, VERSION, true, RecordHeader.NEVER, WRITE_HISTORY),
                 Body.NONE);
         assertThat(RecordCodec.size(tombstone)).isEqualTo(RecordCodec.size(tombstone.header()));
         assertThat(RecordCodec.readRecord(written(tombstone))).isEqualTo(tombstone);
@@ -92,7 +93,8 @@ class RecordCodecTest {
     /** A later release may give the flag a meaning that this version must not silently drop. */
     @Test
     void refusesARecordWithAFlagThatItDoesNotKnow() {
-        ByteBuffer written = written(new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, WRITE_HISTORY), Body.NONE));
+        ByteBuffer written = written(
+                new StoredRecord(new RecordHeader(BALLOT, VERSION, false, 9, WRITE_HISTORY), Body.NONE));
         written.put(0, (byte) (written.get(0) | 4));
         assertThatThrownBy(() -> RecordCodec.readRecord(written)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -12,7 +12,8 @@ import io.kadmos.dht.id.Key;
 class KeyPageTest {
 
     private static final Key IDEMPOTENCY_RECORD = Key.idempotencyRecord("01", id -> true);
-    private static final List<Key> RANGE = Stream.of(Key.of("a"), Key.of("b"), IDEMPOTENCY_RECORD).sorted(Key.BY_ID).toList();
+    private static final List<Key> RANGE = Stream.of(Key.of("a"), Key.of("b"), IDEMPOTENCY_RECORD).sorted(Key.BY_ID)
+            .toList();
 
     @Test
     void listsClientKeysAndAllCorruptKeys() {

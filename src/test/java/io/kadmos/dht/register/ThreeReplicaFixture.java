@@ -63,7 +63,8 @@ public final class ThreeReplicaFixture extends FakeLoop {
         second = new ReplicaFixture(2, this, calls);
         third = new ReplicaFixture(3, this, calls);
         members = List.of(first, second, third);
-        BootstrapRecord bootstrapRecord = new BootstrapRecord(members.stream().map(each -> each.member).toList(), 3, slots);
+        BootstrapRecord bootstrapRecord = new BootstrapRecord(members.stream().map(each -> each.member).toList(), 3,
+                slots);
         members.forEach(each -> each.adopt(bootstrapRecord));
     }
 

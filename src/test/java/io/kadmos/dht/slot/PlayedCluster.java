@@ -70,7 +70,8 @@ public final class PlayedCluster {
     public static final Slot SLOT = new Slot(0);
     private static final Duration SYNC = ofMillis(5);
 
-    public final BootstrappedClusterFixture village = new BootstrappedClusterFixture("self", "second", "third", "newcomer");
+    public final BootstrappedClusterFixture village = new BootstrappedClusterFixture("self", "second", "third",
+            "newcomer");
     public final Member self = village.member("self");
     public final Member second = village.member("second");
     public final Member third = village.member("third");
@@ -204,6 +205,8 @@ public final class PlayedCluster {
 
     private static Response grant(List<SlotEpoch> slots) {
         return new Response.ReconfigurationVerdicts(
-                slots.stream().<ReconfigurationVerdict>map(where -> new ReconfigurationVerdict.Granted(where.slot(), null)).toList());
+                slots.stream()
+                        .<ReconfigurationVerdict>map(where -> new ReconfigurationVerdict.Granted(where.slot(), null))
+                        .toList());
     }
 }

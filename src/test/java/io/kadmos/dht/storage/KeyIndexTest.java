@@ -53,7 +53,9 @@ class KeyIndexTest {
         RandomGenerator random = new SplittableRandom(seed);
         Rows rows = start();
         for (int i = 0; i < STEPS; i++) {
-            Key key = random.nextInt(20) == 0 ? Key.idempotencyRecord("write", _ -> true) : Key.of("key-" + random.nextInt(KEYS));
+            Key key = random.nextInt(20) == 0
+                    ? Key.idempotencyRecord("write", _ -> true)
+                    : Key.of("key-" + random.nextInt(KEYS));
             switch (random.nextInt(14)) {
                 case 0, 1, 2, 3 -> store(rows, key, record(random.nextInt(100), false));
                 case 4, 5 -> store(rows, key, record(KeyIndex.SMALL_BYTES + random.nextInt(2), false));

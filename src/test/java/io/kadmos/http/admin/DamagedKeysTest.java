@@ -50,6 +50,7 @@ final class DamagedKeysTest {
     }
 
     private static List<Key> parse(String body) {
-        return DamagedKeys.parse(new JsonMapper(), Bytes.wrap(body.getBytes(StandardCharsets.UTF_8)), new KeyNames(512));
+        return DamagedKeys.parse(new JsonMapper(), Bytes.wrap(body.getBytes(StandardCharsets.UTF_8)),
+                new KeyNames(512));
     }
 }

@@ -37,7 +37,8 @@ final class RequestHeadersTest {
     void limitsContentTypes() {
         String longest = "a/" + "b".repeat(125);
         assertThat(RequestHeaders.contentType(with("Content-Type", longest))).isEqualTo(longest);
-        assertThatThrownBy(() -> RequestHeaders.contentType(with("Content-Type", longest + "b"))).isInstanceOf(Problem.class);
+        assertThatThrownBy(() -> RequestHeaders.contentType(with("Content-Type", longest + "b")))
+                .isInstanceOf(Problem.class);
         assertThat(RequestHeaders.contentType(new MockHttpServletRequest())).isEqualTo("application/octet-stream");
     }
 
@@ -50,7 +51,8 @@ final class RequestHeadersTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "gzip br", "gzip,", ",gzip", "gzip;q=1", "gz\u001fip", "gzïp", "\"gzip\""})
     void refusesOtherContentEncodings(String encoding) {
-        assertThatThrownBy(() -> RequestHeaders.contentEncoding(with("Content-Encoding", encoding))).isInstanceOf(Problem.class);
+        assertThatThrownBy(() -> RequestHeaders.contentEncoding(with("Content-Encoding", encoding)))
+                .isInstanceOf(Problem.class);
     }
 
     @Test

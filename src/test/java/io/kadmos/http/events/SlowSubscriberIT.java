@@ -72,7 +72,8 @@ final class SlowSubscriberIT {
     /**
      * Publishes a round of events, and checks that the fast subscriber receives all and the node still serves requests.
      */
-    private static void oneRound(RunningGateway gateway, AtomicInteger reported, int round) throws InterruptedException {
+    private static void oneRound(RunningGateway gateway, AtomicInteger reported, int round)
+            throws InterruptedException {
         for (int i = 0; i < EVENTS_A_ROUND; i++) {
             gateway.eventFeed().accept(new NodeEvent.BugCaught(LONG_TEXT + i));
         }

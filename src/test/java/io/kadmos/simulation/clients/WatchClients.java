@@ -157,8 +157,9 @@ public final class WatchClients {
             Optional<Version> expectedDigest = Optional.ofNullable(known.get(key));
             return right.equals(expectedDigest) && hasListed
                     ? Optional.empty()
-                    : Optional.of("follower " + number + " believes of " + key + " " + expectedDigest + " and not " + right
-                            + (hasListed ? "" : ", since it could not list") + ", through " + stream);
+                    : Optional.of(
+                            "follower " + number + " believes of " + key + " " + expectedDigest + " and not " + right
+                                    + (hasListed ? "" : ", since it could not list") + ", through " + stream);
         }
     }
 

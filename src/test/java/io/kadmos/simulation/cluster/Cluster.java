@@ -83,7 +83,8 @@ public final class Cluster {
                         new Machine.Watch(ledger, this::written)))
                 .toList();
         machines.stream().skip(options.machines()).forEach(spare -> spare.depart());
-        this.bootstrapRecord = new BootstrapRecord(initial().map(Machine::member).toList(), options.copies(), options.slots());
+        this.bootstrapRecord = new BootstrapRecord(initial().map(Machine::member).toList(), options.copies(),
+                options.slots());
     }
 
     private void written(RowWrite write) {
@@ -304,7 +305,8 @@ public final class Cluster {
     /** Whether a disk may be lost now, which requires that nothing else is lost or corrupt. */
     public boolean mayLoseDisk() {
         RowName beginning = new RowName(DurableRows.nameOfBootstrapRecord());
-        boolean hasBootstrapped = present().stream().allMatch(machine -> machine.disk().durable().containsKey(beginning));
+        boolean hasBootstrapped = present().stream()
+                .allMatch(machine -> machine.disk().durable().containsKey(beginning));
         return hasBootstrapped && ledger.isClean() && isWhole();
     }
 

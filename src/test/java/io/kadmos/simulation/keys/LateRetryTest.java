@@ -123,7 +123,8 @@ class LateRetryTest {
     private Stream<StoredRecord> idempotencyRecords() {
         Slot slot = SimulationOptions.FEW_SLOTS.slotOf(Key.of(KEY).id());
         return writes.stream()
-                .map(write -> Key.idempotencyRecord(write.op().hex(), id -> SimulationOptions.FEW_SLOTS.slotOf(id).equals(slot)))
+                .map(write -> Key.idempotencyRecord(write.op().hex(),
+                        id -> SimulationOptions.FEW_SLOTS.slotOf(id).equals(slot)))
                 .flatMap(idempotencyRecord -> three.cluster().machines().stream()
                         .map(machine -> three.cluster().durable(machine, idempotencyRecord)))
                 .flatMap(Optional::stream);

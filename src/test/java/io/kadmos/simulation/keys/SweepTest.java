@@ -81,7 +81,8 @@ class SweepTest {
     void aSubscriberDoesNotHaveValuesWithoutAQuorumReadOverAndOver() {
         lease(three, 1_000);
         var _ = three.machine(0).node().orElseThrow().watch(
-                new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), WatchHandle.NOW, new RecordingSubscriber());
+                new WatchedKeys.Many(new KeyRanges(List.of(KeyRange.of("", "")))), WatchHandle.NOW,
+                new RecordingSubscriber());
         three.pass(Duration.ofSeconds(2));
         three.isolate(0);
         three.pass(TIME_TO_LIVE);

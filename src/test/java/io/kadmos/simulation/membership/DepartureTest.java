@@ -171,7 +171,8 @@ class DepartureTest {
         for (int departing = 2; departing < 5; departing++) {
             scenario.machine(departing).drain(() -> {});
         }
-        scenario.until(() -> IntStream.range(2, 5).allMatch(departing -> status(scenario, departing).endangered() == 0));
+        scenario.until(
+                () -> IntStream.range(2, 5).allMatch(departing -> status(scenario, departing).endangered() == 0));
         scenario.until(() -> IntStream.range(2, 5)
                 .allMatch(departing -> status(scenario, departing).state() == State.DRAINED));
         scenario.pass(Duration.ofMillis(100));

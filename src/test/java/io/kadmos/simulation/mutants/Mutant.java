@@ -17,19 +17,24 @@ enum Mutant {
     OP_IDS_IGNORED(Shape.ORDINARY, "register.coordinator.OpIdsIgnoredMutant", "record.WriteHistory#find",
             "register.coordinator.Write#isUntraceable"),
     /** A gateway applies a write again although the write may merely have left the record's write history. */
-    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.GuardOffMutant", "register.coordinator.Write#isUntraceable"),
+    GUARD_OFF(Shape.RETRY_BEHIND_OTHERS, "register.coordinator.GuardOffMutant",
+            "register.coordinator.Write#isUntraceable"),
     /** A gateway concludes too early that an ACCEPT can no longer take effect. */
     LEFT_BEHIND_TOO_EARLY(Shape.ORDINARY, "register.coordinator.LeftBehindTooEarlyMutant",
             "register.coordinator.Write#isLeftBehindBy"),
     /** A condition is evaluated against what the key held before the write arrived. */
-    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.SeenBeforeMutant", "register.coordinator.KeyQueues#hasWaited"),
+    SEEN_BEFORE(Shape.SEEN_BEFORE_IT_CAME, "register.coordinator.SeenBeforeMutant",
+            "register.coordinator.KeyQueues#hasWaited"),
     /** An idempotent write leaves the write history without an idempotency record. */
-    IDEMPOTENCY_RECORD_SKIPPED(Shape.ORDINARY, "register.coordinator.IdempotencyRecordSkippedMutant", "register.coordinator.Write#needsIdempotencyRecord"),
+    IDEMPOTENCY_RECORD_SKIPPED(Shape.ORDINARY, "register.coordinator.IdempotencyRecordSkippedMutant",
+            "register.coordinator.Write#needsIdempotencyRecord"),
     /** A write that was never chosen gets an idempotency record. */
-    IDEMPOTENCY_RECORD_TOO_EARLY(Shape.IDEMPOTENCY_RECORD_OF_A_STRAGGLER, "register.coordinator.IdempotencyRecordTooEarlyMutant",
+    IDEMPOTENCY_RECORD_TOO_EARLY(Shape.IDEMPOTENCY_RECORD_OF_A_STRAGGLER,
+            "register.coordinator.IdempotencyRecordTooEarlyMutant",
             "register.coordinator.Promises#areChosen"),
     /** A gateway reuses one round's lookup of idempotency records in all later rounds. */
-    IDEMPOTENCY_RECORD_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS, "register.coordinator.IdempotencyRecordSoughtOnceMutant",
+    IDEMPOTENCY_RECORD_SOUGHT_ONCE(Shape.APPLIED_BETWEEN_ROUNDS,
+            "register.coordinator.IdempotencyRecordSoughtOnceMutant",
             "register.coordinator.KnownIdempotencyRecords#isSoughtIn"),
     /** A gateway reports a failed condition without an identity round. */
     FAILED_FROM_PREPARE_ALONE(Shape.ORDINARY, "register.coordinator.FailedFromPrepareAloneMutant",
@@ -103,17 +108,20 @@ enum Mutant {
     BEGINS_WITH_THE_GONE(Shape.GONE_BEFORE_A_CHANGE, "slot.reconfiguration.BeginsWithTheGoneMutant",
             "slot.reconfiguration.SlotReconfiguration#staying"),
     /** A slot cannot make progress without the joining replica of its current epoch. */
-    JOINER_NEEDED(Shape.JOINER_LOST, "slot.reconfiguration.JoinerNeededMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
+    JOINER_NEEDED(Shape.JOINER_LOST, "slot.reconfiguration.JoinerNeededMutant",
+            "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A drained node leaves without checking whether it was chosen as a member. */
     LEAVES_UNRELEASED(Shape.JOINER_UNREPORTED, "slot.departure.LeavesUnreleasedMutant",
             "slot.departure.Releases#awaited"),
     /** Two halves of the members choose different next configurations. */
-    ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.reconfiguration.AnyHalfDecidesMutant", "slot.reconfiguration.ReconfigurationProposal#noVotes"),
+    ANY_HALF_DECIDES(Shape.TWO_HALVES, "slot.reconfiguration.AnyHalfDecidesMutant",
+            "slot.reconfiguration.ReconfigurationProposal#noVotes"),
     /** A member accepts an offer from a bootstrap coordinator whose disk has since been replaced. */
     COORDINATOR_FORGOTTEN(Shape.TWO_COORDINATORS, "membership.bootstrap.CoordinatorForgottenMutant",
             "membership.bootstrap.BootstrapMember#follows"),
     /** Ballot and version numbers are reused after a restart and a clock step. */
-    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant", "register.coordinator.GatewayContext#tick",
+    NUMBERS_RESET(Shape.CLOCK_SET_BACK, "register.coordinator.NumbersResetMutant",
+            "register.coordinator.GatewayContext#tick",
             "register.coordinator.GatewayContext#proposer"),
     /** A clock adopts any HLC timestamp that it receives. */
     ANY_READING_ADOPTED(Shape.READING_FROM_THE_FUTURE, "record.AnyReadingAdoptedMutant", "record.HybridClock#reaches"),
@@ -146,7 +154,8 @@ enum Mutant {
     /** Batched updates count as one write. */
     JOINT_COUNTS_ONCE(Shape.ORDINARY, "record.JointCountsOnceMutant", "record.AppliedOp#writes"),
     /** A proposer continues from an arbitrary promise instead of the one with the newest record. */
-    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.FirstPromiseTakenMutant", "register.coordinator.Promises#newest"),
+    FIRST_PROMISE_TAKEN(Shape.ORDINARY, "register.coordinator.FirstPromiseTakenMutant",
+            "register.coordinator.Promises#newest"),
     /** A gateway reports "not applied" for a write that it has sent. */
     SENT_FORGOTTEN(Shape.ORDINARY, "register.coordinator.SentForgottenMutant", "register.coordinator.Write#isSent"),
     /** A promise is lost when its row is evicted from memory. */
@@ -190,7 +199,8 @@ enum Mutant {
     OPEN_READ_BEFORE_PREPARE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadBeforePrepareMutant",
             "register.coordinator.RegisterClient#commit"),
     /** A commit reads the upload record in its first round only. */
-    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadOnceMutant", "register.coordinator.Write#isSameRound"),
+    OPEN_READ_ONCE(Shape.PAUSED_COMMIT, "register.coordinator.OpenReadOnceMutant",
+            "register.coordinator.Write#isSameRound"),
     /** A collector declares an upload dead after an ordinary read. */
     DEAD_BY_PLAIN_READ(Shape.PAUSED_COMMIT, "register.coordinator.DeadByPlainReadMutant",
             "register.coordinator.RegisterClient#settle"),

@@ -99,7 +99,8 @@ public enum Shape {
     /** A write is conditional on a successor of the write that it is queued behind. */
     SEEN_BEFORE_IT_CAME(RetryScenarios::seenBeforeItCame),
     /** A gateway evicts a write from the history of a record that only one member holds. */
-    IDEMPOTENCY_RECORD_OF_A_STRAGGLER(rare("a write that was never chosen has a receipt", IdempotencyRecordCases::idempotencyRecordOfAStraggler)),
+    IDEMPOTENCY_RECORD_OF_A_STRAGGLER(
+            rare("a write that was never chosen has a receipt", IdempotencyRecordCases::idempotencyRecordOfAStraggler)),
     /** A write is applied and forgotten between two rounds of its retry. */
     APPLIED_BETWEEN_ROUNDS(rare("a write is applied twice", IdempotencyRecordCases::appliedBetweenTwoRounds)),
     /** The only member that accepted a write is not among those that respond in its next round. */

@@ -26,7 +26,8 @@ class OverlayAtScaleTest {
 
     private static final long SEED = 42;
     /** A local network: the mean one-way delay is 0.4 ms, but one datagram in 200 takes up to a second longer. */
-    private static final NetworkConditions CONDITIONS = new NetworkConditions(Duration.ofNanos(300_000), 0.005, 0, 0, 0);
+    private static final NetworkConditions CONDITIONS = new NetworkConditions(Duration.ofNanos(300_000), 0.005, 0, 0,
+            0);
     private static final Duration BETWEEN_JOINS = Duration.ofMillis(10);
     private static final Duration SETTLING = Duration.ofMinutes(1);
     private static final Duration RECOVERY = Duration.ofSeconds(30);

@@ -10,7 +10,8 @@ import java.util.random.RandomGenerator;
  * @param slowRate the fraction of datagrams that take up to a second
  * @param flipRate the fraction of datagrams that arrive with one bit flipped
  */
-public record NetworkConditions(Duration latency, double slowRate, double lossRate, double duplicateRate, double flipRate) {
+public record NetworkConditions(Duration latency, double slowRate, double lossRate, double duplicateRate,
+        double flipRate) {
 
     /** A quiet local network. */
     public static final NetworkConditions CALM = new NetworkConditions(Duration.ofNanos(300_000), 0, 0, 0, 0);

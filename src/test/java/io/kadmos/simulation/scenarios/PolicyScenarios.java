@@ -59,7 +59,8 @@ public final class PolicyScenarios {
             useCache(scenario, 10_000);
             for (int i = 0; i < 150; i++) {
                 String key = CACHE + i;
-                var _ = put(scenario, key, "a/b", null).thenApply(outcome -> outcome instanceof Written && kept.add(key));
+                var _ = put(scenario, key, "a/b", null)
+                        .thenApply(outcome -> outcome instanceof Written && kept.add(key));
                 scenario.pass(Duration.ofMillis(10));
             }
             scenario.crash(1);

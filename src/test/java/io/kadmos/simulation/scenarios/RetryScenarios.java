@@ -99,7 +99,8 @@ public final class RetryScenarios {
                 script -> {
                     Unheard first = beginUnheard(script, gateway, replica);
                     Conditions ifSecond = new Conditions(new Tags.OneOf(Set.of(script.put(replica, "second"))), null);
-                    ScriptedScenario.Writing third = script.beginPut(gateway, "third", ifSecond, Duration.ofSeconds(30));
+                    ScriptedScenario.Writing third = script.beginPut(gateway, "third", ifSecond,
+                            Duration.ofSeconds(30));
                     script.pass(Duration.ofMillis(10));
                     script.heal(first.silence);
                     script.within(Duration.ofSeconds(20), first.writing.isAnswered());

@@ -78,7 +78,8 @@ public final class WatchScenarios {
             Version chosen = script.put(script.nearest().getFirst(), "chosen");
             script.pass(SHORT);
             if (!subscriber.versions().equals(List.of(chosen))) {
-                script.contradict("the follower was told of " + subscriber.versions() + " where only " + chosen + " was");
+                script.contradict(
+                        "the follower was told of " + subscriber.versions() + " where only " + chosen + " was");
             }
         });
     }

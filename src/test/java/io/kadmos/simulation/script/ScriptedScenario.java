@@ -74,7 +74,8 @@ public final class ScriptedScenario {
 
     /** Runs a scenario on machines that have not been booted yet. */
     public static Ending runFromBootstrap(SimulationOptions options, Consumer<ScriptedScenario> tale) {
-        return ending(() -> new ScriptedScenario(Scenario.beforeBootstrap(options), Neighbourhood.of(options, List.of())),
+        return ending(
+                () -> new ScriptedScenario(Scenario.beforeBootstrap(options), Neighbourhood.of(options, List.of())),
                 tale);
     }
 

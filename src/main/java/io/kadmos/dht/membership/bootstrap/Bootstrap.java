@@ -71,7 +71,8 @@ public final class Bootstrap {
     private boolean isAsking;
     private @Nullable Timer timer;
 
-    public Bootstrap(LocalNode self, BootstrapPlan plan, AddressBook book, MembershipSettings settings, Context context) {
+    public Bootstrap(LocalNode self, BootstrapPlan plan, AddressBook book, MembershipSettings settings,
+            Context context) {
         this.self = self;
         this.plan = plan;
         this.book = book;
@@ -141,12 +142,13 @@ public final class Bootstrap {
     /** Requests the bootstrap record from a node that reported a cluster ID. */
     private void askBootstrapRecord(Contact contact) {
         isAsking = true;
-        context.caller().call(contact, new Request.AskBootstrapRecord(), Call.within(settings.callTimeout()), result -> {
-            isAsking = false;
-            if (reply(result) instanceof Response.AlreadyBootstrapped(BootstrapRecord theirs)) {
-                learn(contact.id(), theirs);
-            }
-        });
+        context.caller().call(contact, new Request.AskBootstrapRecord(), Call.within(settings.callTimeout()),
+                result -> {
+                    isAsking = false;
+                    if (reply(result) instanceof Response.AlreadyBootstrapped(BootstrapRecord theirs)) {
+                        learn(contact.id(), theirs);
+                    }
+                });
     }
 
     /** Returns the bootstrap record, if this node has one. */
@@ -197,7 +199,8 @@ public final class Bootstrap {
         } else if (!offer.bootstrapRecord().members().contains(self.asMember())) {
             reply.accept(new Response.Disagrees(self.nodeName() + " now has a different disk"));
         } else {
-            adopt(offer.bootstrapRecord(), () -> reply.accept(new Response.AlreadyBootstrapped(offer.bootstrapRecord())));
+            adopt(offer.bootstrapRecord(),
+                    () -> reply.accept(new Response.AlreadyBootstrapped(offer.bootstrapRecord())));
         }
     }
 
@@ -238,7 +241,9 @@ public final class Bootstrap {
     private Optional<Peer> anyBootstrapped() {
         List<Peer> bootstrapped = book.peers().stream()
                 .filter(peer -> !peer.isSuspect() && peer.introduction().clusterId() != null).toList();
-        return bootstrapped.isEmpty() ? Optional.empty() : Optional.of(bootstrapped.get(context.random().nextInt(bootstrapped.size())));
+        return bootstrapped.isEmpty()
+                ? Optional.empty()
+                : Optional.of(bootstrapped.get(context.random().nextInt(bootstrapped.size())));
     }
 
     private void address(Peer peer) {
@@ -272,7 +277,8 @@ public final class Bootstrap {
     }
 
     private void offer(Contact to, BootstrapRecord bootstrapped) {
-        context.caller().call(to, new Request.OfferBootstrapRecord(self.disk(), bootstrapped), Call.within(settings.callTimeout()),
+        context.caller().call(to, new Request.OfferBootstrapRecord(self.disk(), bootstrapped),
+                Call.within(settings.callTimeout()),
                 result -> {
                     switch (reply(result)) {
                         case Response.AlreadyBootstrapped(BootstrapRecord theirs) -> {

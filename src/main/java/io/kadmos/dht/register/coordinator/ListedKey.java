@@ -51,7 +51,9 @@ final class ListedKey {
             return verdict(reported.getOrDefault(alike.granting().iterator().next(), Optional.empty()));
         }
         boolean isOfThisEpoch = floor.isBelow(newest);
-        return isOfThisEpoch || reported.size() < configuration.members().size() ? new Verdict.Open() : unanimous(reported);
+        return isOfThisEpoch || reported.size() < configuration.members().size()
+                ? new Verdict.Open()
+                : unanimous(reported);
     }
 
     /** No member has a record of the current epoch. If all hold the same value, or none, every quorum finds that. */

@@ -322,9 +322,11 @@ final class ProposalRun {
                 case Step.Wait() -> {}
                 case Step.Accept(var record) -> accept(record);
                 case Step.FindIdempotencyRecord(var op) ->
-                    idempotencyRecords().find(op, reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
+                    idempotencyRecords().find(op,
+                            reply -> proceed(reply, (held, known) -> known.read(op, held, ballot)));
                 case Step.WriteIdempotencyRecord(var applied) ->
-                    idempotencyRecords().write(applied, reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
+                    idempotencyRecords().write(applied,
+                            reply -> proceed(reply, (_, known) -> known.withWritten(applied.op())));
                 case Step.CheckGuard(var guard) -> check(guard);
                 case Step.Done(Result.Chosen(var op), _) -> {
                     end(RoundEnd.SUCCEEDED);

@@ -133,6 +133,7 @@ final class RangeRun {
         String last = KeyRange.lastBefore(left.first().from());
         return asked.after(last).equals(left)
                 ? Optional.of(last)
-                : Optional.of(entries).filter(reported -> !reported.isEmpty()).map(reported -> reported.getLast().name());
+                : Optional.of(entries).filter(reported -> !reported.isEmpty())
+                        .map(reported -> reported.getLast().name());
     }
 }

@@ -112,7 +112,8 @@ public final class KeyChangeServer {
             askedAt = loop.uptime();
             PendingPoll query = new PendingPoll(this, request, reply);
             open = Optional.of(query);
-            boolean isBehind = log.behind(request.behind(), watched).filter(reported -> reported.rows().isEmpty()).isEmpty();
+            boolean isBehind = log.behind(request.behind(), watched).filter(reported -> reported.rows().isEmpty())
+                    .isEmpty();
             if (isNew) {
                 query.reply();
             } else {
@@ -177,7 +178,8 @@ public final class KeyChangeServer {
             OpenSlots served = table.open();
             boolean isExpected = served.digest() == request.expectedDigest() && areAccepted(reported);
             closedTimestamps.keep(until, () -> reply.accept(new Response.KeysChanged(
-                    new KeyChanges(reported.upTo(), continues, until, isExpected ? null : served.epochs(), reported.rows()))));
+                    new KeyChanges(reported.upTo(), continues, until, isExpected ? null : served.epochs(),
+                            reported.rows()))));
         }
     }
 }

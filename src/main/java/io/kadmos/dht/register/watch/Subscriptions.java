@@ -22,7 +22,8 @@ final class Subscriptions {
 
     void add(Subscription subscription) {
         switch (subscription.keys()) {
-            case WatchedKeys.One(var key) -> ofOneKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(subscription);
+            case WatchedKeys.One(var key) ->
+                ofOneKey.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(subscription);
             case WatchedKeys.Many _ -> ofRanges.add(subscription);
         }
         count++;

@@ -111,7 +111,8 @@ public final class PeerViews {
     }
 
     private boolean accepts(Member voter, PeerReport report, SlotReconfiguration change, ClusterView view) {
-        boolean isOptional = change.departingMembers().stream().anyMatch(member -> view.condition(member) == Condition.READY);
+        boolean isOptional = change.departingMembers().stream()
+                .anyMatch(member -> view.condition(member) == Condition.READY);
         if (isOptional && report.placement() != view.placement()) {
             return false;
         }

@@ -196,7 +196,8 @@ public final class Rebalancing {
         return staying < Configuration.quorumOf(change.present().size());
     }
 
-    private static SlotReconfiguration change(List<Member> present, List<Member> next, Map<Member, Condition> conditions) {
+    private static SlotReconfiguration change(List<Member> present, List<Member> next,
+            Map<Member, Condition> conditions) {
         Set<Member> staying = present.stream().filter(next::contains)
                 .filter(member -> conditions.getOrDefault(member, Condition.SUSPECT).isAlive())
                 .collect(Collectors.toSet());
@@ -320,7 +321,8 @@ public final class Rebalancing {
         context.loop().execute(this::next);
     }
 
-    private void ended(SlotReconfiguration change, ReconfigurationReason reason, List<SlotTransition> decided, Duration elapsed) {
+    private void ended(SlotReconfiguration change, ReconfigurationReason reason, List<SlotTransition> decided,
+            Duration elapsed) {
         context.events().accept(new NodeEvent.Reconfigured(reason, change.slots().size(), decided.size(), elapsed));
         List<Slot> moved = decided.stream().map(SlotTransition::slot).toList();
         for (Slot slot : change.slots()) {

@@ -51,7 +51,8 @@ public final class ReconfigurationAcceptor {
         Ballot ballot = request.ballot();
         judge(request.slots(), ballot, reply, (state, slot) -> {
             if (isBelow(ballot, state.promised())) {
-                return new Step(new ReconfigurationVerdict.Preempted(slot, Objects.requireNonNull(state.promised())), null);
+                return new Step(new ReconfigurationVerdict.Preempted(slot, Objects.requireNonNull(state.promised())),
+                        null);
             }
             return new Step(new ReconfigurationVerdict.Granted(slot, state.accepted()), state.promising(ballot));
         });
@@ -61,7 +62,8 @@ public final class ReconfigurationAcceptor {
         Decree decree = request.decree();
         judge(request.slots(), decree.ballot(), reply, (state, slot) -> {
             if (isBelow(decree.ballot(), state.promised())) {
-                return new Step(new ReconfigurationVerdict.Preempted(slot, Objects.requireNonNull(state.promised())), null);
+                return new Step(new ReconfigurationVerdict.Preempted(slot, Objects.requireNonNull(state.promised())),
+                        null);
             }
             return new Step(new ReconfigurationVerdict.Granted(slot, null), Decree.isOfRecovery(decree.ballot())
                     ? state.recovering(decree, table.self())

@@ -43,7 +43,8 @@ final class ReconfigurationProposal {
         FAILED
     }
 
-    ReconfigurationProposal(SlotEpoch where, ConfigurationTransition present, List<Member> wanted, Set<Member> staying) {
+    ReconfigurationProposal(SlotEpoch where, ConfigurationTransition present, List<Member> wanted,
+            Set<Member> staying) {
         this.where = where;
         this.present = present;
         this.wanted = wanted;

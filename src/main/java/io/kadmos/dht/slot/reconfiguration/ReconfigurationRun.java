@@ -69,7 +69,8 @@ final class ReconfigurationRun {
      * @param proposer a random number that no other proposer has
      * @param done called once with the decided transitions; the list is empty if no slot was decided
      */
-    ReconfigurationRun(SlotContext context, SlotReconfiguration change, long proposer, Consumer<List<SlotTransition>> done) {
+    ReconfigurationRun(SlotContext context, SlotReconfiguration change, long proposer,
+            Consumer<List<SlotTransition>> done) {
         this.context = context;
         this.change = change;
         this.proposer = proposer;
@@ -138,7 +139,9 @@ final class ReconfigurationRun {
 
     private void preCopied(CallResult result) {
         Duration now = context.loop().uptime();
-        List<Slot> copied = result instanceof CallResult.Responded(Response.PreCopied(var slots), _) ? slots : List.of();
+        List<Slot> copied = result instanceof CallResult.Responded(Response.PreCopied(var slots), _)
+                ? slots
+                : List.of();
         if (copied.size() > copiedSlots) {
             copiedSlots = copied.size();
             lastProgress = now;

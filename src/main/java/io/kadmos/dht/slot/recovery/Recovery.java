@@ -216,7 +216,8 @@ public final class Recovery {
             if (batch.isEmpty()) {
                 then.run();
             } else {
-                ask(living, new ForceRemoveDisks(batch), _ -> forceRemove(disks.subList(batch.size(), disks.size()), then));
+                ask(living, new ForceRemoveDisks(batch),
+                        _ -> forceRemove(disks.subList(batch.size(), disks.size()), then));
             }
         }
 

@@ -107,7 +107,8 @@ final class SlotTransfer {
         listing = new Gather<>(plan.sources(),
                 (member, ended) -> context.calls().list(member, plan.request().apply(after), LIST_TIMEOUT, ended),
                 (member, result) -> listed(member, result, merge, after),
-                () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> take(merged, after), this::fail));
+                () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> take(merged, after),
+                        this::fail));
         listing.start();
     }
 
@@ -120,7 +121,8 @@ final class SlotTransfer {
 
     private void take(Merged merged, @Nullable Key after) {
         stopListing();
-        context.closedTimestamps().takeOver(closedTimestamp, () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
+        context.closedTimestamps().takeOver(closedTimestamp,
+                () -> compare(merged, after, new ArrayList<>(), indexed(merged)));
     }
 
     private void stopListing() {
@@ -137,7 +139,8 @@ final class SlotTransfer {
             case StateTransferPage page -> Optional.of(page);
             case Response.Rows(var rows, var more) when !more || !rows.isEmpty() ->
                 Optional.of(new StateTransferPage(true, rows.stream().filter(row -> !row.isCorrupt()).toList(),
-                        rows.stream().filter(RowDigest::isCorrupt).map(RowDigest::key).toList(), more, ClosedTimestamp.NONE));
+                        rows.stream().filter(RowDigest::isCorrupt).map(RowDigest::key).toList(), more,
+                        ClosedTimestamp.NONE));
             case Response.WrongEpoch(var newer) -> {
                 context.table().learn(slot, newer);
                 yield Optional.empty();

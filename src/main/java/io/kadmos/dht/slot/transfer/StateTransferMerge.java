@@ -180,7 +180,8 @@ final class StateTransferMerge {
 
     /** The last key that all pages cover; null if they reach to the end of the slot. */
     private static @Nullable Key end(Map<Member, StateTransferPage> pages) {
-        return pages.values().stream().filter(StateTransferPage::more).map(StateTransferMerge::last).min(Key.BY_ID).orElse(null);
+        return pages.values().stream().filter(StateTransferPage::more).map(StateTransferMerge::last).min(Key.BY_ID)
+                .orElse(null);
     }
 
     private static Key last(StateTransferPage page) {

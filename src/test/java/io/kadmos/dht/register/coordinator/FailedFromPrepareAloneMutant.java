@@ -11,6 +11,8 @@ final class FailedFromPrepareAloneMutant {
 
     static Decision decide(Write operation, Promises promises, Ballot ballot, TrustedTime now) {
         Decision decision = operation.decide(promises, ballot, now);
-        return decision instanceof Decision.Propose(_, Result.Failed failed) ? new Decision.Resolution(failed) : decision;
+        return decision instanceof Decision.Propose(_, Result.Failed failed)
+                ? new Decision.Resolution(failed)
+                : decision;
     }
 }

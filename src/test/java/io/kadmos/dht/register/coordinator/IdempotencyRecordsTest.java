@@ -78,7 +78,8 @@ class IdempotencyRecordsTest {
     @Test
     void anIdempotencyRecordReportsTheOutcomeOfTheFirstTry() {
         AppliedOp first = new AppliedOp(KEYED, version(1), false);
-        StoredRecord idempotencyRecord = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING, ReplicaValue.NOTHING)
+        StoredRecord idempotencyRecord = propose(new IdempotencyRecordWrite(first), ReplicaValue.NOTHING,
+                ReplicaValue.NOTHING)
                 .record();
         assertThat(idempotencyRecord.header().tombstone()).isTrue();
         Write retry = write(new Mutation(first.op(), CREATE_ONLY, new Effect.Put(body("new"), null)));

@@ -15,7 +15,8 @@ import io.kadmos.dht.register.coordinator.QuorumRead.Step;
 final class ReadWithoutIdentityRoundMutant {
 
     private static final int EPOCH = 1;
-    private static final Map<QuorumRead, List<ReplicaValue>> RESPONSES = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<QuorumRead, List<ReplicaValue>> RESPONSES = Collections
+            .synchronizedMap(new WeakHashMap<>());
 
     private ReadWithoutIdentityRoundMutant() {}
 

@@ -107,7 +107,8 @@ class RegisterClientTest {
         gateway.reply(current(VALUE), A);
         gateway.reply(current(held(EXPIRED)), B);
         gateway.pass(CALL.timeout());
-        assertThat(reported).containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
+        assertThat(reported)
+                .containsExactly(Map.of(A, Optional.of(version(2)), B, Optional.empty(), C, Optional.empty()));
     }
 
     @Test

@@ -148,7 +148,8 @@ final class ScriptedGateway {
 
     /** All requests sent to a member so far. */
     List<Request> askedOf(Member member) {
-        return asked.stream().filter(sentRequest -> sentRequest.to.equals(member.node())).map(SentRequest::request).toList();
+        return asked.stream().filter(sentRequest -> sentRequest.to.equals(member.node())).map(SentRequest::request)
+                .toList();
     }
 
     /** The latest request to a member, which must be of this type. */

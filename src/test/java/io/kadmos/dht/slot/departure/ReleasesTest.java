@@ -84,7 +84,8 @@ class ReleasesTest {
     void keepsANodeThatItHasAcceptedAsANextMember() {
         cluster.place(1, List.of(cluster.self));
         assertThat(isReleased(departing)).isTrue();
-        cluster.change(SLOT, state -> state.accepting(new Decree(Decree.ballot(1, 1), List.of(cluster.self, departing))));
+        cluster.change(SLOT,
+                state -> state.accepting(new Decree(Decree.ballot(1, 1), List.of(cluster.self, departing))));
         assertThat(isReleased(departing)).isFalse();
     }
 

@@ -92,7 +92,8 @@ class ReconfigurationAcceptorTest {
         prepare(FIRST, 5);
         prepare(new SlotEpoch(SLOT, 3), 5);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.Moved(SLOT, second), new ReconfigurationVerdict.NoVote(SLOT));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.Moved(SLOT, second),
+                new ReconfigurationVerdict.NoVote(SLOT));
     }
 
     @Test
@@ -103,15 +104,18 @@ class ReconfigurationAcceptorTest {
         prepare(second, 5);
         acceptor.prepare(new PrepareReconfiguration(List.of(second), Decree.recoveryBallot(5, 1)), this::take);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT), new ReconfigurationVerdict.Granted(SLOT, null));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT),
+                new ReconfigurationVerdict.Granted(SLOT, null));
     }
 
     @Test
     void aRecoverySealsThoseWithWhomTheSlotContinues() {
-        acceptor.accept(new AcceptReconfiguration(List.of(FIRST), new Decree(Decree.recoveryBallot(5, 1), List.of(OTHER))),
+        acceptor.accept(
+                new AcceptReconfiguration(List.of(FIRST), new Decree(Decree.recoveryBallot(5, 1), List.of(OTHER))),
                 this::take);
         assertThat(table.state(SLOT).orElseThrow().replica()).isEqualTo(ReplicaState.ACTIVE);
-        acceptor.accept(new AcceptReconfiguration(List.of(FIRST), new Decree(Decree.recoveryBallot(6, 1), List.of(SELF))),
+        acceptor.accept(
+                new AcceptReconfiguration(List.of(FIRST), new Decree(Decree.recoveryBallot(6, 1), List.of(SELF))),
                 this::take);
         assertThat(table.state(SLOT).orElseThrow().replica()).isEqualTo(ReplicaState.SEALED);
     }
@@ -122,7 +126,8 @@ class ReconfigurationAcceptorTest {
         acceptor.prepare(new PrepareReconfiguration(List.of(new SlotEpoch(SLOT, 3), new SlotEpoch(other, 1)),
                 Decree.ballot(5, 1)), this::take);
         disk.sync();
-        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT), new ReconfigurationVerdict.Granted(other, null));
+        assertThat(verdicts).containsExactly(new ReconfigurationVerdict.NoVote(SLOT),
+                new ReconfigurationVerdict.Granted(other, null));
     }
 
     private void prepare(SlotEpoch where, long hlc) {

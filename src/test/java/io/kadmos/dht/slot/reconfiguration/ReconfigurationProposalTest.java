@@ -47,8 +47,10 @@ class ReconfigurationProposalTest {
 
     @Test
     void proposesAPreviouslyAcceptedDecree() {
-        ReconfigurationVerdict older = new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(A)));
-        ReconfigurationVerdict newer = new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(2, 1), List.of(C)));
+        ReconfigurationVerdict older = new ReconfigurationVerdict.Granted(SLOT,
+                new Decree(Decree.ballot(1, 1), List.of(A)));
+        ReconfigurationVerdict newer = new ReconfigurationVerdict.Granted(SLOT,
+                new Decree(Decree.ballot(2, 1), List.of(C)));
         proposal.onPrepareResponse(A, older);
         proposal.onPrepareResponse(C, newer);
         assertThat(proposal.value()).containsExactly(C);
@@ -80,7 +82,8 @@ class ReconfigurationProposalTest {
     @Test
     void aMemberOfTheNextEpochAloneHasNoVote() {
         proposal.onPrepareResponse(A, PROMISED);
-        proposal.onPrepareResponse(D, new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
+        proposal.onPrepareResponse(D,
+                new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
         assertThat(proposal.state()).isEqualTo(State.PREPARING);
         assertThat(proposal.value()).isEqualTo(WANTED);
         proposal.onPrepareResponse(B, new ReconfigurationVerdict.NoVote(SLOT));
@@ -132,14 +135,16 @@ class ReconfigurationProposalTest {
     @Test
     void finishesWhatMayBeDecidedWithAnyQuorum() {
         ReconfigurationProposal careful = proposal(Set.of(A, B));
-        careful.onPrepareResponse(A, new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
+        careful.onPrepareResponse(A,
+                new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), List.of(D))));
         careful.onPrepareResponse(C, PROMISED);
         assertThat(careful.state()).isEqualTo(State.ACCEPTING);
         assertThat(careful.value()).containsExactly(D);
     }
 
     private static ReconfigurationProposal proposal(Set<Member> staying) {
-        return new ReconfigurationProposal(new SlotEpoch(SLOT, 4), new ConfigurationTransition(null, PRESENT), WANTED, staying);
+        return new ReconfigurationProposal(new SlotEpoch(SLOT, 4), new ConfigurationTransition(null, PRESENT), WANTED,
+                staying);
     }
 
     private static Member member(String name) {

@@ -67,7 +67,8 @@ class ReconfigurationRunTest {
 
     @Test
     void theJoinerOfAnEarlierDecreeLearnsThatItWasChosen() {
-        respondToPrepares(new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), cluster.successors)));
+        respondToPrepares(
+                new ReconfigurationVerdict.Granted(SLOT, new Decree(Decree.ballot(1, 1), cluster.successors)));
         propose(cluster.present);
         assertThat(reported(cluster.joiner)).containsExactly(new AnnounceTransitions(decision));
     }
@@ -116,7 +117,8 @@ class ReconfigurationRunTest {
     }
 
     private void propose(List<Member> next, Member... staying) {
-        new ReconfigurationRun(cluster.context, new SlotReconfiguration(slots, cluster.present, next, Set.of(staying)), 7, ended::add)
+        new ReconfigurationRun(cluster.context, new SlotReconfiguration(slots, cluster.present, next, Set.of(staying)),
+                7, ended::add)
                 .start();
         cluster.pass(MOMENT);
     }

@@ -31,7 +31,8 @@ import io.kadmos.dht.slot.PlayedCluster;
 /** Tests a recovery that finds a slot in the middle of gaining a new member, when no disk is lost. */
 class BlockedSlotTest {
 
-    private static final StateTransferPage CORRUPT = new StateTransferPage(false, List.of(), List.of(Key.of("k")), false,
+    private static final StateTransferPage CORRUPT = new StateTransferPage(false, List.of(), List.of(Key.of("k")),
+            false,
             ClosedTimestamp.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
@@ -56,7 +57,8 @@ class BlockedSlotTest {
     @Test
     void itIsLeftAloneIfOnlyAMemberThatMissedTheEpochBeforeHasToWait() {
         says(cluster.second, ReplicaState.INACTIVE, 0);
-        cluster.reply(ListStateTransfer.class, _ -> new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
+        cluster.reply(ListStateTransfer.class,
+                _ -> new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
         assertThat(recoveredSlots()).isZero();
     }
 

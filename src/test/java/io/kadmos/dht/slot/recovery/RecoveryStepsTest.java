@@ -54,7 +54,8 @@ class RecoveryStepsTest {
         recover(ORDER);
         assertThat(outcomes).singleElement().isInstanceOf(Report.class);
         assertThat(cluster.asked(cluster.second, Request.class)).hasExactlyElementsOfTypes(SurveySlots.class,
-                ForceRemoveDisks.class, PrepareReconfiguration.class, AcceptReconfiguration.class, AnnounceTransitions.class);
+                ForceRemoveDisks.class, PrepareReconfiguration.class, AcceptReconfiguration.class,
+                AnnounceTransitions.class);
         assertThat(cluster.asked(cluster.second, AnnounceTransitions.class).getFirst().transitions())
                 .containsExactly(new SlotTransition(slot, cluster.state(slot).transition()));
     }

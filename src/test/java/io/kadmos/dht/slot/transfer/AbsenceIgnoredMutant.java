@@ -12,7 +12,8 @@ final class AbsenceIgnoredMutant {
 
     private AbsenceIgnoredMutant() {}
 
-    static Optional<Merged> merged(StateTransferMerge merge, Map<Member, StateTransferPage> pages, int needed, int floor) {
+    static Optional<Merged> merged(StateTransferMerge merge, Map<Member, StateTransferPage> pages, int needed,
+            int floor) {
         return merge.merged(pages, needed, 0);
     }
 }

@@ -39,7 +39,8 @@ class InheritedClosedTimestampTest {
     void theJoinerAcceptsNothingLongBeforeThePosition() {
         long position = positionOfTheGiver();
         moveTheSlot();
-        assertThat(accept(position - HybridClock.span(ChangePoint.LATENESS) - 1)).isInstanceOf(Response.Preempted.class);
+        assertThat(accept(position - HybridClock.span(ChangePoint.LATENESS) - 1))
+                .isInstanceOf(Response.Preempted.class);
         assertThat(accept(position)).isInstanceOf(Response.Accepted.class);
     }
 

@@ -40,7 +40,8 @@ public final class LoneReplica {
     public static final Member SELF = new Member(Id.ofNode("c", "self"), new DiskId(1, 1));
     public static final Member OTHER = new Member(Id.ofNode("c", "other"), new DiskId(2, 2));
     public static final Contact OTHER_CONTACT = new Contact(OTHER.node(), Endpoint.of(new byte[]{10, 0, 0, 1}, 1));
-    public static final BootstrapRecord BOOTSTRAP_RECORD = new BootstrapRecord(List.of(SELF, OTHER), 2, SlotSpace.DEFAULT);
+    public static final BootstrapRecord BOOTSTRAP_RECORD = new BootstrapRecord(List.of(SELF, OTHER), 2,
+            SlotSpace.DEFAULT);
     public static final Slot SLOT = new Slot(7);
 
     /** The context for the slot packages. */

@@ -22,7 +22,8 @@ import io.kadmos.dht.record.SlotSpace;
 
 class PreCopiesTest {
 
-    private static final BootstrapRecord WITHOUT_IT = new BootstrapRecord(List.of(LoneReplica.OTHER), 1, SlotSpace.DEFAULT);
+    private static final BootstrapRecord WITHOUT_IT = new BootstrapRecord(List.of(LoneReplica.OTHER), 1,
+            SlotSpace.DEFAULT);
     private static final List<Slot> SLOTS = IntStream.range(0, 5).mapToObj(Slot::new).toList();
 
     /** The other node's first responses. After these, it lists no rows. */

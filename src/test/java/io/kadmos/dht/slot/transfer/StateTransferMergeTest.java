@@ -94,7 +94,8 @@ class StateTransferMergeTest {
         StateTransferMerge both = new StateTransferMerge(JOINER, new Configuration(EPOCH, List.of(A, B)), 2);
         assertThat(both.add(A, page(row(FIRST, EPOCH, 1), row(SECOND, EPOCH, 1)))).isEmpty();
         assertThat(both.add(B,
-                new StateTransferPage(false, List.of(row(SECOND, EPOCH, 2)), List.of(FIRST), false, ClosedTimestamp.NONE)))
+                new StateTransferPage(false, List.of(row(SECOND, EPOCH, 2)), List.of(FIRST), false,
+                        ClosedTimestamp.NONE)))
                 .contains(new Merged(List.of(new Winner(row(FIRST, EPOCH, 1), A),
                         new Winner(row(SECOND, EPOCH, 2), B)), null));
     }
@@ -102,22 +103,28 @@ class StateTransferMergeTest {
     @Test
     void afterARecoveryEverySurvivorHandsOverItsPage() {
         StateTransferMerge recovering = new StateTransferMerge(JOINER, PREVIOUS, PREVIOUS.members().size());
-        assertThat(recovering.add(A, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE))).isEmpty();
-        assertThat(recovering.add(B, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE))).isEmpty();
+        assertThat(
+                recovering.add(A, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE)))
+                .isEmpty();
+        assertThat(
+                recovering.add(B, new StateTransferPage(false, List.of(), List.of(FIRST), false, ClosedTimestamp.NONE)))
+                .isEmpty();
         assertThat(recovering.add(C, page(row(FIRST, EPOCH, 1))))
                 .contains(new Merged(List.of(new Winner(row(FIRST, EPOCH, 1), C)), null));
     }
 
     @Test
     void oneMemberThatIsActiveAlreadyIsEnough() {
-        StateTransferPage active = new StateTransferPage(true, List.of(row(FIRST, EPOCH - 3, 1)), List.of(), false, ClosedTimestamp.NONE);
+        StateTransferPage active = new StateTransferPage(true, List.of(row(FIRST, EPOCH - 3, 1)), List.of(), false,
+                ClosedTimestamp.NONE);
         assertThat(merge.add(JOINER, active)).map(Merged::winners).get().asInstanceOf(LIST).hasSize(1);
     }
 
     @Test
     void whatIsCorruptAtOneActiveMemberIsTakenFromAnother() {
         assertThat(merge.add(A,
-                new StateTransferPage(true, List.of(row(SECOND, EPOCH, 1)), List.of(FIRST), false, ClosedTimestamp.NONE)))
+                new StateTransferPage(true, List.of(row(SECOND, EPOCH, 1)), List.of(FIRST), false,
+                        ClosedTimestamp.NONE)))
                 .isEmpty();
         StateTransferPage other = new StateTransferPage(true, List.of(row(FIRST, EPOCH - 2, 1)), List.of(SECOND), false,
                 ClosedTimestamp.NONE);
@@ -147,7 +154,8 @@ class StateTransferMergeTest {
     @Test
     void noCorruptionIsKeptWithoutEveryPageOrWithoutASealedOwnOne() {
         assertThat(stuck(corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A))).isEmpty();
-        assertThat(stuck(active(corrupt(FIRST)), corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A))).isEmpty();
+        assertThat(stuck(active(corrupt(FIRST)), corrupt(FIRST), corrupt(FIRST)).keepingCorruption(List.of(A)))
+                .isEmpty();
     }
 
     @Test
@@ -169,7 +177,8 @@ class StateTransferMergeTest {
     @Test
     void despiteKeptCorruptionEnoughSealedMembersStandInForAnActiveOne() {
         StateTransferPage sealed = corrupt(FIRST, row(SECOND, EPOCH, 1));
-        StateTransferPage worse = new StateTransferPage(true, List.of(), List.of(FIRST, SECOND), false, ClosedTimestamp.NONE);
+        StateTransferPage worse = new StateTransferPage(true, List.of(), List.of(FIRST, SECOND), false,
+                ClosedTimestamp.NONE);
         assertThat(stuck(sealed, sealed, worse).keepingCorruption(PREVIOUS.members()))
                 .contains(new Merged(List.of(new Winner(row(SECOND, EPOCH, 1), A)), null, Set.of(FIRST)));
         assertThat(stuck(sealed, worse, worse).keepingCorruption(PREVIOUS.members())).isEmpty();

@@ -28,14 +28,16 @@ class StateTransferTrialTest {
     private static final List<Key> KEYS = Stream.of("a", "b").map(Key::of).sorted(Key.BY_ID).toList();
     private static final StateTransferPage FIRST = new StateTransferPage(false,
             List.of(new RowDigest(KEYS.getFirst(), new Ballot(1, 1, 1))), List.of(), true, ClosedTimestamp.NONE);
-    private static final StateTransferPage CORRUPT = new StateTransferPage(false, List.of(), List.of(KEYS.getLast()), false,
+    private static final StateTransferPage CORRUPT = new StateTransferPage(false, List.of(), List.of(KEYS.getLast()),
+            false,
             ClosedTimestamp.NONE);
 
     private final PlayedCluster cluster = new PlayedCluster();
 
     @Test
     void intactPagesBlockNothing() {
-        assertThat(isBlocked(cluster.successors, new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE)))
+        assertThat(isBlocked(cluster.successors,
+                new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE)))
                 .isFalse();
     }
 
@@ -53,7 +55,8 @@ class StateTransferTrialTest {
     }
 
     private boolean isBlocked(List<Member> next, Response second) {
-        cluster.reply(ListStateTransfer.class, asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
+        cluster.reply(ListStateTransfer.class,
+                asked -> Objects.equals(asked.after(), KEYS.getFirst()) ? second : FIRST);
         ConfigurationTransition taking = new ConfigurationTransition(new Configuration(1, cluster.present),
                 new Configuration(2, next));
         List<Boolean> reported = new ArrayList<>();

@@ -33,7 +33,8 @@ public final class StragglerHandedOver {
     public static OptionalInt survivors(long seed) {
         RowDigest straggler = new RowDigest(Key.of("key-" + seed), new Ballot(EPOCH - 1, seed, seed));
         StateTransferMerge merge = new StateTransferMerge(MEMBERS.get(0), new Configuration(EPOCH, MEMBERS), 2);
-        merge.add(MEMBERS.get(0), new StateTransferPage(false, List.of(straggler), List.of(), false, ClosedTimestamp.NONE));
+        merge.add(MEMBERS.get(0),
+                new StateTransferPage(false, List.of(straggler), List.of(), false, ClosedTimestamp.NONE));
         Optional<Merged> merged = merge.add(MEMBERS.get(1),
                 new StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
         return merged.map(all -> OptionalInt.of(all.winners().size())).orElseGet(OptionalInt::empty);

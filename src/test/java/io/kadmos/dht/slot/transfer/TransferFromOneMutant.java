@@ -12,6 +12,7 @@ final class TransferFromOneMutant {
     private TransferFromOneMutant() {}
 
     static Optional<Merged> add(StateTransferMerge merge, Member member, StateTransferPage page) {
-        return merge.add(member, new StateTransferPage(true, page.rows(), page.corrupt(), page.more(), page.closedTimestamp()));
+        return merge.add(member,
+                new StateTransferPage(true, page.rows(), page.corrupt(), page.more(), page.closedTimestamp()));
     }
 }

@@ -84,7 +84,8 @@ class TransferServerTest {
         replica.pass();
         ask(takingOver(staying));
         replica.pass();
-        assertThat(responses).containsExactly(new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
+        assertThat(responses).containsExactly(
+                new Response.StateTransferPage(true, List.of(), List.of(), false, ClosedTimestamp.NONE));
     }
 
     @Test
@@ -93,7 +94,8 @@ class TransferServerTest {
         ask(RPC_METHOD);
         assertThat(responses).isEmpty();
         replica.pass();
-        assertThat(responses).containsExactly(new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
+        assertThat(responses).containsExactly(
+                new Response.StateTransferPage(false, List.of(), List.of(), false, ClosedTimestamp.NONE));
     }
 
     /** The replica still counts as sealed, but the activation has already erased rows of the sealed epoch. */
