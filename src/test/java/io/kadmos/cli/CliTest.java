@@ -148,7 +148,9 @@ final class CliTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"put k -hello | must follow the argument --", "delete -hello | KEY",
+    @CsvSource(delimiter = '|', value = {"put k -hello | must follow the argument --",
+            "delete -hello | must follow the argument --", "delete | KEY", "delete k --prefix k | either a KEY",
+            "delete k --dry-run | --prefix", "delete --prefix= | not empty",
             "put -- k v --ttl 1h | options must precede it",
             "put k -h | nothing was stored", "put k - | standard input is empty",
             "put k --token-file /dev/stdin | both a credential and the value",

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -163,12 +164,13 @@ final class OpenApiIT {
     }
 
     @Test
-    void responsesMatchTheDocument(@TempDir Path directory) throws InterruptedException {
+    void responsesMatchTheDocument(@TempDir Path directory) throws IOException, InterruptedException {
         askOneThatWorks();
         askOneThatWantsTokens();
         askOneThatIsAskedTooOften();
         askOneWithoutItsCluster();
-        askOneWithAFullDisk(directory);
+        askOneWithAFullDisk(directory.resolve("data"));
+        askOneWithPolicies(directory);
 
         assertThat(document.unseen()).isEmpty();
     }
@@ -249,6 +251,16 @@ final class OpenApiIT {
                 Thread.sleep(100);
             }
             document.operationsWith(507).forEach(each -> happens(Call.of(each, 507), gateway));
+        }
+    }
+
+    private void askOneWithPolicies(Path directory) throws IOException {
+        Path policies = Files.writeString(directory.resolve("policies.yaml"),
+                "policies: [{prefix: once/, write-once: true}, {prefix: cache/, cache-size: 1GB}]");
+        try (RunningGateway gateway = RunningGateway.start("--kadmos.policies.file=" + policies)) {
+            happens(new Call("put", KEY, "/kv/once/a", "one", 201), gateway);
+            happens(new Call("put", KEY, "/kv/once/a", "two", 409), gateway);
+            happens(Call.get("/cluster/usage", "", 200), gateway);
         }
     }
 
