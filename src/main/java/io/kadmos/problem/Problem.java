@@ -127,8 +127,9 @@ public final class Problem extends RuntimeException {
                 Use a new key, such as the next version of a release."""),
         /** {@code /problems/folder-conflict}. */
         FOLDER_CONFLICT(409, "folder-conflict", "The request does not fit the folders", """
-                Under `/dav/`, the parent folder does not exist, or the key that stands for a folder has a
-                value. Under `/kv/`, rclone tried to delete or move a whole folder.""", """
+                Under `/dav/`, the parent folder does not exist, a file would replace a folder with keys, or
+                the key that stands for a folder has a value. Under `/kv/`, rclone tried to delete or move a
+                whole folder.""", """
                 Create the parent with MKCOL, or use the other path, as `detail` describes."""),
         /** {@code /problems/move-incomplete}. */
         MOVE_INCOMPLETE(409, "move-incomplete", "The source of the move may remain", """

@@ -32,6 +32,7 @@ import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.GatewaySettings;
 import io.kadmos.service.limits.Reserved;
+import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.RetryPolicy;
 import io.kadmos.service.value.KeyNames;
 import io.kadmos.service.value.Representation;
@@ -46,7 +47,8 @@ import io.kadmos.service.value.Representation;
  * are older than the destination's marker. The marker names the source until the end, so a retry uses the same age.
  */
 @Component
-public record FolderService(KeyValueService values, CopyService copies, GatewaySettings settings) {
+public record FolderService(KeyValueService values, CopyService copies, PolicyEnforcer policies,
+        GatewaySettings settings) {
 
     /** An operation stops after this many failures. */
     private static final int MAX_FAILURES = 100;
@@ -156,6 +158,7 @@ public record FolderService(KeyValueService values, CopyService copies, GatewayS
                 // A write-once key that already had the bytes of its source keeps its old version.
                 if (entry.version().compareTo(start) < 0
                         && !(withMembers && find(requester, renamed(entry, destination, source)).isPresent())) {
+                    policies.requireReplaceable(entry.key());
                     deleteIfUnchanged(requester, entry);
                 }
             });

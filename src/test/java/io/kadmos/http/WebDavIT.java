@@ -97,6 +97,16 @@ final class WebDavIT {
     }
 
     @Test
+    void aCopyRemovesNeitherWriteOnceKeysNorAFolderThatAFileWasMeantFor() {
+        put("new/b", "once/v1/a", "inbox/a");
+        assertThat(status("COPY", "/dav/new/", "Destination: /dav/once/v1/")).isEqualTo(207);
+        assertThat(status("COPY", "/dav/new/", "Destination: /dav/once/v1/a")).isEqualTo(409);
+        assertThat(status("COPY", "/dav/new/b", "Destination: /dav/inbox/")).isEqualTo(409);
+        assertThat(files("once/v1/")).contains("once/v1/a");
+        assertThat(files("inbox")).containsExactly("inbox/a");
+    }
+
+    @Test
     void onlyDavDeletesAWholeFolderAndNeverTheRoot() {
         put("tree/a/b", "tree2");
         assertThat(status("DELETE", "/dav/")).isEqualTo(403);

@@ -145,6 +145,7 @@ final class DavWrites {
         boolean withMembers = includesMembers(exchange.request());
         Optional<Found> replaced = oldFile.filter(_ -> oldFolder.isEmpty());
         replaced.ifPresent(file -> requester.principal().require(Action.DELETE, file.key()));
+        replaced.ifPresent(file -> folders.policies().requireReplaceable(file.key()));
         onFolder(exchange, isNew ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_NO_CONTENT, detached -> {
             List<Failure> failures = folders.transfer(detached, transfer, withMembers);
             if (failures.isEmpty() && replaced.isPresent()) {
@@ -154,13 +155,18 @@ final class DavWrites {
         });
     }
 
+    /** A file replaces only an empty folder, because its sender has probably meant to put it into the folder. */
     private void transferFile(Exchange exchange, Transfer transfer, Optional<Key> replacedFolder) throws IOException {
         replacedFolder.ifPresent(folder -> FolderService.authorizeDelete(exchange.requester(), folder));
+        if (replacedFolder.filter(folder -> folders.hasMembers(exchange.requester(), folder)).isPresent()) {
+            throw new Problem(Kind.FOLDER_CONFLICT, "the destination is a folder with keys; add the name of the file"
+                    + " to Destination, or delete the folder first");
+        }
         WriteOptions options = RequestHeaders.writeOptions(exchange.request(), Optional.empty());
         exchange.stored(folders.copies().transfer(exchange.requester(), transfer, options));
         if (replacedFolder.isPresent()) {
-            onFolder(exchange, HttpServletResponse.SC_NO_CONTENT,
-                    detached -> folders.delete(detached, replacedFolder.get()));
+            folders.values().delete(exchange.requester(), replacedFolder.get(), WriteOptions.NONE);
+            exchange.response().setStatus(HttpServletResponse.SC_NO_CONTENT);
         }
     }
 

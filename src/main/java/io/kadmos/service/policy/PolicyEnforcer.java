@@ -187,4 +187,12 @@ public final class PolicyEnforcer {
         Policy policy = policies.of(key);
         return policy != null && policy.isCache() ? policy : null;
     }
+
+    /** Checks a key that a copy or move would remove in passing. @throws Problem if it is write-once */
+    public void requireReplaceable(Key key) {
+        Policy policy = policies.of(key);
+        if (policy != null && policy.isWriteOnce(key)) {
+            throw WriteOnce.violation(policy, "a copy or move cannot replace its keys");
+        }
+    }
 }
