@@ -224,13 +224,13 @@ groups:
           description: Writes that grow the prefix will get 507. Delete keys, or raise the quota.
           runbook_url: docs/troubleshooting.md#kadmosquotanearlyfull
       - alert: KadmosPoliciesDiffer
-        expr: max by (job, namespace) (kadmos_policies_differing_nodes) > 0
+        expr: max by (job, namespace) (kadmos_policies_differing_nodes > 0 or kadmos_policies_file_invalid > 0)
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: The nodes have different prefix policies.
-          description: Policies are not enforced everywhere, and eviction is paused. Give all nodes the same valid file.
+          summary: The nodes have different prefix policies, or an invalid file.
+          description: The intended policies are not in force everywhere. Give all nodes the same valid file.
           runbook_url: docs/troubleshooting.md#kadmospoliciesdiffer
       - alert: KadmosSlowDisk
         expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(kadmos_storage_sync_seconds_bucket[5m]))) > 0.25

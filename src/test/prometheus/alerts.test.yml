@@ -285,8 +285,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: kadmos}
             exp_annotations:
-              summary: The nodes have different prefix policies.
-              description: Policies are not enforced everywhere, and eviction is paused. Give all nodes the same valid file.
+              summary: The nodes have different prefix policies, or an invalid file.
+              description: The intended policies are not in force everywhere. Give all nodes the same valid file.
               runbook_url: docs/troubleshooting.md#kadmospoliciesdiffer
 
   - name: slow operations and slow disks alert by their 99th percentile

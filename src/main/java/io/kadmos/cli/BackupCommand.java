@@ -128,6 +128,9 @@ final class BackupCommand implements Action {
 
     /** Verifies the bytes while it stores them. A proxy may have removed the compression. */
     private BackupScan receive(Response response, Path file, boolean compresses, Terminal terminal) throws IOException {
+        if (response.header("Kadmos-Caches") != null) {
+            terminal.report("The backup omits the entries of caches; add --include-caches to keep them.");
+        }
         OutputStream plain = Files.newOutputStream(file);
         boolean mustCompress = compresses && !"gzip".equals(response.header("Content-Encoding"));
         try (OutputStream out = mustCompress ? new GZIPOutputStream(plain) : plain) {

@@ -21,9 +21,13 @@ final class StatusCommand implements Action {
 
     @Override
     public void run(Terminal terminal) {
-        ClusterState state = ClusterState.read(options.connect(terminal));
+        Nodes nodes = options.connect(terminal);
+        ClusterState state = ClusterState.read(nodes);
         List<String> problems = problems(state);
         List<String> warnings = warnings(state);
+        // Versions before 0.4.0 have no policies, and respond with 404.
+        warnings.addAll(UsageCommand.problems(nodes.send(new Request("GET", "/cluster/usage"),
+                response -> response.status() == 404 ? new Json() : response.json())));
         boolean allowsFullDisks = terminal.variable("KADMOS_ALLOW_FULL_DISKS").filter("true"::equals).isPresent();
         state.nodes().stream().flatMap(node -> new NodeSpace(node).problem().stream())
                 .forEach((allowsFullDisks ? warnings : problems)::add);

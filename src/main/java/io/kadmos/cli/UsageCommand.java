@@ -1,5 +1,6 @@
 package io.kadmos.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -9,7 +10,7 @@ import io.kadmos.service.value.Json;
 
 /** {@code kadmos usage}. */
 @Command(description = "Show the keys, the size and the limit of each prefix that has a policy.", footer = {
-        "%nThe exit code is 1 if the nodes have different policies.", "%nExample:", "  kadmos usage"})
+        "%nThe exit code is 1 if the nodes have different policies, or the node's file is invalid.", "%nExample:", "  kadmos usage"})
 final class UsageCommand implements Action {
 
     @Mixin
@@ -32,11 +33,23 @@ final class UsageCommand implements Action {
         if (usage.isTrue("cacheReserveReached")) {
             terminal.report("Warning: a disk has no space left for caches; run kadmos status");
         }
+        if (!problems(usage).isEmpty()) {
+            throw new Failure(String.join("; ", problems(usage)));
+        }
+    }
+
+    static List<String> problems(Json usage) {
+        List<String> problems = new ArrayList<>();
         List<String> differing = usage.list("differingNodes", String.class);
         if (!differing.isEmpty()) {
-            throw new Failure("eviction is paused, because these nodes have other policies than the node that"
-                    + " responded: " + String.join(", ", differing));
+            problems.add("eviction is paused and writes may escape a policy, because these nodes have other policies"
+                    + " than the node that responded: " + String.join(", ", differing));
         }
+        if (usage.has("fileError")) {
+            problems.add("the node's policies file is invalid, so it uses the previous version and cannot restart: "
+                    + usage.text("fileError"));
+        }
+        return problems;
     }
 
     private static List<String> row(Json prefix) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -27,9 +28,13 @@ public final class PrefixMeters {
     private final Snapshot<ClusterUsage> usage;
     private final List<Meter> meters = new ArrayList<>();
 
-    public PrefixMeters(MeterRegistry registry, Supplier<CompletableFuture<ClusterUsage>> source) {
+    public PrefixMeters(MeterRegistry registry, Supplier<CompletableFuture<ClusterUsage>> source,
+            BooleanSupplier isFileInvalid) {
         this.registry = registry;
         this.usage = new Snapshot<>(source, System::nanoTime);
+        Gauge.builder("kadmos.policies.file.invalid", () -> isFileInvalid.getAsBoolean() ? 1 : 0)
+                .description("1 while the policies file is invalid and an earlier version is in force")
+                .register(registry);
         Gauge.builder("kadmos.policies.differing.nodes", () -> read(all -> all.differingNodes().size()))
                 .description("Live nodes whose prefix policies differ from those of this node").register(registry);
     }

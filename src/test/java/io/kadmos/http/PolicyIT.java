@@ -163,7 +163,9 @@ final class PolicyIT {
         assertThat(List.of(node.get("/kv/?prefix=cache/"), batch("{\"get\":\"cache/entry\"}"),
                 node.send("PROPFIND", "/kv/cache/", "", "Depth: 1")))
                 .allSatisfy(response -> assertThat(response.body()).contains("a/b").doesNotContain("kadmos-cache"));
-        assertThat(node.get("/cluster/export?prefix=cache/").body()).contains("{\"keys\":0}");
+        HttpResponse<String> backup = node.get("/cluster/export?prefix=cache/");
+        assertThat(header(backup, "Kadmos-Caches")).isEqualTo("omitted");
+        assertThat(backup.body()).contains("{\"keys\":0}");
         assertThat(node.get("/cluster/export?prefix=cache/&includeCaches").body()).contains("{\"keys\":1}");
     }
 
@@ -179,6 +181,16 @@ final class PolicyIT {
         await().atMost(TIMEOUT).until(() -> usage("later/") < 110_000);
         assertThat(Stream.of("earlier", "lock", "29", "0").map(name -> node.get("/kv/later/" + name).statusCode()))
                 .containsExactly(200, 200, 200, 404);
+    }
+
+    @Test
+    void aMistakeIsReportedAndLeavesTheLastValidPoliciesInForce() throws IOException {
+        Files.writeString(file, "policies:\n  - {prefix: a/, qouta: 1MB}\n");
+        await().atMost(TIMEOUT).until(() -> node.get("/cluster/usage").body().contains("line 2: unknown member"));
+        assertThat(node.management("/actuator/prometheus").body()).contains("kadmos_policies_file_invalid 1");
+        assertThat(node.send("LOCK", "/kv/releases/lock", "me").statusCode()).isEqualTo(409);
+        Files.writeString(file, POLICIES);
+        await().atMost(TIMEOUT).until(() -> !node.get("/cluster/usage").body().contains("fileError"));
     }
 
     private static List<String> history(String path) {

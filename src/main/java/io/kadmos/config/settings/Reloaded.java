@@ -1,8 +1,10 @@
 package io.kadmos.config.settings;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,7 @@ public final class Reloaded<C, T> {
     private final T first;
     private Seen<C> latest;
     private Seen<C> handled;
+    private volatile @Nullable String error;
 
     /** The result of one read. */
     private sealed interface Seen<C> {
@@ -88,13 +91,20 @@ public final class Reloaded<C, T> {
         try {
             T parsed = parser.apply(contents);
             changed.accept(parsed);
+            error = null;
             LOG.info("{} has changed and is in force: {}", setting, parsed);
         } catch (IllegalArgumentException e) {
             refuse(String.valueOf(e.getMessage()));
         }
     }
 
+    /** Why the present content of the files is not in force. Callable from any thread. */
+    public Optional<String> error() {
+        return Optional.ofNullable(error);
+    }
+
     private void refuse(String problem) {
+        error = problem;
         LOG.warn("{} has changed and is not valid; the node keeps the previous content: {}", setting, problem);
     }
 }

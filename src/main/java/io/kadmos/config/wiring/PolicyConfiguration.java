@@ -31,8 +31,8 @@ class PolicyConfiguration {
     }
 
     @Bean
-    PrefixMeters prefixMeters(MeterRegistry registry, Node node) {
-        return new PrefixMeters(registry, node::usage);
+    PrefixMeters prefixMeters(MeterRegistry registry, Node node, PolicyEnforcer enforcer) {
+        return new PrefixMeters(registry, node::usage, () -> enforcer.fileError().isPresent());
     }
 
     /** Runs before the client port opens. */
@@ -45,6 +45,7 @@ class PolicyConfiguration {
         }
         var policies = Reloaded.read("kadmos.policies.file=" + file,
                 () -> SettingFiles.text(Path.of(file), MAX_FILE_BYTES), Policies::parse);
+        enforcer.reportFileErrors(policies::error);
         double reserve = settings.storage().cacheReserve().fraction();
         Consumer<Policies> apply = next -> {
             enforcer.replace(next, reserve);

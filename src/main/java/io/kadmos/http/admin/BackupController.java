@@ -59,6 +59,9 @@ final class BackupController {
         boolean mayBePartial = query.flag("partial");
         String prefix = query.partOfKey("prefix");
         boolean includesCaches = query.flag("includeCaches");
+        if (!includesCaches && backups.hasCaches(prefix)) {
+            response.setHeader("Kadmos-Caches", "omitted");
+        }
         boolean succeeded = false;
         try {
             succeeded = spools.send(request, response,

@@ -27,7 +27,8 @@ final class UsageController {
         this.policies = policies;
     }
 
-    record UsageView(String policiesHash, List<String> differingNodes, boolean cacheReserveReached,
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record UsageView(String policiesHash, @Nullable String fileError, List<String> differingNodes, boolean cacheReserveReached,
             List<PrefixView> prefixes) {}
 
     /** The counts are null until some node has counted the prefix. */
@@ -46,7 +47,8 @@ final class UsageController {
     UsageView usage() {
         Policies inForce = policies.policies();
         ClusterUsage usage = cluster.usage();
-        return new UsageView(HexFormat.of().toHexDigits(inForce.hash()), usage.differingNodes(),
+        return new UsageView(HexFormat.of().toHexDigits(inForce.hash()), policies.fileError().orElse(null),
+                usage.differingNodes(),
                 usage.isInReserve() && inForce.all().stream().anyMatch(Policy::isCache), inForce.all().stream()
                         .map(each -> PrefixView.of(each, Optional.ofNullable(usage.prefixes().get(each.prefix()))))
                         .toList());

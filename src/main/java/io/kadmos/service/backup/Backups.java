@@ -27,6 +27,7 @@ import io.kadmos.service.ClusterService;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.ValueSink;
 import io.kadmos.service.backup.BackupLine.Header;
+import io.kadmos.service.policy.Policy;
 import io.kadmos.service.policy.PolicyEnforcer;
 import io.kadmos.service.store.KeyOperations;
 import io.kadmos.service.store.LargeValues;
@@ -200,5 +201,11 @@ public final class Backups {
             throw new Problem(Kind.NOT_APPLIED, "another " + what + " is running on this node")
                     .withHeader("Retry-After", "10");
         }
+    }
+
+    /** Whether a cache policy covers some keys with this prefix. */
+    public boolean hasCaches(String prefix) {
+        return policies.policies().all().stream().filter(Policy::isCache).map(Policy::prefix)
+                .anyMatch(cache -> cache.startsWith(prefix) || prefix.startsWith(cache));
     }
 }

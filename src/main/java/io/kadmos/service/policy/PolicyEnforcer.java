@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -49,6 +50,7 @@ public final class PolicyEnforcer {
     private final ValueHistory history;
     private final Map<String, CacheReads> reads = new ConcurrentHashMap<>();
     private volatile Policies policies = Policies.NONE;
+    private volatile Supplier<Optional<String>> fileError = Optional::empty;
 
     /** The reads of one cache through this node since it started. */
     public record CacheReads(LongAdder hits, LongAdder misses) {}
@@ -67,6 +69,15 @@ public final class PolicyEnforcer {
     public void replace(Policies next, double cacheReserve) {
         node.replacePrefixRules(next.rules(cacheReserve));
         policies = next;
+    }
+
+    public void reportFileErrors(Supplier<Optional<String>> source) {
+        fileError = source;
+    }
+
+    /** Why the policies file is not in force, if it has changed and is invalid. */
+    public Optional<String> fileError() {
+        return fileError.get();
     }
 
     public Policies policies() {
