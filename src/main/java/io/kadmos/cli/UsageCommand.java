@@ -10,7 +10,8 @@ import io.kadmos.service.value.Json;
 
 /** {@code kadmos usage}. */
 @Command(description = "Show the keys, the size and the limit of each prefix that has a policy.", footer = {
-        "%nThe exit code is 1 if the nodes have different policies, or the node's file is invalid.", "%nExample:", "  kadmos usage"})
+        "%nThe exit code is 1 if the nodes have different policies, or the node's file is invalid.", "%nExample:",
+        "  kadmos usage"})
 final class UsageCommand implements Action {
 
     @Mixin

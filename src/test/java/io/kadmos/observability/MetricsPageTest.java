@@ -65,9 +65,10 @@ final class MetricsPageTest {
         meters.queuedWrites(() -> 0);
         List.of("stream", "wait").forEach(kind -> meters.subscribers(kind, () -> 0));
         new NodeGauges(() -> CompletableFuture.failedFuture(new IllegalStateException("no node"))).bindTo(registry);
-        new PrefixMeters(registry, () -> CompletableFuture.failedFuture(new IllegalStateException("no node")), () -> false).track(
-                Policies.parse("policies: [{prefix: gradle/, cache-size: 1GB}, {prefix: maven/, quota: 1GB}]"),
-                _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()));
+        new PrefixMeters(registry, () -> CompletableFuture.failedFuture(new IllegalStateException("no node")),
+                () -> false).track(
+                        Policies.parse("policies: [{prefix: gradle/, cache-size: 1GB}, {prefix: maven/, quota: 1GB}]"),
+                        _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()));
         CallTimers calls = new CallTimers(registry);
         for (RequestType type : RequestType.values()) {
             calls.made(type.typeName(), CallEnd.ANSWERED);

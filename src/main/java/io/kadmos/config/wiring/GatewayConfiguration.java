@@ -16,6 +16,7 @@ import io.kadmos.config.node.NodeStorage;
 import io.kadmos.config.settings.KadmosSettings;
 import io.kadmos.config.startup.WebServerSettings;
 import io.kadmos.dht.node.Node;
+import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.batch.BatchLimits;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.FrontEnd;
@@ -123,10 +124,11 @@ class GatewayConfiguration {
 
     @Bean
     ServletContextInitializer frontEndServlets(List<FrontEnd> frontEnds, ObjectProvider<RequestTracing> tracing,
-            ProblemWriter problems) {
+            TokenAuthorization authorization, ProblemWriter problems) {
         return context -> frontEnds.forEach(each -> {
             var registration = context.addServlet(each.paths().prefix(),
-                    new FrontEndServlet(each, tracing.getIfAvailable(() -> RequestTracing.PASSING), problems));
+                    new FrontEndServlet(each, authorization::principal,
+                            tracing.getIfAvailable(() -> RequestTracing.PASSING), problems));
             registration.addMapping(each.paths().prefix() + "*");
             registration.setAsyncSupported(true);
             registration.setLoadOnStartup(1);

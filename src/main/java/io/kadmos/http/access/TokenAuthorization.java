@@ -1,6 +1,7 @@
 package io.kadmos.http.access;
 
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.springframework.stereotype.Component;
@@ -8,7 +9,6 @@ import org.springframework.stereotype.Component;
 import io.kadmos.access.Authenticator;
 import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
-import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.Routes;
 
 /**
@@ -19,6 +19,7 @@ import io.kadmos.http.common.Routes;
 @Component
 public final class TokenAuthorization {
 
+    private static final String PRINCIPAL = Principal.class.getName();
     /** Paths that need no token: the console, which is the same on every node, health, and the OpenAPI document. */
     private static final Pattern OPEN = Pattern
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
@@ -31,14 +32,21 @@ public final class TokenAuthorization {
         this.routes = routes;
     }
 
+    public boolean isOn() {
+        return authenticator.isPresent();
+    }
+
+    /** The client of a request that has passed {@link #check}. */
+    public Principal principal(HttpServletRequest request) {
+        return isOn() ? (Principal) Objects.requireNonNull(request.getAttribute(PRINCIPAL)) : Principal.UNRESTRICTED;
+    }
+
     /** Attaches the principal to a request. @throws Problem if the request is not allowed, or its key is invalid */
     public void check(HttpServletRequest request) {
         String path = request.getRequestURI();
-        if (authenticator.isEmpty()) {
-            request.setAttribute(Exchange.PRINCIPAL, Principal.UNRESTRICTED);
-        } else if (!OPEN.matcher(path).matches()) {
+        if (authenticator.isPresent() && !OPEN.matcher(path).matches()) {
             Principal principal = authenticator.get().authenticate(Credentials.token(request));
-            request.setAttribute(Exchange.PRINCIPAL, principal);
+            request.setAttribute(PRINCIPAL, principal);
             routes.frontEnd(path).ifPresentOrElse(frontEnd -> frontEnd.authorize(principal, request),
                     () -> requireAdmin(principal, path.equals("/cluster/export")));
         }

@@ -28,7 +28,8 @@ final class UsageController {
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    record UsageView(String policiesHash, @Nullable String fileError, List<String> differingNodes, boolean cacheReserveReached,
+    record UsageView(String policiesHash, @Nullable String fileError, List<String> differingNodes,
+            boolean cacheReserveReached,
             List<PrefixView> prefixes) {}
 
     /** The counts are null until some node has counted the prefix. */

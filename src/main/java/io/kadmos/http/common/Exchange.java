@@ -3,16 +3,12 @@ package io.kadmos.http.common;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
-import io.kadmos.access.Principal;
 import io.kadmos.dht.register.Applied;
 import io.kadmos.dht.register.Written;
 import io.kadmos.service.api.Requester;
 
 /** A request to a front end, with its response and its client. For the thread of the request. */
 public record Exchange(HttpServletRequest request, HttpServletResponse response, Requester requester) {
-
-    /** The request attribute that holds the {@link Principal}. */
-    public static final String PRINCIPAL = Principal.class.getName();
 
     /** Sets the status and headers after a write that left a value. */
     public void stored(Written written) {

@@ -4,7 +4,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Objects;
+import java.util.function.Function;
 
 import io.kadmos.access.Principal;
 import io.kadmos.http.connection.ServedConnection;
@@ -19,18 +19,21 @@ import io.kadmos.service.api.Requester;
 public final class FrontEndServlet extends HttpServlet {
 
     private final FrontEnd frontEnd;
+    private final Function<HttpServletRequest, Principal> principals;
     private final RequestTracing tracing;
     private final ProblemWriter problems;
 
-    public FrontEndServlet(FrontEnd frontEnd, RequestTracing tracing, ProblemWriter problems) {
+    public FrontEndServlet(FrontEnd frontEnd, Function<HttpServletRequest, Principal> principals,
+            RequestTracing tracing, ProblemWriter problems) {
         this.frontEnd = frontEnd;
+        this.principals = principals;
         this.tracing = tracing;
         this.problems = problems;
     }
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Principal principal = (Principal) Objects.requireNonNull(request.getAttribute(Exchange.PRINCIPAL));
+        Principal principal = principals.apply(request);
         RequestTracing.Traced traced = tracing.begin(request);
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
         try {

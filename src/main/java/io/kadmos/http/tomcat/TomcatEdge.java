@@ -52,7 +52,10 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
         factory.addEngineValves(requests, new EdgeValve(problems, routes),
-                new BrowserValve(browsers, routes, problems), new AccessValve(limit, authorization, problems));
+                new BrowserValve(browsers, routes, problems));
+        if (limit.isOn() || authorization.isOn()) {
+            factory.addEngineValves(new AccessValve(limit, authorization, problems));
+        }
         factory.addConnectorCustomizers(TomcatEdge::leavePathsAlone);
         guard(factory, problems);
     }

@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -211,7 +212,18 @@ public final class KeyOperations {
         }
 
         <T> CompletableFuture<T> admitted(CompletableFuture<?> turn, Function<Call, CompletableFuture<T>> operation) {
-            return turn.thenCompose(_ -> calls.admitted(() -> start(operation)));
+            return turn.state() == Future.State.SUCCESS
+                    ? admitted(operation)
+                    : turn.thenCompose(_ -> admitted(operation));
+        }
+
+        private <T> CompletableFuture<T> admitted(Function<Call, CompletableFuture<T>> operation) {
+            admission.enter();
+            long startNanos = System.nanoTime();
+            return operation.apply(calls.of(requester)).whenComplete((_, _) -> {
+                nanos = System.nanoTime() - startNanos;
+                admission.leave();
+            });
         }
 
         <T> Reserved<T> await(CompletableFuture<Reserved<T>> result) {
