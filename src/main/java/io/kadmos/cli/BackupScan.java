@@ -77,7 +77,10 @@ final class BackupScan {
         }
     }
 
-    private void check(Json line) {
+    private void check(Json line) throws IOException {
+        if (line.has("error") && !line.has("key")) {
+            throw new IOException("the backup is incomplete, because the export failed: " + line.text("error"));
+        }
         structure.accept(line);
         if (structure.hasEnded()) {
             end = line;

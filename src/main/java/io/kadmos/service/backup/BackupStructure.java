@@ -27,7 +27,7 @@ public final class BackupStructure {
         } else if (line == null) {
             throw truncated();
         } else if (line.has("error") && !line.has("key")) {
-            throw BackupFormat.bad("the export failed here: " + line.text("error") + "; the backup is incomplete");
+            throw BackupFormat.bad("the export failed here: " + line.text("error"));
         } else if (lacking > 0 && line.has("aborted")) {
             lacking = 0;
             keys--;
