@@ -1,5 +1,6 @@
 package io.kadmos.cli;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,9 +26,7 @@ final class StatusCommand implements Action {
         ClusterState state = ClusterState.read(nodes);
         List<String> problems = problems(state);
         List<String> warnings = warnings(state);
-        // Versions before 0.4.0 have no policies, and respond with 404.
-        warnings.addAll(UsageCommand.problems(nodes.send(new Request("GET", "/cluster/usage"),
-                response -> response.status() == 404 ? new Json() : response.json())));
+        warnings.addAll(nodes.send(new Request("GET", "/cluster/usage"), StatusCommand::policyWarnings));
         boolean allowsFullDisks = terminal.variable("KADMOS_ALLOW_FULL_DISKS").filter("true"::equals).isPresent();
         state.nodes().stream().flatMap(node -> new NodeSpace(node).problem().stream())
                 .forEach((allowsFullDisks ? warnings : problems)::add);
@@ -49,6 +48,15 @@ final class StatusCommand implements Action {
         if (!problems.isEmpty()) {
             throw new Failure("the cluster is unhealthy");
         }
+    }
+
+    /** Versions before 0.4.0 respond with 404, and a proxy may allow only the routes that they have. */
+    private static List<String> policyWarnings(Response response) throws IOException {
+        return switch (response.status()) {
+            case 200 -> UsageCommand.problems(response.json());
+            case 404 -> List.of();
+            default -> List.of("cannot check the policies: /cluster/usage returned " + response.status());
+        };
     }
 
     static List<String> problems(ClusterState state) {
