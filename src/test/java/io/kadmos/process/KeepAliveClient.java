@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -29,6 +31,8 @@ final class KeepAliveClient implements Runnable {
     private final AtomicInteger responses = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
     private volatile boolean hasEnough;
+    private volatile long slowestMillis;
+    private long sentNanos = System.nanoTime();
 
     /** Creates a client for one key, which gets an address from the supplier for each new connection. */
     KeepAliveClient(String key, Supplier<String> address) {
@@ -43,6 +47,14 @@ final class KeepAliveClient implements Runnable {
 
     int responses() {
         return responses.get();
+    }
+
+    long slowestMillis() {
+        return slowestMillis;
+    }
+
+    private long waitedMillis() {
+        return Duration.ofNanos(System.nanoTime() - sentNanos).toMillis();
     }
 
     int connections() {
@@ -65,7 +77,8 @@ final class KeepAliveClient implements Runnable {
                 connections.incrementAndGet();
                 use(socket, peer);
             } catch (IOException | InterruptedException e) {
-                failures.add(peer + " " + e);
+                failures.add("%s %s: %s after %d ms; the slowest response took %d ms".formatted(Instant.now(), peer, e,
+                        waitedMillis(), slowestMillis));
             }
         }
     }
@@ -77,8 +90,10 @@ final class KeepAliveClient implements Runnable {
             boolean writes = ThreadLocalRandom.current().nextBoolean();
             String request = (writes ? "PUT" : "GET") + " /kv/" + key + " HTTP/1.1\r\nHost: " + peer + "\r\n"
                     + (writes ? "Content-Length: 3\r\n\r\none" : "\r\n");
+            sentNanos = System.nanoTime();
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
             Response reply = Response.read(in);
+            slowestMillis = Math.max(slowestMillis, waitedMillis());
             if (reply.status() >= 500) {
                 failures.add(peer + " " + reply);
             }

@@ -140,7 +140,8 @@ final class OpenCall implements Comparable<OpenCall> {
         sends++;
         timeoutNanos = Math.min(Math.max(2 * timeoutNanos, peer.roundTrip().timeoutNanos()),
                 RoundTripEstimator.CAP_NANOS);
-        recheckAt(nowNanos + timeoutNanos + heldNanos());
+        long waitNanos = sends < RpcClient.QUICK_SENDS ? timeoutNanos : RoundTripEstimator.CAP_NANOS;
+        recheckAt(nowNanos + waitNanos + heldNanos());
     }
 
     void recheckAt(long uptimeNanos) {

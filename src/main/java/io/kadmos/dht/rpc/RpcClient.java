@@ -36,8 +36,10 @@ import io.kadmos.dht.runtime.EventLoop;
  * The channel may lose a request or its response, and the client cannot distinguish a loss from a slow or dead peer.
  * Retransmitting too early adds load to a busy peer; retransmitting too late adds latency to every loss. The client
  * therefore estimates each peer's round-trip time as TCP does (RFC 6298), retransmits when the response is later than
- * that estimate allows, and doubles the wait each time. After {@value #MAX_SENDS} transmissions it waits for the
- * deadline. Duplicates are harmless: requests are idempotent, and the server caches recent responses.
+ * that estimate allows, and doubles the wait each time. After {@value #QUICK_SENDS} transmissions it uses the
+ * longest wait. It never stops before the deadline, because unanswered calls count against the limit per peer, and
+ * would lock out a peer that has returned.
+ * Duplicates are harmless: requests are idempotent, and the server caches recent responses.
  *
  * <p>
  * The channel retransmits the parts of a large request itself, so the client does not resend such a request while its
@@ -53,8 +55,8 @@ final class RpcClient {
 
     /** Maximum number of calls in flight to one peer. Further calls are refused immediately (protocol.md W10). */
     static final int MAX_IN_FLIGHT_PER_PEER = 256;
-    /** Maximum number of transmissions per request. */
-    static final int MAX_SENDS = 4;
+    /** How many transmissions of a request follow the round-trip time of the peer. */
+    static final int QUICK_SENDS = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcClient.class);
     private static final long MAX_DEADLINE_MILLIS = 3_600_000;
@@ -241,14 +243,12 @@ final class RpcClient {
         }
     }
 
-    /** Retransmits a request that may be lost, unless its parts are in flight or the limit is reached. */
+    /** Retransmits a request that may be lost, unless its parts are in flight. */
     private void overdue(OpenCall call, long nowNanos) {
         if (call.isBeingMoved()) {
             call.recheckAt(nowNanos + call.peer().roundTrip().timeoutNanos());
-        } else if (call.sends() >= MAX_SENDS) {
-            call.waitForDeadline();
         } else {
-            if (call.leftInOneDatagram()) {
+            if (call.leftInOneDatagram() && call.sends() < QUICK_SENDS) {
                 call.peer().roundTrip().backOff(call.timeoutNanos());
             }
             call.peer().sentAgain();

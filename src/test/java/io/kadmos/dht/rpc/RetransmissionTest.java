@@ -29,7 +29,7 @@ class RetransmissionTest {
     }
 
     @Test
-    void sendsFourTimesAtDoublingIntervalsAndThenTimesOut() {
+    void sendsAtDoublingIntervalsUntilItTimesOut() {
         stage.wire(bob.contact().endpoint()).cut(true);
         List<CallResult> results = alice.ask(bob, PING, TIMEOUT);
         assertThat(sentAfter(Duration.ofMillis(249))).isEqualTo(1);
@@ -38,11 +38,12 @@ class RetransmissionTest {
         assertThat(sentAfter(Duration.ofMillis(1))).isEqualTo(3);
         assertThat(sentAfter(Duration.ofMillis(999))).isEqualTo(3);
         assertThat(sentAfter(Duration.ofMillis(1))).isEqualTo(4);
-        assertThat(sentAfter(Duration.ofMillis(3_249))).isEqualTo(4);
+        assertThat(sentAfter(Duration.ofMillis(1_999))).isEqualTo(4);
+        assertThat(sentAfter(Duration.ofMillis(1_250))).isEqualTo(5);
         assertThat(results).isEmpty();
         stage.run(Duration.ofMillis(1));
         assertThat(results).containsExactly(new CallResult.TimedOut());
-        assertThat(alice.events(NodeEvent.Retransmitted.class)).hasSize(3);
+        assertThat(alice.events(NodeEvent.Retransmitted.class)).hasSize(4);
     }
 
     @Test

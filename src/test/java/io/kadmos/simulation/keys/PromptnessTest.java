@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +139,24 @@ class PromptnessTest {
             assertThat(timeOfPut(scenario, 1)).isLessThan(SHORTEST_HEDGE);
             assertThat(timeOfGet(scenario, 1)).isLessThan(SHORTEST_HEDGE);
         }
+    }
+
+    /** The unanswered calls to the first node reach the limit per peer, and are far from their deadlines. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void writesWithALongDeadlineContinueInARollingRestart(int secondsBetweenNodes) {
+        Scenario scenario = new Scenario(5, 3);
+        Supplier<CompletableFuture<WriteOutcome>> put = () -> scenario.machine(2).node().orElseThrow().write(
+                Key.of("greeting"), scenario.mutation(new Effect.Put(Scenario.body("hello"), null)),
+                Call.within(Duration.ofSeconds(40)));
+        scenario.machine(0).crash();
+        IntStream.range(0, 800).forEach(_ -> scenario.join(put.get()));
+        scenario.pass(Duration.ofSeconds(7));
+        scenario.cluster().boot(scenario.machine(0));
+        scenario.pass(MOMENTS.plusSeconds(secondsBetweenNodes));
+        scenario.machine(1).crash();
+        assertThat(timeOf(scenario, put.get(), Written.class))
+                .isLessThan(secondsBetweenNodes > 0 ? MOMENTS : Duration.ofSeconds(8));
     }
 
     private static void restartInSlowNetwork(Scenario scenario, Machine machine) {

@@ -64,6 +64,7 @@ import io.kadmos.dht.slot.DiscardedValues;
  */
 final class ProposalRun {
 
+    private static final Duration SUSPICION_POLL = Duration.ofMillis(100);
     private static final Duration SPACE_PAUSE = Duration.ofMillis(200);
 
     private final GatewayContext gateway;
@@ -245,14 +246,18 @@ final class ProposalRun {
             follow(result instanceof CallResult.Responded(var response, _)
                     ? decide(() -> proposal.onPrepareResponse(member, response, gateway.trustedTime()))
                     : unanswered(member, result));
-            waitIfRefused(result);
+            waitIfRefused(member, result);
         }
 
         /** A busy member justifies another round only if it may be needed, because more rounds add to its load. */
         private Step unanswered(Member member, CallResult result) {
-            boolean isNeeded = members.stream()
-                    .anyMatch(other -> !other.equals(member) && gateway.members().isSuspected(other));
-            return isNeeded && PreferredMembers.isRefusal(result) ? proposal.refused(member) : proposal.failed(member);
+            return isNeeded(member) && PreferredMembers.isRefusal(result)
+                    ? proposal.refused(member)
+                    : proposal.failed(member);
+        }
+
+        private boolean isNeeded(Member member) {
+            return members.stream().anyMatch(other -> !other.equals(member) && gateway.members().isSuspected(other));
         }
 
         /**
@@ -273,13 +278,23 @@ final class ProposalRun {
          * After a rejection, limits the wait for the other members, since one of them may never respond. The limit
          * grows with each round, because a large value or a slow disk takes longer than a usual response.
          */
-        private void waitIfRefused(CallResult result) {
+        private void waitIfRefused(Member member, CallResult result) {
             if (current == this && waitLimit == null && PreferredMembers.isRefusal(result)) {
                 Duration usual = gateway.members().hedgeDelay(members, deadline);
-                waitLimit = gateway.loop().schedule(backoff.waitLimit(usual, deadline.remaining()), () -> {
-                    waitLimit = null;
-                    follow(proposal.overdue());
-                });
+                waitLimit = gateway.loop().schedule(backoff.waitLimit(usual, deadline.remaining()),
+                        () -> overdueAfterRefusal(member));
+            }
+        }
+
+        /** A busy member becomes necessary once a member that the round is waiting for turns out to be down. */
+        private void overdueAfterRefusal(Member member) {
+            Step step = proposal.overdue();
+            if (!(step instanceof Step.Wait)) {
+                follow(step);
+            } else if (isNeeded(member)) {
+                follow(new Step.NoQuorum());
+            } else {
+                waitLimit = gateway.loop().schedule(SUSPICION_POLL, () -> overdueAfterRefusal(member));
             }
         }
 
@@ -313,7 +328,7 @@ final class ProposalRun {
                 follow(result instanceof CallResult.Responded(var response, _)
                         ? proposal.onAcceptResponse(member, response)
                         : unanswered(member, result));
-                waitIfRefused(result);
+                waitIfRefused(member, result);
             }
         }
 
