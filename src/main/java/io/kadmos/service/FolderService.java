@@ -145,9 +145,10 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
         if (replaces) {
             authorizeDelete(requester, destination);
         }
-        String pending = TYPE + ";from=" + source.id().hex() + (transfer.isMove() ? "-move" : "-copy");
-        Version start = marker.isPresent() && transfer.isMove() && marker.get().contentType().startsWith(pending)
-                ? marker.get().version()
+        String origin = TYPE + ";from=" + source.id().hex();
+        String pending = origin + (transfer.isMove() ? "-move" : "-copy");
+        Version start = resumesMove(transfer, marker, origin)
+                ? marker.orElseThrow().version()
                 : mark(requester, destination, pending, marker.map(Found::version)).applied().version();
         List<Failure> failures = !withMembers
                 ? List.of()
@@ -168,6 +169,15 @@ public record FolderService(KeyValueService values, CopyService copies, PolicyEn
             mark(requester, destination, TYPE, Optional.of(start));
         }
         return failures;
+    }
+
+    /** A copy would take the keys that have already moved for old ones, and delete their only copy. */
+    private static boolean resumesMove(Transfer transfer, Optional<Found> marker, String origin) {
+        boolean isInterrupted = marker.filter(each -> each.contentType().startsWith(origin + "-move")).isPresent();
+        if (isInterrupted && !transfer.isMove()) {
+            throw new Problem(Kind.FOLDER_CONFLICT, "a MOVE between these folders is incomplete; repeat it first");
+        }
+        return isInterrupted;
     }
 
     /** Returns false if the key has been written or deleted since it was found. */

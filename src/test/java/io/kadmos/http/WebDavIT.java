@@ -91,6 +91,7 @@ final class WebDavIT {
         assertThat(status("MOVE", "/dav/from/", "Destination: /dav/to/", "User-Agent: rclone/v1")).isEqualTo(409);
         assertThat(files("to/")).contains("to/old");
         status("DELETE", "/kv/to/once/b");
+        assertThat(status("COPY", "/dav/from/", "Destination: /dav/to/")).isEqualTo(409);
         assertThat(status("MOVE", "/dav/from/", "Destination: /dav/to/")).isEqualTo(204);
         assertThat(status("MOVE", "/dav/from/", "Destination: /dav/to/")).isEqualTo(404);
         assertThat(files("to/")).containsExactly("to/a", "to/once/b", "to/z");
