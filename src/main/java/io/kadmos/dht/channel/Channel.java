@@ -65,6 +65,8 @@ public final class Channel {
     private Consumer<WrongKey> wrongKeys = datagram -> {};
     private Consumer<Contact> unauthenticated = contact -> {};
     private @Nullable Receiver receiver;
+    /** Whether the current datagram may have opened the window to its sender. */
+    private boolean wasAcknowledged;
     private boolean closed;
 
     /**
@@ -218,7 +220,7 @@ public final class Channel {
         if (closed) {
             return;
         }
-        if (seal.isOfUnknownInstance(datagram) && !proofs.isProven(from)
+        if (!proofs.isProven(from) && seal.isOfUnknownInstance(datagram)
                 && !unauthenticatedLimit.admit(loop.uptime())) {
             drop(DropReason.OVERLOAD);
             return;
@@ -239,6 +241,7 @@ public final class Channel {
                 while (frames.hasRemaining() && !closed) {
                     receive(sender, addressing, frames);
                 }
+                advanceIfAcknowledged(sender.id());
                 if (!closed && proofs.isUnverified(from)) {
                     unauthenticated.accept(sender);
                 }
@@ -253,18 +256,24 @@ public final class Channel {
             case Frame.Part _, Frame.Probe _ when proofs.isUnverified(from.endpoint()) -> drop(DropReason.UNPROVEN);
             case Frame.Part part -> receivePart(from, part);
             case Frame.Ack ack -> {
-                long nowNanos = nowNanos();
-                outbound.acknowledge(from.id(), ack, nowNanos);
-                ringBy(outbound.advance(from.id(), nowNanos), nowNanos);
+                outbound.acknowledge(from.id(), ack, nowNanos());
+                wasAcknowledged = true;
             }
             case Frame.Probe(int bytes) -> new Frame.Probed(bytes).writeTo(outboxes.reserve(from, Frame.PROBED_BYTES));
             case Frame.Probed probed -> {
-                long nowNanos = nowNanos();
                 outbound.acknowledge(from.id(), probed);
-                ringBy(outbound.advance(from.id(), nowNanos), nowNanos);
+                wasAcknowledged = true;
             }
             case Frame.Abandon(var messageId) -> inbound.abandon(from.id(), messageId);
             case Frame.Unreadable() -> abandonRest(frames, DropReason.MALFORMED);
+        }
+    }
+
+    private void advanceIfAcknowledged(Id peer) {
+        if (wasAcknowledged) {
+            wasAcknowledged = false;
+            long nowNanos = nowNanos();
+            ringBy(outbound.advance(peer, nowNanos), nowNanos);
         }
     }
 
@@ -273,11 +282,11 @@ public final class Channel {
         switch (inbound.accept(from.id(), part, nowNanos)) {
             case Arrival.Kept() -> ringBy(inbound.reap(nowNanos), nowNanos);
             case Arrival.Acknowledged(var ack) -> {
-                ack.writeTo(outboxes.reserve(from, Frame.ACK_BYTES));
+                outboxes.acknowledge(from, ack);
                 ringBy(inbound.reap(nowNanos), nowNanos);
             }
             case Arrival.Completed(var ack, var message) -> {
-                ack.writeTo(outboxes.reserve(from, Frame.ACK_BYTES));
+                outboxes.acknowledge(from, ack);
                 deliver(from, message, Addressing.ADDRESSED);
             }
             case Arrival.NoCapacity() -> drop(DropReason.OVERLOAD);

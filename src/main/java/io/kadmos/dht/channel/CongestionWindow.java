@@ -12,6 +12,9 @@ final class CongestionWindow {
     /** The minimum window, which must cover the parts that a peer acknowledges together. */
     static final int LEAST_PARTS = 2 * InboundMessage.PARTS_PER_ACK;
 
+    /** A larger window grows by one part per round trip for each multiple of this size, after RFC 3649. */
+    private static final int LARGE_PARTS = 128;
+
     private int parts = FIRST_PARTS;
     private int slowStartEnd = Integer.MAX_VALUE;
     /** The parts that arrived since the window last grew, after slow start. */
@@ -24,7 +27,7 @@ final class CongestionWindow {
     /** Called when a part that was sent with a full window is acknowledged. */
     void grow() {
         arrived++;
-        if (parts < slowStartEnd || arrived >= parts) {
+        if (parts < slowStartEnd || arrived >= Math.min(parts, LARGE_PARTS)) {
             parts++;
             arrived = 0;
         }
@@ -34,6 +37,13 @@ final class CongestionWindow {
     void halve() {
         parts = Math.max(parts / 2, LEAST_PARTS);
         slowStartEnd = parts;
+        arrived = 0;
+    }
+
+    /** Called when nothing has arrived in time. The peer has probably only paused, so the window recovers quickly. */
+    void halveBriefly() {
+        slowStartEnd = Math.max(slowStartEnd, parts);
+        parts = Math.max(parts / 2, LEAST_PARTS);
         arrived = 0;
     }
 }

@@ -1,6 +1,7 @@
 package io.kadmos.dht.channel;
 
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 import io.kadmos.dht.channel.Frame.Ack;
 
@@ -10,8 +11,12 @@ import io.kadmos.dht.channel.Frame.Ack;
  */
 final class OutboundMessage {
 
-    /** How many parts may be in flight, counted from the first unacknowledged part. One ACK can cover them all. */
-    static final int WINDOW = 32;
+    /** The parts that an ACK describes: the first missing one, and those of its bitmap. */
+    private static final int REPORTED = 1 + Frame.BITMAP_BITS;
+    /** A part that is this far behind is lost at once, because it is about to hide later parts from the ACKs. */
+    private static final int OVERTAKEN_BY = 32;
+    /** How much of a message may be in flight, counted from the first unacknowledged part. */
+    private static final int WINDOW_BYTES = 512 << 10;
     /** There is no part to send now. */
     static final int NONE = -1;
 
@@ -26,18 +31,14 @@ final class OutboundMessage {
     private int base;
     /** No part from this one on was sent. */
     private int beyondSent;
-    /** Bit i: part base + i is acknowledged. */
-    private long acknowledged;
-    /** Bit i: part base + i is lost and was not sent again. */
-    private long lost;
-    /**
-     * For part p, at index p mod WINDOW: when it was last sent. The next two arrays are indexed in the same way and
-     * hold the transmission number and whether the part was retransmitted.
-     */
-    private final long[] sentAtNanos = new long[WINDOW];
-
-    private final long[] number = new long[WINDOW];
-    private final boolean[] repeated = new boolean[WINDOW];
+    private final BitSet acknowledged = new BitSet();
+    /** The parts that are lost and were not sent again. */
+    private final BitSet lost = new BitSet();
+    private final BitSet repeated = new BitSet();
+    /** When each part was last sent, and under which transmission number. */
+    private final long[] sentAtNanos;
+    private final long[] number;
+    private int underWay;
     private long lastProgressNanos;
 
     OutboundMessage(long id, byte[] message, int maxPartBytes, Path path, Sending sending) {
@@ -48,6 +49,8 @@ final class OutboundMessage {
         this.partBytes = Math.ceilDiv(message.length, Math.ceilDiv(message.length, maxPartBytes));
         this.count = Frame.countParts(message.length, partBytes);
         this.path = path;
+        this.sentAtNanos = new long[count];
+        this.number = new long[count];
     }
 
     long id() {
@@ -62,6 +65,10 @@ final class OutboundMessage {
         return sending;
     }
 
+    boolean hasBegun() {
+        return beyondSent > 0;
+    }
+
     /** Whether the message has made no progress for this long. */
     boolean isIdle(long nowNanos, long idleNanos) {
         return beyondSent > 0 && nowNanos - lastProgressNanos >= idleNanos;
@@ -69,20 +76,25 @@ final class OutboundMessage {
 
     /** The part to send next: the first lost one, otherwise the first that was not sent, if the window admits it. */
     int next() {
-        if (lost != 0) {
-            return base + Long.numberOfTrailingZeros(lost);
+        if (!lost.isEmpty()) {
+            return lost.nextSetBit(base);
         }
-        return beyondSent < Math.min(count, base + WINDOW) ? beyondSent : NONE;
+        return beyondSent < count && (beyondSent - base < WINDOW_BYTES / partBytes || isAwaited()) ? beyondSent : NONE;
     }
 
-    /** The number of parts that are neither acknowledged nor lost. */
+    /** The number of parts that count against the window. Hidden parts must not block the repair of their gap. */
     int underWay() {
-        return beyondSent - base - Long.bitCount(acknowledged | lost);
+        return underWay - hiddenByLoss();
     }
 
     /** Whether the peer waits for more parts before it acknowledges the last ones. It does so only without a gap. */
     boolean isAwaited() {
-        return (acknowledged | lost) == 0 && (beyondSent - base) % InboundMessage.PARTS_PER_ACK != 0;
+        return underWay == beyondSent - base && (beyondSent - base) % InboundMessage.PARTS_PER_ACK != 0;
+    }
+
+    /** The parts in flight that a lost part keeps the ACKs from reporting. Most of them have left the network. */
+    private int hiddenByLoss() {
+        return lost.isEmpty() ? 0 : Math.max(0, beyondSent - base - REPORTED);
     }
 
     /** The length of the frame that carries a part, in bytes. */
@@ -97,48 +109,52 @@ final class OutboundMessage {
         if (beyondSent == 0) {
             lastProgressNanos = nowNanos;
         }
-        repeated[part % WINDOW] = part < beyondSent;
-        sentAtNanos[part % WINDOW] = nowNanos;
-        number[part % WINDOW] = path.send();
-        lost &= ~bit(part);
+        repeated.set(part, part < beyondSent);
+        sentAtNanos[part] = nowNanos;
+        number[part] = path.send();
+        lost.clear(part);
+        underWay++;
         beyondSent = Math.max(beyondSent, part + 1);
     }
 
     /** Processes an ACK. */
     void acknowledge(Ack ack, long nowNanos) {
         int newest = NONE;
-        for (int part = base; part < beyondSent; part++) {
-            if ((acknowledged & bit(part)) == 0 && covers(ack, part)) {
-                acknowledged |= bit(part);
-                lost &= ~bit(part);
-                path.arrive(number[part % WINDOW]);
-                newest = newest == NONE || number[part % WINDOW] > number[newest % WINDOW] ? part : newest;
+        int end = Math.min(beyondSent, ack.cumulative() + (ack.bitmap() == 0 ? 0 : REPORTED));
+        for (int part = acknowledged.nextClearBit(base); part < end; part = acknowledged.nextClearBit(part + 1)) {
+            if (covers(ack, part)) {
+                acknowledged.set(part);
+                underWay -= lost.get(part) ? 0 : 1;
+                lost.clear(part);
+                path.arrive(number[part]);
+                newest = newest == NONE || number[part] > number[newest] ? part : newest;
             }
         }
         if (newest != NONE) {
             lastProgressNanos = nowNanos;
-            if (!repeated[newest % WINDOW]) {
-                path.sample(nowNanos - sentAtNanos[newest % WINDOW]);
+            if (!repeated.get(newest)) {
+                path.sample(nowNanos - sentAtNanos[newest]);
             }
         }
-        int arrived = Long.numberOfTrailingZeros(~acknowledged);
-        base += arrived;
-        acknowledged >>>= arrived;
-        lost >>>= arrived;
+        base = acknowledged.nextClearBit(base);
         if (base == count) {
             sending.end(Sending.State.DELIVERED);
         }
     }
 
-    /** Marks the parts that now count as lost. Returns the uptime at which the next part will time out. */
+    /**
+     * Marks the parts that now count as lost, among those that an ACK could have reported. Returns the uptime at which
+     * the next part will time out.
+     */
     long findLost(long nowNanos, long timeoutNanos) {
         long nextDueNanos = Long.MAX_VALUE;
-        for (int part = base; part < beyondSent; part++) {
-            if (((acknowledged | lost) & bit(part)) == 0) {
-                long sent = number[part % WINDOW];
-                long dueNanos = sentAtNanos[part % WINDOW] + path.waitLimitNanos(sent, timeoutNanos);
-                if (dueNanos <= nowNanos) {
-                    lost |= bit(part);
+        for (int part = base; part < Math.min(beyondSent, base + REPORTED); part++) {
+            if (!acknowledged.get(part) && !lost.get(part)) {
+                long sent = number[part];
+                long dueNanos = sentAtNanos[part] + path.waitLimitNanos(sent, timeoutNanos);
+                if (dueNanos <= nowNanos || (!repeated.get(part) && acknowledged.length() - part > OVERTAKEN_BY)) {
+                    lost.set(part);
+                    underWay--;
                     path.lose(sent, timeoutNanos);
                 } else {
                     nextDueNanos = Math.min(nextDueNanos, dueNanos);
@@ -146,10 +162,6 @@ final class OutboundMessage {
             }
         }
         return nextDueNanos;
-    }
-
-    private long bit(int part) {
-        return 1L << (part - base);
     }
 
     private int length(int part) {

@@ -20,6 +20,8 @@ final class OutboundQueue {
      * block new ones at the peer.
      */
     static final int MAX_ACTIVE = 4;
+    /** A message of this size begins only when the earlier ones of this size have nothing to send. */
+    private static final int ORDERED_BYTES = 512 << 10;
     /**
      * The size of the path is checked after this long without progress. After a pause of either node, the timeout can
      * be longer than the life of a message, and then no part would ever count as lost.
@@ -96,6 +98,9 @@ final class OutboundQueue {
      */
     long advance(long nowNanos) {
         dropEnded();
+        if (active.isEmpty()) {
+            path.idle(nowNanos);
+        }
         while (active.size() < MAX_ACTIVE && !waiting.isEmpty()) {
             Queued large = waiting.remove();
             if (large.sending().state() == Sending.State.UNDER_WAY) {
@@ -171,7 +176,8 @@ final class OutboundQueue {
      */
     private boolean takeTurn(OutboundMessage large, long nowNanos) {
         int part = large.next();
-        if (part == OutboundMessage.NONE || !(large.isAwaited() || path.hasCapacity(partsUnderWay()))) {
+        if (part == OutboundMessage.NONE
+                || !(large.isAwaited() || (!yields(large) && path.hasCapacity(partsUnderWay())))) {
             return false;
         }
         do {
@@ -180,6 +186,17 @@ final class OutboundQueue {
             part = large.next();
         } while (part != OutboundMessage.NONE && large.isAwaited());
         return true;
+    }
+
+    /** Chunks that took turns would all arrive at once, and the network and the disk would then idle alternately. */
+    private boolean yields(OutboundMessage large) {
+        for (OutboundMessage other : active) {
+            if (other.id() - large.id() < 0 && Math.min(other.totalBytes(), large.totalBytes()) >= ORDERED_BYTES
+                    && !large.hasBegun() && other.next() != OutboundMessage.NONE) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private int partsUnderWay() {

@@ -9,6 +9,9 @@ final class Outbox {
 
     private final ByteBuffer frames;
     private Contact to;
+    /** The position after the latest ACK, and its message. */
+    private int ackEnd = -1;
+    private long ackedMessage;
 
     Outbox(Contact to, int capacityBytes) {
         this.to = to;
@@ -39,6 +42,16 @@ final class Outbox {
         return frames;
     }
 
+    /** Appends an ACK. It replaces the last frame if that is an ACK of the same message, which says less. */
+    void add(Frame.Ack ack) {
+        if (ackEnd == frames.position() && ackedMessage == ack.messageId()) {
+            frames.position(ackEnd - Frame.ACK_BYTES);
+        }
+        ack.writeTo(frames);
+        ackEnd = frames.position();
+        ackedMessage = ack.messageId();
+    }
+
     /** The frames gathered so far, for reading. */
     ByteBuffer gathered() {
         return frames.flip();
@@ -46,5 +59,6 @@ final class Outbox {
 
     void clear() {
         frames.clear();
+        ackEnd = -1;
     }
 }

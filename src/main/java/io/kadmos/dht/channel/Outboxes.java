@@ -41,13 +41,22 @@ final class Outboxes {
 
     /** The buffer to which a frame of this length, at most the capacity, is appended for a peer. */
     ByteBuffer reserve(Contact to, int frameBytes) {
+        return withCapacity(to, frameBytes).frames();
+    }
+
+    /** Appends an ACK for a peer. */
+    void acknowledge(Contact to, Frame.Ack ack) {
+        withCapacity(to, Frame.ACK_BYTES).add(ack);
+    }
+
+    private Outbox withCapacity(Contact to, int frameBytes) {
         Outbox outbox = open.get(to);
         if (outbox == null) {
             outbox = open(to);
         } else if (!outbox.hasCapacity(frameBytes)) {
             depart(outbox);
         }
-        return outbox.frames();
+        return outbox;
     }
 
     /** Appends a frame of any length. A frame that exceeds the capacity is sent at once, in a datagram of its own. */

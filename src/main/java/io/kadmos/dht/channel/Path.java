@@ -1,5 +1,7 @@
 package io.kadmos.dht.channel;
 
+import java.time.Duration;
+
 /**
  * Congestion control and loss detection for one peer, shared by all large messages to that peer (protocol.md W16). Each
  * transmission of a part has a sequence number. Times are nanoseconds.
@@ -9,10 +11,19 @@ final class Path {
     /** The slowest round trip decays over about this many parts. */
     private static final int MEMORY_PARTS = 256;
 
+    /** As many Ethernet datagrams as fit into a socket queue of Linux's default size, with room for small messages. */
+    private static final int MAX_QUEUED_PARTS = 128;
+    /** In addition, the path itself holds one part for this much of its round trip, which is about 1 Gbit/s. */
+    private static final long NANOS_PER_PART = 10_000;
+    private static final long FASTEST_KEPT_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final RoundTripEstimator roundTrip = new RoundTripEstimator();
     private CongestionWindow window = new CongestionWindow();
     /** The slowest recent round trip; 0 before the first sample. */
     private long slowestNanos;
+    /** The shortest round trip since it was last forgotten, or 0. */
+    private long fastestNanos;
+    private long forgottenAtNanos;
     /** The number of the next transmission. */
     private long next;
     /** The greatest number that was acknowledged. */
@@ -27,6 +38,17 @@ final class Path {
         window = new CongestionWindow();
     }
 
+    /**
+     * Forgets an old shortest round trip, because the route may have changed. Nothing may be in flight, or the new one
+     * would include the queue that it is meant to limit.
+     */
+    void idle(long nowNanos) {
+        if (nowNanos - forgottenAtNanos > FASTEST_KEPT_NANOS) {
+            forgottenAtNanos = nowNanos;
+            fastestNanos = 0;
+        }
+    }
+
     /** Whether a transmission was lost since the previous call. */
     boolean takeLoss() {
         boolean result = hasLost;
@@ -37,7 +59,7 @@ final class Path {
     /** Whether the window allows another part, given the number in flight. */
     boolean hasCapacity(int underWay) {
         full = underWay >= window.parts();
-        return !full;
+        return !full && underWay < MAX_QUEUED_PARTS + fastestNanos / NANOS_PER_PART;
     }
 
     /** Records that a part is sent. Returns the transmission number. */
@@ -59,6 +81,7 @@ final class Path {
     /** Records the round trip of a part that was sent once. */
     void sample(long roundTripNanos) {
         roundTrip.sample(roundTripNanos);
+        fastestNanos = fastestNanos == 0 ? roundTripNanos : Math.min(roundTripNanos, fastestNanos);
         slowestNanos = Math.max(roundTripNanos, slowestNanos - slowestNanos / MEMORY_PARTS);
     }
 
@@ -82,7 +105,11 @@ final class Path {
     void lose(long number, long timeoutNanos) {
         hasLost = true;
         if (number >= beyondHalving) {
-            window.halve();
+            if (number > newest) {
+                window.halveBriefly();
+            } else {
+                window.halve();
+            }
             beyondHalving = next;
         }
         if (number > newest) {

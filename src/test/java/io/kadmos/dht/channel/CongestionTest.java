@@ -89,6 +89,14 @@ class CongestionTest {
     }
 
     @Test
+    void fillsALinkWithARoundTripOfTenMilliseconds() {
+        FakeNetwork stage = new FakeNetwork(1).latency(Duration.ofMillis(5), Duration.ZERO)
+                .links(() -> new Link(400, 1 << 20));
+        assertThat(megabitsPerSecond(stage)).isGreaterThan(250);
+        assertThat(repeatedShare(stage)).isLessThan(0.05);
+    }
+
+    @Test
     void beginsWithAFullWindowWhereItSentBefore() {
         FakeNetwork stage = new FakeNetwork(1).latency(LATENCY, Duration.ZERO);
         Station receiver = new Station(stage, 1);

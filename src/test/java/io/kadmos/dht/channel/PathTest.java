@@ -2,6 +2,7 @@ package io.kadmos.dht.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class PathTest {
@@ -41,6 +42,38 @@ class PathTest {
         path.arrive(second);
         assertThat(path.waitLimitNanos(first, path.timeoutNanos())).isLessThan(path.timeoutNanos());
         assertThat(path.waitLimitNanos(third, path.timeoutNanos())).isEqualTo(path.timeoutNanos());
+    }
+
+    @Test
+    void recoversInOneRoundTripFromAPauseButNotFromALoss() {
+        widen(40);
+        path.lose(path.send(), TIMEOUT_NANOS);
+        roundTrip(20);
+        assertThat(path.hasCapacity(39)).isTrue();
+        long overtaken = path.send();
+        path.arrive(path.send());
+        path.lose(overtaken, TIMEOUT_NANOS);
+        roundTrip(20);
+        assertThat(path.hasCapacity(21)).isFalse();
+    }
+
+    @Test
+    void allowsMorePartsOnceTheRouteHasBecomeLonger() {
+        path.sample(10_000_000);
+        widen(500);
+        path.sample(100_000);
+        path.sample(10_000_000);
+        assertThat(path.hasCapacity(200)).isFalse();
+        path.idle(Duration.ofSeconds(11).toNanos());
+        path.sample(10_000_000);
+        assertThat(path.hasCapacity(200)).isTrue();
+    }
+
+    private void roundTrip(int parts) {
+        assertThat(path.hasCapacity(parts)).isFalse();
+        for (int i = 0; i < parts; i++) {
+            path.arrive(path.send());
+        }
     }
 
     private void widen(int parts) {
