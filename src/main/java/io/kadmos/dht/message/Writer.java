@@ -58,7 +58,9 @@ final class Writer {
     }
 
     byte[] toBytes() {
-        return Arrays.copyOf(buffer.array(), buffer.position());
+        // A longer buffer is not reused, so a message that ends with its large value needs no second copy.
+        boolean isExact = buffer.capacity() > KEPT_BYTES && !buffer.hasRemaining();
+        return isExact ? buffer.array() : Arrays.copyOf(buffer.array(), buffer.position());
     }
 
     Writer u8(int value) {
@@ -226,7 +228,10 @@ final class Writer {
     private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             // The slack keeps the fields after a large value from doubling the buffer.
-            int capacity = Math.max(2 * buffer.capacity(), buffer.position() + bytes + SLACK_BYTES);
+            int usual = buffer.hasRemaining() || bytes > SLACK_BYTES
+                    ? 2 * buffer.capacity()
+                    : buffer.capacity() + SLACK_BYTES;
+            int capacity = Math.max(usual, buffer.position() + bytes);
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());
         }
         return buffer;

@@ -25,7 +25,11 @@ public final class NativeAesGcm implements AesGcm {
     private static final int MAX_DATAGRAM_BYTES = 0xffff;
 
     private final Cipher cipher;
-    /** Conscrypt would copy an array several times, including its unused part. */
+    /**
+     * Conscrypt copies an array several times, including its unused part, but calls back into Java several times for a
+     * buffer. Up to the size of an Ethernet frame, copying is cheaper.
+     */
+    private final byte[] smallOutput = new byte[1_400];
     private final ByteBuffer input = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
     private final ByteBuffer output = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
 
@@ -57,22 +61,30 @@ public final class NativeAesGcm implements AesGcm {
     @Override
     public void encrypt(SecretKey key, byte[] nonce, byte[] associated, byte[] bytes, int offset)
             throws GeneralSecurityException {
-        input.clear().put(bytes, offset, bytes.length - offset - TAG_BYTES);
-        output.get(0, bytes, offset, run(Cipher.ENCRYPT_MODE, key, nonce, associated));
+        init(Cipher.ENCRYPT_MODE, key, nonce, associated);
+        run(bytes, offset, bytes.length - offset - TAG_BYTES, bytes, offset);
     }
 
     @Override
     public int decrypt(SecretKey key, byte[] nonce, byte[] associated, byte[] bytes, int offset, byte[] plaintext)
             throws GeneralSecurityException {
-        input.clear().put(bytes, offset, bytes.length - offset);
-        int length = run(Cipher.DECRYPT_MODE, key, nonce, associated);
-        output.get(0, plaintext, 0, length);
-        return length;
+        init(Cipher.DECRYPT_MODE, key, nonce, associated);
+        return run(bytes, offset, bytes.length - offset, plaintext, 0);
     }
 
-    private int run(int mode, SecretKey key, byte[] nonce, byte[] associated) throws GeneralSecurityException {
+    private void init(int mode, SecretKey key, byte[] nonce, byte[] associated) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
         cipher.updateAAD(associated);
-        return cipher.doFinal(input.flip(), output.clear());
+    }
+
+    private int run(byte[] from, int offset, int length, byte[] to, int toOffset) throws GeneralSecurityException {
+        if (from.length <= smallOutput.length) {
+            int written = cipher.doFinal(from, offset, length, smallOutput, 0);
+            System.arraycopy(smallOutput, 0, to, toOffset, written);
+            return written;
+        }
+        int written = cipher.doFinal(input.clear().put(from, offset, length).flip(), output.clear());
+        output.get(0, to, toOffset, written);
+        return written;
     }
 }

@@ -6,21 +6,20 @@ import io.netty.channel.nio.NioSelectableChannelIoHandle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
-import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.Queue;
-import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.runtime.Transport;
+import io.kadmos.platform.net.DatagramSender.Departure;
 
 /**
  * A UDP socket on its node's event loop. A datagram that cannot be sent is dropped, as the network might drop it.
@@ -38,28 +37,30 @@ public final class UdpTransport implements Transport, AutoCloseable {
      * The size of the kernel's queues and of the backlog. All peers may respond while the loop is briefly busy. The
      * kernel may grant less (net.core.rmem_max and wmem_max).
      */
-    private static final int QUEUE_BYTES = 4 << 20;
+    static final int QUEUE_BYTES = 4 << 20;
     /** Enough to drain a burst, few enough to let timers and tasks run in between. */
     private static final int DATAGRAMS_PER_WAKE_UP = 32;
+    /** Linking the offload takes CPU time, so a node does it only after this many parts of large messages. */
+    static final int PARTS_BEFORE_OFFLOAD = 256;
+    private static final int SMALL_DATAGRAM_BYTES = 1_200;
 
     private final VertxEventLoop loop;
     private final DatagramChannel socket;
     private final IoRegistration registration;
     private final ByteBuffer incoming = ByteBuffer.allocateDirect(BUFFER_BYTES);
-    private final ByteBuffer outgoing = ByteBuffer.allocateDirect(BUFFER_BYTES);
-    /** Datagrams that wait for room in the kernel's send queue. */
-    private final Queue<Departure> backlog = new ArrayDeque<>();
-    private int backlogBytes;
-    private boolean forbidsFragments;
+    private final DatagramSender sender;
+    /** Whether the sender waits for room in the kernel's send queue. */
+    private boolean isBlocked;
+    private boolean isFlushScheduled;
+    private long parts;
+    private volatile @Nullable UdpOffload offload;
     private volatile @Nullable Receiver receiver;
-
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Departure(Endpoint to, byte[] datagram, boolean isUnfragmented) {}
 
     @SuppressWarnings("try") // the handle inherits close() from Netty
     private UdpTransport(VertxEventLoop loop, DatagramChannel socket) {
         this.loop = loop;
         this.socket = socket;
+        this.sender = new DatagramSender(socket);
         this.registration = loop.register(new NioSelectableChannelIoHandle<>(socket) {
 
             @Override
@@ -126,6 +127,7 @@ public final class UdpTransport implements Transport, AutoCloseable {
     @Override
     public void close() {
         loop.runAndWait(() -> {
+            sender.flush();
             registration.cancel();
             try {
                 socket.close();
@@ -135,60 +137,91 @@ public final class UdpTransport implements Transport, AutoCloseable {
         });
     }
 
-    private void send(Departure departure) {
-        if ((backlog.isEmpty() && trySend(departure)) || backlogBytes >= QUEUE_BYTES) {
-            return;
-        }
-        backlog.add(departure);
-        backlogBytes += departure.datagram.length;
-        registration.submit(NioIoOps.READ_AND_WRITE);
+    /** Whether datagrams are sent and received in batches. */
+    boolean hasOffload() {
+        return offload != null;
     }
 
-    /** Returns false if the kernel's send queue is full. */
-    private boolean trySend(Departure departure) {
-        try {
-            if (departure.isUnfragmented != forbidsFragments) {
-                socket.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, departure.isUnfragmented);
-                forbidsFragments = departure.isUnfragmented;
-            }
-            var to = new InetSocketAddress(InetAddress.getByAddress(departure.to.address()), departure.to.port());
-            return socket.send(outgoing.clear().put(departure.datagram).flip(), to) == departure.datagram.length;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            // Also if the system cannot forbid fragmentation, or if an IPv4 socket is given an IPv6 address.
-            LOG.trace("cannot send a datagram to {}: {}", departure.to, e.toString());
-            return true;
+    /** A closed socket's descriptor may belong to another file by now. */
+    private void send(Departure departure) {
+        if (!socket.isOpen()) {
+            return;
+        }
+        countPart(departure.datagram());
+        boolean mayWait = sender.add(departure);
+        if (!mayWait && !isBlocked) {
+            flush();
+        } else if (mayWait && !isFlushScheduled) {
+            isFlushScheduled = true;
+            loop.execute(() -> {
+                isFlushScheduled = false;
+                flush();
+            });
+        }
+    }
+
+    private void flush() {
+        if (socket.isOpen() && sender.flush() == isBlocked) {
+            isBlocked = !isBlocked;
+            registration.submit(isBlocked ? NioIoOps.READ_AND_WRITE : NioIoOps.READ);
+        }
+    }
+
+    private void countPart(byte[] datagram) {
+        if (datagram.length > SMALL_DATAGRAM_BYTES && ++parts == PARTS_BEFORE_OFFLOAD) {
+            InetSocketAddress local = (InetSocketAddress) socket.socket().getLocalSocketAddress();
+            Thread.ofPlatform().name("udp-offload").daemon().start(() -> UdpOffload.find(local).ifPresentOrElse(
+                    found -> loop.execute(() -> use(found)),
+                    () -> LOG.info("sending datagrams one by one, because this system has no segmentation offload")));
+        }
+    }
+
+    private void use(UdpOffload found) {
+        if (socket.isOpen()) {
+            found.joinReceivedDatagrams();
+            sender.use(found::segment);
+            offload = found;
         }
     }
 
     private void serve() {
-        if (!backlog.isEmpty()) {
-            while (!backlog.isEmpty() && trySend(backlog.element())) {
-                backlogBytes -= backlog.remove().datagram.length;
-            }
-            registration.submit(backlog.isEmpty() ? NioIoOps.READ : NioIoOps.READ_AND_WRITE);
+        if (isBlocked) {
+            flush();
         }
-        int received = 0;
-        while (received < DATAGRAMS_PER_WAKE_UP && receive()) {
-            received++;
+        try {
+            int received = 0;
+            int count = 1;
+            while (count > 0 && received < DATAGRAMS_PER_WAKE_UP) {
+                count = receive();
+                received += count;
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot receive a datagram: {}", e.toString());
         }
     }
 
-    /** Returns whether a datagram was waiting. */
-    private boolean receive() {
-        try {
-            if (!(socket.receive(incoming.clear()) instanceof InetSocketAddress sender)) {
-                return false;
-            }
-            Receiver current = receiver;
-            if (current != null && sender.getPort() != 0) {
-                byte[] datagram = new byte[incoming.flip().remaining()];
-                incoming.get(datagram);
-                current.receive(Endpoint.of(sender.getAddress().getAddress(), sender.getPort()), datagram);
-            }
-            return true;
-        } catch (IOException e) {
-            LOG.debug("cannot receive a datagram: {}", e.toString());
-            return false;
+    /** Receives a datagram or a batch, and returns the number of datagrams. */
+    private int receive() throws IOException {
+        UdpOffload batches = offload;
+        SocketAddress source = batches == null ? socket.receive(incoming.clear()) : batches.receive(incoming.clear());
+        if (!(source instanceof InetSocketAddress address)) {
+            return 0;
         }
+        Receiver current = receiver;
+        if (current == null || address.getPort() == 0) {
+            return 1;
+        }
+        Endpoint from = Endpoint.of(address.getAddress().getAddress(), address.getPort());
+        int segmentBytes = batches == null ? Integer.MAX_VALUE : batches.receivedSegmentBytes();
+        int count = 0;
+        incoming.flip();
+        do {
+            byte[] datagram = new byte[Math.min(segmentBytes, incoming.remaining())];
+            incoming.get(datagram);
+            countPart(datagram);
+            current.receive(from, datagram);
+            count++;
+        } while (incoming.hasRemaining());
+        return count;
     }
 }

@@ -34,7 +34,7 @@ class NativeAesGcmTest {
     private final byte[] associated = bytes(56);
 
     @ParameterizedTest
-    @ValueSource(ints = {56, 57, 1_200, 16_000, ChannelSettings.MAX_DATAGRAM_BYTES})
+    @ValueSource(ints = {56, 57, 1_200, 1_400, 1_401, 16_000, ChannelSettings.MAX_DATAGRAM_BYTES})
     void producesTheSameBytesAsTheJdk(int datagramBytes) throws GeneralSecurityException {
         byte[] clear = bytes(datagramBytes);
         byte[] ours = clear.clone();

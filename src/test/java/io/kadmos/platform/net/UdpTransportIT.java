@@ -2,17 +2,28 @@ package io.kadmos.platform.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketException;
+import java.nio.channels.DatagramChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.id.Endpoint;
@@ -75,6 +86,66 @@ final class UdpTransportIT {
             });
             assertThat(List.of(next(), next())).containsExactlyInAnyOrder("1400 bytes", "1200 bytes");
         }
+    }
+
+    /** A socket without offload stands for an older node, and shows what is on the wire. */
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, 127.0.0.1", "::, 127.0.0.1", "::, ::1"})
+    @EnabledOnOs(OS.LINUX)
+    void batchesKeepTheBoundariesAndTheOrderOfDatagrams(String bound, String host) throws Exception {
+        InetAddress address = InetAddress.ofLiteral(host);
+        Endpoint here = Endpoint.of(address.getAddress(), freePort());
+        List<Integer> sizes = List.of(1_400, 1_400, 1_400, 1_300, 1_300, 8_800, 1_400, 1_400, 50);
+        try (UdpTransport transport = UdpTransport.bind(loop, InetAddress.ofLiteral(bound), here.port());
+                DatagramSocket sink = new DatagramSocket(0, address);
+                DatagramSocket plain = new DatagramSocket(0, address)) {
+            transport.onReceive((from, bytes) -> seen.add(from + " " + bytes.length + " " + bytes[bytes.length - 1]));
+            sendNumbered(transport, sink, Collections.nCopies(UdpTransport.PARTS_BEFORE_OFFLOAD, 1_400));
+            await().atMost(Duration.ofMinutes(1)).until(transport::hasOffload);
+            sendNumbered(transport, plain, sizes);
+            sendNumbered(transport, here, sizes);
+            plain.setSoTimeout(60_000);
+            for (int i = 0; i < sizes.size(); i++) {
+                assertThat(next()).isEqualTo(here + " " + sizes.get(i) + " " + i);
+                DatagramPacket packet = new DatagramPacket(new byte[0xffff], 0xffff);
+                plain.receive(packet);
+                assertThat(packet.getLength()).isEqualTo(sizes.get(i));
+            }
+        }
+    }
+
+    @Test
+    void sendsOneByOneIfBatchesFail() throws Exception {
+        try (DatagramChannel socket = DatagramChannel.open(); DatagramSocket peer = new DatagramSocket(0, LOOPBACK)) {
+            DatagramSender sender = new DatagramSender(socket);
+            sender.use(bytes -> {
+                if (bytes > 0) {
+                    throw new IOException("Input/output error");
+                }
+            });
+            Endpoint to = Endpoint.of(LOOPBACK.getAddress(), peer.getLocalPort());
+            IntStream.range(0, 3)
+                    .forEach(i -> sender.add(new DatagramSender.Departure(to, new byte[]{(byte) i}, true)));
+            assertThat(sender.flush()).isTrue();
+            peer.setSoTimeout(60_000);
+            for (int i = 0; i < 3; i++) {
+                DatagramPacket packet = new DatagramPacket(new byte[2], 2);
+                peer.receive(packet);
+                assertThat(packet.getData()).containsExactly(i, 0);
+            }
+        }
+    }
+
+    private void sendNumbered(UdpTransport transport, DatagramSocket to, List<Integer> sizes) {
+        sendNumbered(transport, Endpoint.of(to.getLocalAddress().getAddress(), to.getLocalPort()), sizes);
+    }
+
+    private void sendNumbered(UdpTransport transport, Endpoint to, List<Integer> sizes) {
+        loop.execute(() -> IntStream.range(0, sizes.size()).forEach(i -> {
+            byte[] datagram = new byte[sizes.get(i)];
+            Arrays.fill(datagram, (byte) i);
+            transport.sendUnfragmented(to, datagram);
+        }));
     }
 
     /** Covers IPv6-only machines, and clusters that also contain dual-stack machines. */
