@@ -24,7 +24,7 @@ import io.kadmos.problem.Problem.Kind;
 public final class Admission implements MemoryBudget {
 
     /** Reservations of up to this size are small. */
-    static final int SMALL_BYTES = 16 << 10;
+    public static final int SMALL_BYTES = 16 << 10;
 
     /** The last eighth of the budget is kept for small reservations, so that large requests cannot starve them. */
     private static final int SHARE_OF_SMALL = 8;

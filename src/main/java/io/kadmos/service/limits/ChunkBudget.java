@@ -6,6 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
@@ -23,7 +25,15 @@ public final class ChunkBudget {
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);
     private static final int SHARE_OF_DOWNLOADS = 8;
 
+    private static final int SHARE_OF_WRITES = 8;
+    /** A slower write stops counting, so that a slot without a quorum does not block other uploads. */
+    private static final long LONGEST_TURN_MILLIS = 250;
+    private static final long SLOW_WRITE_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long YIELD_NANOS = Duration.ofMillis(100).toNanos();
+
     private final int maxChunks;
+    private final Semaphore writes;
+    private volatile long yieldsUntilNanos = System.nanoTime();
     private final Semaphore shared;
     private final Semaphore ofDownloads;
     private final WaitQueue uploads = new WaitQueue(Integer.MAX_VALUE, ChronoUnit.YEARS.getDuration(), MAX_WAIT);
@@ -32,6 +42,7 @@ public final class ChunkBudget {
     /** Downloads may hold an eighth more than {@code maxChunks}. */
     public ChunkBudget(int maxChunks) {
         this.maxChunks = maxChunks;
+        this.writes = new Semaphore(Math.max(MAX_WINDOW, maxChunks / SHARE_OF_WRITES), true);
         this.shared = new Semaphore(maxChunks);
         this.ofDownloads = new Semaphore(Math.max(1, maxChunks / SHARE_OF_DOWNLOADS));
     }
@@ -51,6 +62,29 @@ public final class ChunkBudget {
                     .withHeader("Retry-After", "1").with("retryable", true);
         }
         return window;
+    }
+
+    /**
+     * Starts the write of a chunk when only a few others are in progress. More would finish no sooner, and small writes
+     * would queue behind them on the network and on the disks.
+     */
+    public <T> CompletableFuture<T> writeInTurn(Supplier<CompletableFuture<T>> write) {
+        int weight = System.nanoTime() - yieldsUntilNanos < 0 ? MAX_WINDOW : 1;
+        writes.acquireUninterruptibly(weight);
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        var _ = turn.completeOnTimeout(true, LONGEST_TURN_MILLIS, TimeUnit.MILLISECONDS)
+                .thenRun(() -> writes.release(weight));
+        CompletableFuture<T> result = write.get();
+        var _ = result.whenComplete((_, _) -> turn.complete(true));
+        return result;
+    }
+
+    /** Reports a small write that has just ended. While they are slow, a third as many chunks are written at once. */
+    public void smallWriteEnded(long startNanos) {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - startNanos > SLOW_WRITE_NANOS) {
+            yieldsUntilNanos = nowNanos + YIELD_NANOS;
+        }
     }
 
     /** The chunks of one stream. It holds more than one only while half of the budget is free. Not thread-safe. */

@@ -67,10 +67,18 @@ public final class KeyOperations {
     /** Applies a write once, and waits for its outcome. */
     public WriteOutcome write(Write write) throws IOException {
         return switch (write.change()) {
-            case Write.Put(var body) -> window.run(body.value().length(), () -> begin(write, NOW).await());
+            case Write.Put(var body) when body.value().length() > Admission.SMALL_BYTES ->
+                window.run(body.value().length(), () -> begin(write, NOW).await());
             case Write.Upload(var content) -> upload(write, content);
-            case Write.Apply _, Write.Delete _ -> begin(write, NOW).await();
+            case Write.Put _, Write.Apply _, Write.Delete _ -> writeSmall(write);
         };
+    }
+
+    private WriteOutcome writeSmall(Write write) {
+        long startNanos = System.nanoTime();
+        WriteOutcome outcome = begin(write, NOW).await();
+        large.memory().smallWriteEnded(startNanos);
+        return outcome;
     }
 
     /** The outcome of a write if its idempotency key was already applied, or that is unknown; otherwise null. */

@@ -98,12 +98,12 @@ public record LargeValues(Node node, NodeCalls calls, ValueLimit limit, ChunkBud
     }
 
     /** Returns false at the end of the stream. The buffer is not kept, so a chunk in flight is held only once. */
-    private static boolean addChunk(InputStream in, Upload upload, Window<Optional<NotApplied>> window, Call call)
+    private boolean addChunk(InputStream in, Upload upload, Window<Optional<NotApplied>> window, Call call)
             throws IOException {
         byte[] buffer = new byte[upload.chunkBytes()];
         int length = in.readNBytes(buffer, 0, buffer.length);
         if (length > 0) {
-            window.add(upload.add(buffer, length, call));
+            window.add(memory.writeInTurn(() -> upload.add(buffer, length, call)));
         }
         return length == buffer.length;
     }

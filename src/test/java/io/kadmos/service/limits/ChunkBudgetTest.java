@@ -2,6 +2,7 @@ package io.kadmos.service.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -10,6 +11,14 @@ import org.junit.jupiter.api.Test;
 final class ChunkBudgetTest {
 
     private final ChunkBudget budget = new ChunkBudget(8);
+
+    @Test
+    void aFourthWriteWaitsButNotForeverBehindThreeThatHang() {
+        long startNanos = System.nanoTime();
+        assertThat(Stream.generate(() -> budget.writeInTurn(CompletableFuture<String>::new)).limit(4))
+                .noneMatch(CompletableFuture::isDone);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(200));
+    }
 
     @Test
     void admitsADownloadWhileStalledUploadsHoldAllTheirMemory() {
