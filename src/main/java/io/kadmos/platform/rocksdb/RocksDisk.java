@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +35,8 @@ import io.kadmos.dht.storage.StorageException;
  * is durable, its entries are therefore also kept in an overlay that only the loop touches. A get tries the overlay,
  * then RocksDB's memory, and only then a reader thread. That thread need not wait for an fsync, because any earlier
  * write of the key that was still queued would have been in the overlay. When a batch becomes durable, an overlay entry
- * is removed only if no newer write has replaced it. A scan is not merged with the overlay. It queues behind the
- * batches on the writer thread, which is acceptable because scans are rare and limited in size.
+ * is removed only if no newer write has replaced it. A scan takes a snapshot and a copy of the overlay, and runs on its
+ * own thread, so scans and commits do not wait for each other.
  *
  * <p>Peers and clients can send data faster than the disk accepts it. The queue never rejects a batch. Instead,
  * {@link #isBehind} reports that the queue exceeds its limit in bytes, and callers apply backpressure.
@@ -49,12 +50,18 @@ public final class RocksDisk implements Disk, AutoCloseable {
     private static final int READERS = 2;
     /** Bounds the values that wait for a busy loop: two for each reading thread. */
     private static final int MAX_HANDED_OVER = 2 * READERS;
+    /** With a larger overlay, scans wait for the writer. That paces the tasks that alternately scan and write. */
+    private static final int MAX_SCANNED_OVERLAY = 2_048;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final EventLoop loop;
     private final RocksStore store;
     private final DiskWriter writer;
     private final ExecutorService readers;
+    private final ExecutorService scanner = Executors
+            .newSingleThreadExecutor(Thread.ofPlatform().name("disk-scanner").factory());
+    /** Keeps a late timer from taking a snapshot of a closed database. */
+    private final Object scanLock = new Object();
     private final DiskMaintenance maintenance;
     private final FreeSpaceMonitor freeSpace;
     private final NavigableMap<byte[], Edit> pending = new TreeMap<>(Arrays::compareUnsigned);
@@ -140,6 +147,10 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void getAll(List<byte[]> keys, Consumer<List<Reading>> callback) {
+        if (keys.isEmpty()) {
+            loop.execute(() -> callback.accept(List.of()));
+            return;
+        }
         Map<Integer, Reading> known = new HashMap<>();
         for (int i = 0; i < keys.size() && !pending.isEmpty(); i++) {
             Edit edit = pending.get(keys.get(i));
@@ -156,10 +167,24 @@ public final class RocksDisk implements Disk, AutoCloseable {
 
     @Override
     public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> callback) {
-        writer.inOrder(() -> {
-            Scanned scanned = store.scan(from, to, bounds);
-            loop.execute(() -> callback.accept(scanned));
-        });
+        if (pending.size() > MAX_SCANNED_OVERLAY) {
+            writer.inOrder(() -> run(store.prepareScan(from, to, bounds, List.of()), callback));
+            return;
+        }
+        List<Edit> edits = Arrays.compareUnsigned(from, to) < 0
+                ? List.copyOf(pending.subMap(from, to).values())
+                : List.of();
+        synchronized (scanLock) {
+            if (!scanner.isShutdown()) {
+                Supplier<Scanned> scan = store.prepareScan(from, to, bounds, edits);
+                scanner.execute(() -> run(scan, callback));
+            }
+        }
+    }
+
+    private void run(Supplier<Scanned> scan, Consumer<Scanned> callback) {
+        Scanned scanned = scan.get();
+        loop.execute(() -> callback.accept(scanned));
     }
 
     @Override
@@ -211,6 +236,10 @@ public final class RocksDisk implements Disk, AutoCloseable {
     /** Finishes the queued batches, then closes the database. Not to be called on the loop. */
     @Override
     public void close() {
+        synchronized (scanLock) {
+            scanner.shutdown();
+        }
+        scanner.close();
         readers.close();
         maintenance.close();
         if (writer.close(CLOSE_TIMEOUT)) {

@@ -13,14 +13,16 @@ import io.kadmos.dht.runtime.Disk.Entry;
 final class RocksRange implements Iterator<Entry> {
 
     private final RocksIterator iterator;
+    private boolean isValid;
 
     RocksRange(RocksIterator iterator) {
         this.iterator = iterator;
+        this.isValid = iterator.isValid();
     }
 
     @Override
     public boolean hasNext() {
-        return iterator.isValid();
+        return isValid;
     }
 
     @Override
@@ -30,6 +32,7 @@ final class RocksRange implements Iterator<Entry> {
         }
         Entry entry = new Entry(iterator.key(), iterator.value());
         iterator.next();
+        isValid = iterator.isValid();
         return entry;
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -23,6 +24,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
@@ -301,18 +303,29 @@ final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** Reads the entries of a range in order. Without the upper bound, RocksDB would scan all later deleted keys. */
-    Scanned scan(byte[] from, byte[] to, Bounds bounds) {
-        try (Slice end = new Slice(to);
-                ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end);
-                RocksIterator iterator = database.newIterator(upToTheEnd)) {
-            iterator.seek(from);
-            Scanned scanned = Scanned.Entries.within(bounds, new RocksRange(iterator));
-            iterator.status();
-            return scanned;
-        } catch (RocksDBException e) {
-            return new Scanned.Unreadable(describe(e));
-        }
+    /**
+     * Fixes the current state of a range, with some edits applied to it. Does not read the disk. The result reads the
+     * entries in order, and must be called exactly once.
+     */
+    Supplier<Scanned> prepareScan(byte[] from, byte[] to, Bounds bounds, List<Edit> edits) {
+        Snapshot snapshot = database.getSnapshot();
+        return () -> {
+            // Without the upper bound, RocksDB would scan all later deleted keys.
+            try (Slice end = new Slice(to);
+                    ReadOptions upToTheEnd = new ReadOptions().setIterateUpperBound(end).setSnapshot(snapshot);
+                    RocksIterator iterator = database.newIterator(upToTheEnd)) {
+                iterator.seek(from);
+                RocksRange range = new RocksRange(iterator);
+                Scanned scanned = Scanned.Entries.within(bounds,
+                        edits.isEmpty() ? range : new OverlaidRange(range, edits));
+                iterator.status();
+                return scanned;
+            } catch (RocksDBException e) {
+                return new Scanned.Unreadable(describe(e));
+            } finally {
+                database.releaseSnapshot(snapshot);
+            }
+        };
     }
 
     /** Reads what is still readable in a range with corrupt blocks; see {@link SalvagedRange}. */

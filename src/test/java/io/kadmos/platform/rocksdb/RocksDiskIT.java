@@ -175,7 +175,8 @@ final class RocksDiskIT {
         for (int offset = intact.length / 2; offset < intact.length / 2 + 3_000; offset += 97) {
             flipBit(table, offset);
             try (RocksStore store = RocksStore.open(directory, true, CACHE_BYTES)) {
-                assertThat(store.scan(bytes("k"), bytes("l"), Bounds.of(keys))).isInstanceOf(Scanned.Unreadable.class);
+                assertThat(store.prepareScan(bytes("k"), bytes("l"), Bounds.of(keys), List.of()).get())
+                        .isInstanceOf(Scanned.Unreadable.class);
                 Scanned left = store.salvage(bytes("k"), bytes("l"), Bounds.of(2 * keys));
                 assertThat(left).as("bit flipped at " + offset).isInstanceOfSatisfying(Scanned.Entries.class,
                         found -> assertThat(found.entries().stream().filter(entry -> entry.value().length > 0).count())

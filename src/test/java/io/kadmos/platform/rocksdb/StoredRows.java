@@ -22,7 +22,10 @@ public final class StoredRows {
     /** Flips a bit in a value, which one row must contain. RocksDB cannot detect this; only the row's checksum does. */
     public static void corrupt(Path database, String value) throws RocksDBException {
         try (RocksStore store = RocksStore.open(database, true, CACHE_BYTES)) {
-            var rows = (Scanned.Entries) store.scan(DiskProbe.bytes("r"), DiskProbe.bytes("s"), Bounds.of(MAX_ROWS));
+            var rows = (Scanned.Entries) store
+                    .prepareScan(DiskProbe.bytes("r"), DiskProbe.bytes("s"), Bounds.of(MAX_ROWS),
+                            List.of())
+                    .get();
             var found = rows.entries().stream().filter(row -> indexOf(value, row.value()) >= 0).toList();
             assertThat(found).as("rows with the value %s", value).hasSize(1);
             byte[] bytes = found.getFirst().value().clone();
