@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable key: 1 to 512 bytes of valid UTF-8. Keys are compared byte by byte, without case folding or
@@ -27,17 +28,20 @@ public final class Key implements Comparable<Key> {
     private static final int CHUNK_KEY_BYTES = 50;
 
     private final byte[] utf8;
-    private final Id id;
+    /** Computed at its first use, which a listing often saves. A race only computes it twice. */
+    private @Nullable Id id;
 
     /** The order of rows on a disk: by key id, then by the bytes of the key. */
-    public static final Comparator<Key> BY_ID = Comparator.comparing(Key::id).thenComparing(Comparator.naturalOrder());
+    public static final Comparator<Key> BY_ID = (one, other) -> {
+        int order = one.id().compareTo(other.id());
+        return order != 0 ? order : one.compareTo(other);
+    };
 
     private Key(byte[] utf8) {
         if (utf8.length == 0 || utf8.length > MAX_BYTES) {
             throw new IllegalArgumentException("key must be 1 to " + MAX_BYTES + " bytes, not " + utf8.length);
         }
         this.utf8 = utf8;
-        this.id = Id.ofKey(utf8);
     }
 
     /** The key with this text. @throws IllegalArgumentException if it is empty, too long or not valid Unicode */
@@ -102,7 +106,12 @@ public final class Key implements Comparable<Key> {
 
     /** The point of the key space at which the key is placed. */
     public Id id() {
-        return id;
+        Id known = id;
+        if (known == null) {
+            known = Id.ofKey(utf8);
+            id = known;
+        }
+        return known;
     }
 
     /** The length of the key in bytes. */
@@ -137,12 +146,12 @@ public final class Key implements Comparable<Key> {
 
     @Override
     public int hashCode() {
-        return id.hashCode();
+        return id().hashCode();
     }
 
     /** The short id only: a whole key may be confidential and must not appear in a log. */
     @Override
     public String toString() {
-        return "key " + id.shortHex();
+        return "key " + id().shortHex();
     }
 }

@@ -29,9 +29,11 @@ final class RangeScan {
     static final int MAX_ROWS = 4_096;
     /** The approximate maximum size of a listing, which leaves bandwidth for other messages. */
     static final int MAX_BYTES = 256 << 10;
-    private static final int MAX_READS = 64;
-    /** The minimum number of entries per read. Most folders are smaller. */
-    private static final int LEAST_READ = 128;
+    private static final int MAX_READS = 256;
+    /** The minimum number of entries of the first read. */
+    private static final int FIRST_READ = 128;
+    /** Limits the entries of slots that the listing skips. */
+    private static final int MAX_EXAMINED = 2 * MAX_ROWS;
 
     private final Disk disk;
     private final Rows rows;
@@ -42,6 +44,7 @@ final class RangeScan {
     private int values;
     private int bytes;
     private int reads;
+    private int examined;
 
     /** Selects at most {@code limit} values, among the keys for which {@code slots} returns a slot. */
     record Choice(int limit, Function<Key, Optional<Slot>> slots) {}
@@ -63,17 +66,17 @@ final class RangeScan {
     }
 
     void start() {
-        readFrom(range.from());
+        readFrom(range.from(), Math.max(FIRST_READ, choice.limit() + 1));
     }
 
-    private void readFrom(Bytes point) {
+    private void readFrom(Bytes point, int count) {
         if (KeyRange.compare(point, range.end()) >= 0) {
             describe(null);
-        } else if (reads++ == MAX_READS) {
+        } else if (reads++ == MAX_READS || examined >= MAX_EXAMINED) {
             describe(point);
         } else {
             disk.scan(Layout.indexed(point.array()), Layout.indexed(range.end().array()),
-                    Bounds.of(Math.max(LEAST_READ, choice.limit() - values + 1)), scanned -> {
+                    Bounds.of(count), scanned -> {
                         switch (scanned) {
                             case Scanned.Unreadable _ -> listed.accept(Optional.empty());
                             case Scanned.Entries(var entries, var more) -> take(point, entries, more);
@@ -82,11 +85,13 @@ final class RangeScan {
         }
     }
 
+    /** The next read depends on the useful part of this one: it is long among tombstones, and short among folders. */
     private void take(Bytes from, List<Entry> entries, boolean more) {
         Bytes next = from;
+        int examinedBefore = examined;
         for (Entry entry : entries) {
-            byte[] utf8 = Arrays.copyOfRange(entry.key(), 1, entry.key().length);
-            if (KeyRange.compare(Bytes.wrap(utf8), next) >= 0) {
+            if (Arrays.compareUnsigned(entry.key(), 1, entry.key().length, next.array(), 0, next.length()) >= 0) {
+                examined++;
                 next = take(Layout.keyOfIndexed(entry.key()), entry.value());
                 if (values == choice.limit() || found.size() == MAX_ROWS || bytes >= MAX_BYTES) {
                     describe(next);
@@ -94,7 +99,9 @@ final class RangeScan {
                 }
             }
         }
-        readFrom(more ? next : range.end());
+        long wanted = values == 0 ? MAX_ROWS : 2L * (examined - examinedBefore);
+        readFrom(more ? next : range.end(),
+                Math.clamp(Math.min(wanted, MAX_EXAMINED - examined), 1, MAX_ROWS - found.size()));
     }
 
     /** Adds an entry, and returns the point from which the scan continues. */

@@ -20,8 +20,8 @@ import io.kadmos.dht.runtime.Disk.Scanned;
 public final class RowVerifier {
 
     private static final Bounds PAGE = new Bounds(128, Rows.LISTED_BYTES);
-    /** Reading a row takes about as long as reading this many bytes of a value. */
-    private static final int ROW_COST_BYTES = 1024;
+    /** A row counts as this many bytes of a value, so that scrubbing small rows takes no more CPU time. */
+    private static final int ROW_COST_BYTES = 8 << 10;
 
     private final Disk disk;
     private final Rows rows;

@@ -2,6 +2,9 @@ package io.kadmos.dht.register.coordinator;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +41,7 @@ final class RangeResponses {
 
     /** A node that is asked again may cover different slots than before. */
     private static final int KEPT_OF_A_NODE = 3;
+    private static final Comparator<KeyEntry> BY_KEY = (one, other) -> one.key().compareTo(other.key());
 
     private final SlotTable table;
     private final KeyRange range;
@@ -45,7 +49,12 @@ final class RangeResponses {
     /** By node, latest response first. */
     private final Map<Id, Deque<ReplicaPage>> replies = new LinkedHashMap<>();
 
-    private record ReplicaPage(Map<Slot, Integer> epochs, Map<Key, KeyEntry> rows, @Nullable Bytes until) {
+    private record ReplicaPage(Map<Slot, Integer> epochs, List<KeyEntry> rows, @Nullable Bytes until) {
+
+        private @Nullable KeyEntry row(Key key) {
+            int index = Collections.binarySearch(rows, new KeyEntry(key, null), BY_KEY);
+            return index < 0 ? null : rows.get(index);
+        }
 
         private boolean speaksFor(Slot slot, int epoch) {
             Integer served = epochs.get(slot);
@@ -97,8 +106,8 @@ final class RangeResponses {
     boolean take(Duty asked, KeysListed listed) {
         List<SlotEpoch> reported = listed.served();
         Map<Slot, Integer> epochs = reported == null ? asked.epochs() : Roster.epochs(reported);
-        Map<Key, KeyEntry> rows = LinkedHashMap.newLinkedHashMap(listed.rows().size());
-        listed.rows().forEach(row -> rows.put(row.key(), row));
+        List<KeyEntry> rows = new ArrayList<>(listed.rows());
+        rows.sort(BY_KEY);
         Deque<ReplicaPage> ofNode = replies.computeIfAbsent(asked.member().node(), _ -> new ArrayDeque<>());
         ofNode.addFirst(new ReplicaPage(epochs, rows, listed.until()));
         if (ofNode.size() > KEPT_OF_A_NODE) {
@@ -185,7 +194,7 @@ final class RangeResponses {
         Map<Member, Optional<Summary>> reported = new LinkedHashMap<>();
         for (Member member : configuration.members()) {
             ReplicaPage reply = reply(member, slot, configuration.epoch());
-            KeyEntry row = reply == null ? null : reply.rows().get(key);
+            KeyEntry row = reply == null ? null : reply.row(key);
             boolean isReported = row == null ? !reportsGone : row.summary() != null; // an older row is left out, too
             if (reply != null && isReported) {
                 reported.put(member, Optional.ofNullable(row).map(KeyEntry::summary));
@@ -195,16 +204,37 @@ final class RangeResponses {
     }
 
     private boolean isValueSomewhere(Key key) {
-        return replies.values().stream().flatMap(Deque::stream).map(reply -> reply.rows().get(key))
+        return replies.values().stream().flatMap(Deque::stream).map(reply -> reply.row(key))
                 .anyMatch(row -> row != null && row.mayHaveValue());
     }
 
-    /** Sorted, with duplicates. Each response is already sorted, so sorting merges them. */
+    /** The keys to evaluate, in order. Each response is already sorted, so sorting merges them. */
     private List<Key> keys() {
+        List<KeyEntry> rows = new ArrayList<>();
+        replies.values().forEach(ofNode -> ofNode.forEach(reply -> rows.addAll(reply.rows())));
+        rows.sort(BY_KEY);
+        Collection<Duty> duties = table.roster().duties();
+        boolean hasOnePageOfEachMember = duties.stream().allMatch(this::isDone)
+                && replies.values().stream().mapToInt(Deque::size).sum() == replies.size()
+                && replies.size() == duties.size();
         List<Key> keys = new ArrayList<>();
-        replies.values().forEach(ofNode -> ofNode.forEach(reply -> keys.addAll(reply.rows().keySet())));
-        keys.sort(null);
+        int first = 0;
+        for (int end = 1; end <= rows.size(); end++) {
+            if (end == rows.size() || !rows.get(end).key().equals(rows.get(first).key())) {
+                if (reportsGone || !hasOnePageOfEachMember || !isDeletedEverywhere(rows.subList(first, end))) {
+                    keys.add(rows.get(first).key());
+                }
+                first = end;
+            }
+        }
         return keys;
+    }
+
+    /** Whether all members hold the same tombstone, for which {@link ListedKey} would find nothing at a higher cost. */
+    private boolean isDeletedEverywhere(List<KeyEntry> copies) {
+        KeyEntry first = copies.getFirst();
+        return !first.mayHaveValue() && Collections.frequency(copies, first) == table
+                .configuration(table.slotOf(first.key())).map(slot -> slot.members().size()).orElse(0);
     }
 
     /** The point after which some response has no information; null if all reach the end of the range. */
