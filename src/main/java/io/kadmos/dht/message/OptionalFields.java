@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import io.kadmos.dht.id.Endpoint;
 import io.kadmos.dht.message.Request.Hello;
 import io.kadmos.dht.message.Request.ListKeys;
+import io.kadmos.dht.message.Request.ListStateTransfer;
 import io.kadmos.dht.message.Request.OfferBootstrapRecord;
 import io.kadmos.dht.message.Response.AlreadyBootstrapped;
 import io.kadmos.dht.message.Response.Blank;
@@ -36,12 +37,12 @@ import io.kadmos.dht.record.TraceContext;
  * tag 0x42: the introduced node's cluster was restored from a backup: no bytes
  * tag 0x47: the introduced node's features and zone: see {@link Announcement}
  * tag 0x55: the features of a blank node's version, or those of a bootstrap record: u16
+ * tag 0x4c: a state transfer accepts a long page: no bytes
  * </pre>
  */
 record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long agreedMillis, long start,
         @Nullable Endpoint competitor, long since, ClosedTimestamp closedTimestamp, boolean isRestored,
-        Announcement announcement,
-        FeatureSet features) {
+        Announcement announcement, FeatureSet features, boolean isLongPage) {
 
     private static final int MANDATORY_TAG = 0x80;
     private static final int TAG_TRACE = 0x54;
@@ -54,6 +55,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
     private static final int TAG_RESTORED = 0x42;
     private static final int TAG_ANNOUNCEMENT = 0x47;
     private static final int TAG_FEATURES = 0x55;
+    private static final int TAG_LONG_PAGE = 0x4c;
 
     /** A cause is written as its index here; new ones are appended. The first one is never written. */
     static final List<Cause> CAUSES = List.of(Cause.OTHER, Cause.NAME_TAKEN, Cause.DISK_TAKEN);
@@ -77,6 +79,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case OfferBootstrapRecord(_, var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case AlreadyBootstrapped(var bootstrapRecord) -> writeFeatures(bootstrapRecord.features(), out);
             case ListKeys(_, _, _, var since) when since > 0 -> out.u8(TAG_SINCE).u16(Long.BYTES).u64(since);
+            case ListStateTransfer list when list.isLong() -> out.u8(TAG_LONG_PAGE).u16(0);
             case StateTransferPage page -> writeClosedTimestamp(page.closedTimestamp(), out);
             case SlotsListed(var replies) -> writeClosedTimestamp(replies.stream()
                     .map(reply -> reply instanceof StateTransferPage page
@@ -133,6 +136,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
         long since = 0;
         ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
         boolean isRestored = false;
+        boolean isLongPage = false;
         Announcement announcement = Announcement.NONE;
         FeatureSet features = FeatureSet.NONE;
         while (bytes.hasRemaining()) {
@@ -154,8 +158,6 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
                 since = bytes.getLong();
             } else if (tag == TAG_CLOSED_TIMESTAMP && length == 2 * Long.BYTES) {
                 closedTimestamp = readClosedTimestamp(bytes);
-            } else if (tag == TAG_RESTORED && length == 0) {
-                isRestored = true;
             } else if (tag == TAG_COMPETITOR) {
                 competitor = new Reader(bytes.slice(bytes.position(), length)).endpoint();
             } else if (tag == TAG_ANNOUNCEMENT) {
@@ -163,11 +165,12 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             } else if (tag == TAG_FEATURES && length == Short.BYTES) {
                 features = Announcement.features(bytes);
             }
+            isRestored |= tag == TAG_RESTORED && length == 0;
+            isLongPage |= tag == TAG_LONG_PAGE && length == 0;
             bytes.position(end);
         }
         return new OptionalFields(trace, cause, agreedMillis, start, competitor, since, closedTimestamp, isRestored,
-                announcement,
-                features);
+                announcement, features, isLongPage);
     }
 
     private static int readLength(ByteBuffer bytes) {
@@ -198,6 +201,7 @@ record OptionalFields(@Nullable TraceContext trace, Cause cause, @Nullable Long 
             case AlreadyBootstrapped(var bootstrapped) -> new AlreadyBootstrapped(bootstrapped.with(features));
             case ListKeys(var range, var limit, var expectedDigest, _) ->
                 new ListKeys(range, limit, expectedDigest, since);
+            case ListStateTransfer(var taking, var after, _) -> new ListStateTransfer(taking, after, isLongPage);
             case StateTransferPage page -> withClosedTimestamp(page);
             case SlotsListed(var replies) -> new SlotsListed(replies.stream().map(this::withClosedTimestamp).toList());
             case Message other -> other;

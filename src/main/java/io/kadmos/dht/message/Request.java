@@ -328,8 +328,16 @@ public sealed interface Request extends Message {
      * Response: {@link Response.StateTransferPage} or a {@link Response.Refusal}.
      *
      * @param after the page starts after this key; null for the start of the slot
+     * @param isLong whether the page may have {@link Response.StateTransferPage#MAX_ROWS} rows; not carried inside
+     *     {@link ListSlots}, and ignored before 0.4.0
      */
-    record ListStateTransfer(SlotTransition taking, @Nullable Key after) implements RowsRequest {}
+    record ListStateTransfer(SlotTransition taking, @Nullable Key after, boolean isLong) implements RowsRequest {
+
+        /** Requests a page of the usual length. */
+        public ListStateTransfer(SlotTransition taking, @Nullable Key after) {
+            this(taking, after, false);
+        }
+    }
 
     /**
      * Batches listing requests for several slots. Sent by a state transfer, a pre-copy or a draining node. The member

@@ -291,11 +291,14 @@ public sealed interface Response extends Message {
             implements
                 Response {
 
+        /** Maximum number of rows in a long page. */
+        public static final int MAX_ROWS = 1_024;
+
         /** Copies both lists and checks their numbers. */
         public StateTransferPage {
             rows = List.copyOf(rows);
             corrupt = List.copyOf(corrupt);
-            if (rows.size() + corrupt.size() > Rows.MAX_ROWS || (more && rows.isEmpty() && corrupt.isEmpty())) {
+            if (rows.size() + corrupt.size() > MAX_ROWS || (more && rows.isEmpty() && corrupt.isEmpty())) {
                 throw new IllegalArgumentException(
                         "invalid row count: " + rows.size() + " intact, " + corrupt.size() + " corrupt");
             }

@@ -123,8 +123,9 @@ final class ResponseCodec {
             case SLOT_STATUSES -> new SlotStatuses(in.list(Request.MAX_BATCH, ResponseCodec::readStatus));
             case TRANSITIONS -> new Transitions(in.list(Request.MAX_BATCH, Reader::slotTransition), in.flag());
             case PRE_COPIED -> new PreCopied(in.list(Request.MAX_BATCH, Reader::slot));
-            case STATE_TRANSFER_PAGE -> new StateTransferPage(in.flag(), in.list(Rows.MAX_ROWS, ResponseCodec::readRow),
-                    in.list(Rows.MAX_ROWS, Reader::key), in.flag(), ClosedTimestamp.NONE);
+            case STATE_TRANSFER_PAGE -> new StateTransferPage(in.flag(),
+                    in.list(StateTransferPage.MAX_ROWS, ResponseCodec::readRow),
+                    in.list(StateTransferPage.MAX_ROWS, Reader::key), in.flag(), ClosedTimestamp.NONE);
             case RECORDS -> new Records(in.list(Rows.MAX_ROWS, ResponseCodec::readRecord));
             case SLOTS_LISTED -> new SlotsListed(in.list(ListSlots.MAX_REQUESTS, ResponseCodec::readResponseBody));
             case KEYS_LISTED -> readKeys(in);

@@ -22,7 +22,7 @@ final class SubrequestCodec {
     private @Nullable ConfigurationTransition before;
 
     void write(Writer out, RowsRequest request) {
-        if (!(request instanceof ListStateTransfer(var taking, var after))) {
+        if (!(request instanceof ListStateTransfer(var taking, var after, _))) {
             RequestCodec.write(request, out.u8(request.type().code()));
             return;
         }

@@ -40,7 +40,11 @@ public final class MemberCalls {
      * resent.
      */
     public void list(Member member, RowsRequest query, Duration timeout, Consumer<CallResult> done) {
-        listings.ask(member, query, timeout, done);
+        if (query instanceof Request.ListStateTransfer page && page.isLong()) {
+            ask(member, query, timeout, done);
+        } else {
+            listings.ask(member, query, timeout, done);
+        }
     }
 
     /**

@@ -282,7 +282,9 @@ public final class SlotTable {
      */
     public void replace(Map<Slot, SlotState> news, Runnable whenDurable) {
         news.forEach(this::checkSuccessor);
-        configurationsChanged();
+        if (!news.isEmpty()) {
+            configurationsChanged();
+        }
         news.forEach((slot, state) -> states[slot.index()] = state);
         storage.save(news, whenDurable);
         news.keySet().forEach(listener);

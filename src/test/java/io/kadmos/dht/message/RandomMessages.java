@@ -91,7 +91,7 @@ public final class RandomMessages {
                 new Request.AnnounceTransitions(list(20, this::slotTransition)),
                 new Request.CompareConfigurations(list(Request.CompareConfigurations.MAX_GROUPS, random::nextLong)),
                 new Request.PreCopy(list(Request.MAX_BATCH, this::where), members(Configuration.MAX_MEMBERS)),
-                new Request.ListStateTransfer(slotTransition(), maybe(this::key)),
+                new Request.ListStateTransfer(slotTransition(), maybe(this::key), random.nextBoolean()),
                 new Request.FetchRecords(where(), list(20, this::key)),
                 new Request.CompareDisk(disk(), disk(), random.nextLong(Long.MAX_VALUE)),
                 new Request.AskRoutingTable(),

@@ -25,22 +25,22 @@ class MutantTest {
     private static long seed(Mutant mutant) {
         return switch (mutant) {
             case RESPONSE_BEFORE_DURABLE, CEILING_OF_ONE_EPOCH, DECREE_NOT_DURABLE -> 2;
-            case GUARD_OFF, PRESENT_FORGOTTEN -> 2;
+            case GUARD_OFF -> 2;
             case CHOSEN_BY_ONE, FUNCTION_APPLIED_ONCE -> 3;
-            case LEAVES_UNRELEASED, MEMBER_COUNTED_TWICE -> 3;
-            case RECORD_READ_LOCALLY -> 4;
+            case MEMBER_COUNTED_TWICE -> 3;
+            case RECORD_READ_LOCALLY, PRESENT_FORGOTTEN -> 4;
             case CHUNKS_DELETED_ON_ERROR -> 8;
-            case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED -> 11;
+            case BEGINS_WITH_THE_GONE, SURVIVORS_IGNORED, LEAVES_UNRELEASED -> 11;
             case LISTED_BY_ONE -> 29;
-            case DECREES_IGNORED -> 38;
+            case DECREES_IGNORED -> 100;
             case READ_WITHOUT_IDENTITY_ROUND -> 34;
-            case TRANSFER_FROM_ONE -> 150;
-            case FAILED_FROM_PREPARE_ALONE -> 185;
-            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 246;
-            case CEILING_FORGOTTEN -> 934;
-            case CORRUPTION_READ_AS_ABSENT -> 1122;
-            case OLDER_EPOCH_READ -> 1400;
-            case ABSENT_AT_ZERO -> 2160;
+            case TRANSFER_FROM_ONE -> 155;
+            case FAILED_FROM_PREPARE_ALONE -> 195;
+            case EXPIRED_KEPT_BY_FAILED_CONDITION -> 258;
+            case CEILING_FORGOTTEN -> 946;
+            case CORRUPTION_READ_AS_ABSENT -> 1154;
+            case OLDER_EPOCH_READ -> 1433;
+            case ABSENT_AT_ZERO -> 2269;
             case SEAL_IGNORED -> 2901;
             case CORRUPT_WITHOUT_PROMISE -> 4665;
             case FIRST_PROMISE_TAKEN -> 12604171840L;
@@ -48,7 +48,7 @@ class MutantTest {
             case SENT_FORGOTTEN -> 12613530211L;
             case ANY_TRANSITION -> 12621728507L;
             case JOINT_COUNTS_ONCE -> 23792732082L;
-            case LEFT_BEHIND_TOO_EARLY -> 23792733480L;
+            case LEFT_BEHIND_TOO_EARLY -> 23792733591L;
             default -> 1;
         };
     }

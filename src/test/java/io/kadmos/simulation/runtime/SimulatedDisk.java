@@ -1,5 +1,6 @@
 package io.kadmos.simulation.runtime;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,6 +51,8 @@ public final class SimulatedDisk {
     private long durableEdits;
     private long reads;
     private long rangesRead;
+    private long rowNanos;
+    private long scansEndNanos;
     private int openScans;
     private int mostOpenScans;
     private @Nullable Snapshot snapshot;
@@ -151,6 +154,11 @@ public final class SimulatedDisk {
 
     public SimulatedVolume volume() {
         return volume;
+    }
+
+    /** From now on, scans run one after another, and take this long for each entry. */
+    public void rowCost(Duration cost) {
+        rowNanos = cost.toNanos();
     }
 
     public void health(DiskHealth changed) {
@@ -337,17 +345,24 @@ public final class SimulatedDisk {
         @Override
         public void scan(byte[] from, byte[] to, Bounds bounds, Consumer<Scanned> reply) {
             rangesRead++;
-            Scanned found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
+            var found = Scanned.Entries.within(bounds, visible.subMap(new RowName(from), new RowName(to)).entrySet()
                     .stream().map(entry -> new Entry(entry.getKey().bytes(), asRead(entry.getKey(), entry.getValue())))
                     .iterator());
             boolean unreadable = hasReadErrors(new RowName(from), new RowName(to))
                     || (new RowName(from).isRecord() && happens(health.readErrorRate()));
             openScans++;
             mostOpenScans = Math.max(mostOpenScans, openScans);
-            respondSoon(unreadable ? new Scanned.Unreadable("simulated read error") : found, scanned -> {
+            Scanned result = unreadable ? new Scanned.Unreadable("simulated read error") : found;
+            Runnable end = () -> {
                 openScans--;
-                reply.accept(scanned);
-            });
+                reply.accept(result);
+            };
+            if (rowNanos == 0) {
+                respondSoon(end, Runnable::run);
+            } else {
+                scansEndNanos = Math.max(scansEndNanos, scheduler.nowNanos()) + rowNanos * found.entries().size();
+                after(scansEndNanos - scheduler.nowNanos(), () -> loop.execute(end));
+            }
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.kadmos.dht.slot.reconfiguration;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -180,9 +182,11 @@ public final class Rebalancing {
             }
         }
         waiting.clear();
-        due.entrySet().stream().sorted(Comparator.comparing(entry -> !isEndangered(entry.getKey(), conditions)))
-                .forEach(entry -> batches(entry.getValue()).forEach(batch -> waiting
-                        .add(new Batch.Due(entry.getKey().of(batch), reason(entry.getKey(), conditions)))));
+        due.keySet().stream()
+                .sorted(Comparator.comparing((SlotReconfiguration change) -> !isEndangered(change, conditions))
+                        .thenComparing(change -> !isNearest(change)))
+                .forEach(change -> batches(change, Objects.requireNonNull(due.get(change)))
+                        .forEach(batch -> waiting.add(new Batch.Due(change.of(batch), reason(change, conditions)))));
         peers.consult(due.keySet(), view, this::next);
         next();
     }
@@ -220,12 +224,17 @@ public final class Rebalancing {
                 .anyMatch(condition -> condition == Condition.LEAVING || condition == Condition.GONE);
     }
 
-    private static List<List<Slot>> batches(List<Slot> slots) {
-        List<List<Slot>> batches = new ArrayList<>();
-        for (int from = 0; from < slots.size(); from += SlotReconfiguration.MAX_SLOTS) {
-            batches.add(slots.subList(from, Math.min(slots.size(), from + SlotReconfiguration.MAX_SLOTS)));
+    /** In a long move, every slot becomes due on all its members. Different orders keep them from competing. */
+    private List<List<Slot>> batches(SlotReconfiguration change, List<Slot> slots) {
+        List<List<Slot>> batches = SlotReconfiguration.batches(slots, context.rows()::count);
+        if (!isNearest(change)) {
+            Collections.shuffle(batches, context.random());
         }
         return batches;
+    }
+
+    private boolean isNearest(SlotReconfiguration change) {
+        return change.present().getFirst().equals(context.self());
     }
 
     /** Whether this node has wanted the same members for so long that it is this node's turn. */
@@ -253,7 +262,7 @@ public final class Rebalancing {
                         _ -> new ArrayList<>()).add(slot);
             }
         }
-        undecided.forEach((change, slots) -> batches(slots)
+        undecided.forEach((change, slots) -> SlotReconfiguration.batches(slots, _ -> 0)
                 .forEach(batch -> waiting.addFirst(new Batch.Undecided(change.of(batch)))));
         next();
     }

@@ -1,7 +1,9 @@
 package io.kadmos.dht.slot.reconfiguration;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 import io.kadmos.dht.record.Member;
@@ -17,12 +19,29 @@ record SlotReconfiguration(List<Slot> slots, List<Member> present, List<Member> 
 
     /** The maximum number of slots in a batch. All of them pause until the whole batch is decided. */
     static final int MAX_SLOTS = 64;
+    /** The maximum number of rows in a batch of several slots, because they also pause while their rows are listed. */
+    static final int MAX_ROWS = 2_048;
 
     SlotReconfiguration {
         slots = List.copyOf(slots);
         present = List.copyOf(present);
         next = List.copyOf(next);
         staying = Set.copyOf(staying);
+    }
+
+    /** Divides slots into batches, in their order. */
+    static List<List<Slot>> batches(List<Slot> slots, ToIntFunction<Slot> rows) {
+        List<List<Slot>> batches = new ArrayList<>();
+        long inLast = 0;
+        for (Slot slot : slots) {
+            inLast += rows.applyAsInt(slot);
+            if (batches.isEmpty() || batches.getLast().size() == MAX_SLOTS || inLast > MAX_ROWS) {
+                batches.add(new ArrayList<>());
+                inLast = rows.applyAsInt(slot);
+            }
+            batches.getLast().add(slot);
+        }
+        return batches;
     }
 
     /** The same change for other slots. */

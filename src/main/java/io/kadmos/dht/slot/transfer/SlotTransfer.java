@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent.Discard;
 import io.kadmos.dht.id.Key;
+import io.kadmos.dht.message.Request.ListStateTransfer;
+import io.kadmos.dht.message.Request.RowsRequest;
 import io.kadmos.dht.message.Response;
 import io.kadmos.dht.message.Response.StateTransferPage;
 import io.kadmos.dht.message.RowDigest;
@@ -60,6 +62,8 @@ final class SlotTransfer {
     /** The closed timestamp that this node inherits from the sources that have responded (protocol.md R22). */
     private ClosedTimestamp closedTimestamp = ClosedTimestamp.NONE;
     private boolean over;
+    /** A merge ends with its shortest page, so beside a source of an older version, long pages would be wasted. */
+    private boolean getsShortPages;
     /** The transfer then fails, but only at its end, because the tombstones that it stores free space. */
     private boolean lacksSpace;
 
@@ -104,16 +108,27 @@ final class SlotTransfer {
             return;
         }
         StateTransferMerge merge = new StateTransferMerge(context.self(), plan.previous(), plan.needed());
+        RowsRequest request = request(after);
         listing = new Gather<>(plan.sources(),
-                (member, ended) -> context.calls().list(member, plan.request().apply(after), LIST_TIMEOUT, ended),
-                (member, result) -> listed(member, result, merge, after),
+                (member, ended) -> context.calls().list(member, request, LIST_TIMEOUT, ended),
+                (member, result) -> listed(member, request, result, merge, after),
                 () -> merge.keepingCorruption(plan.sources()).ifPresentOrElse(merged -> take(merged, after),
                         this::fail));
         listing.start();
     }
 
-    private void listed(Member member, CallResult result, StateTransferMerge merge, @Nullable Key after) {
+    private RowsRequest request(@Nullable Key after) {
+        RowsRequest request = plan.request().apply(after);
+        return getsShortPages && request instanceof ListStateTransfer list
+                ? new ListStateTransfer(list.taking(), after)
+                : request;
+    }
+
+    private void listed(Member member, RowsRequest request, CallResult result, StateTransferMerge merge,
+            @Nullable Key after) {
         page(result).ifPresent(page -> {
+            getsShortPages |= request instanceof ListStateTransfer list && list.isLong()
+                    && page.rows().size() <= Response.Rows.MAX_ROWS;
             closedTimestamp = closedTimestamp.and(page.closedTimestamp());
             merge.add(member, page).ifPresent(merged -> take(merged, after));
         });
@@ -160,7 +175,8 @@ final class SlotTransfer {
      * node.
      */
     private void compare(Merged merged, @Nullable Key after, List<Winner> stale, Map<Key, Winner> unseen) {
-        context.rows().list(slot, after, Response.Rows.MAX_ROWS, found -> {
+        // One row more than the winners usually shows that the range has ended, which saves a second scan.
+        context.rows().list(slot, after, Math.max(Response.Rows.MAX_ROWS, unseen.size() + 1), found -> {
             if (found.isEmpty()) {
                 fail();
                 return;

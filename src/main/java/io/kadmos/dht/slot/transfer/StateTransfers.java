@@ -34,6 +34,8 @@ public final class StateTransfers {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTransfers.class);
     private static final int MAX_RUNNING = 32;
+    /** Long pages save round trips in a large slot, but only a few transfers have the memory for them. */
+    private static final int MAX_RUNNING_LONG = 8;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final int MAX_PAUSES = 20;
     /** Without disk space, each attempt fetches records in vain. */
@@ -107,7 +109,8 @@ public final class StateTransfers {
                 .distinct().toList();
         SlotTransition reported = new SlotTransition(slot, taking);
         int needed = StateTransferMerge.sourcesOf(taking);
-        TransferPlan plan = new TransferPlan(members, previous, needed, after -> new ListStateTransfer(reported, after),
+        TransferPlan plan = new TransferPlan(members, previous, needed,
+                after -> new ListStateTransfer(reported, after, after != null && running <= MAX_RUNNING_LONG),
                 () -> isNeeded(slot) && isStill(slot, taking));
         new SlotTransfer(context, slot, plan, Pace.AT_ONCE, progress::moved, complete -> {
             complete.ifPresent(

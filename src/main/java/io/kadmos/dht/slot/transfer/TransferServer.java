@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.dht.event.NodeEvent.Direction;
@@ -76,7 +75,7 @@ public final class TransferServer {
             } else if (state.transition().isNewerThan(taking)) {
                 reply.accept(new Response.WrongEpoch(state.transition()));
             } else if (!table.isActivating(slot) && mayHandOver(state, taking)) {
-                list(slot, request.after(), state.isActive(), reply);
+                list(slot, request, state.isActive(), reply);
             } else {
                 reply.accept(new Response.NotActive());
             }
@@ -90,8 +89,9 @@ public final class TransferServer {
                 : previous != null && state.isSealedFor(taking) && table.trust().covers(previous);
     }
 
-    private void list(Slot slot, @Nullable Key after, boolean active, Consumer<Response> reply) {
-        rows.list(slot, after, Response.Rows.MAX_ROWS, found -> reply.accept(found
+    private void list(Slot slot, ListStateTransfer request, boolean active, Consumer<Response> reply) {
+        int limit = request.isLong() ? Response.StateTransferPage.MAX_ROWS : Response.Rows.MAX_ROWS;
+        rows.list(slot, request.after(), limit, found -> reply.accept(found
                 .<Response>map(listing -> new Response.StateTransferPage(active, digests(listing), listing.corrupt(),
                         listing.more(), closedTimestamps.handOver()))
                 .orElseGet(Response.Busy::new)));
