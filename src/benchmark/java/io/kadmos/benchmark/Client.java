@@ -77,12 +77,14 @@ final class Client implements Connection {
         String head = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers
                 + (method.equals("GET") ? "" : "Content-Length: " + body.length + "\r\n")
                 + (method.equals("POST") && body.length > 0 ? "Content-Type: application/x-ndjson\r\n" : "") + "\r\n";
-        byte[] request = Arrays.copyOf(head.getBytes(StandardCharsets.US_ASCII), head.length() + body.length);
-        System.arraycopy(body, 0, request, head.length(), body.length);
+        int copied = Math.min(body.length, FIRST_BUFFER_BYTES);
+        byte[] request = Arrays.copyOf(head.getBytes(StandardCharsets.US_ASCII), head.length() + copied);
+        System.arraycopy(body, 0, request, head.length(), copied);
         if (socket.isClosed()) {
             connect();
         }
         out.write(request);
+        out.write(body, copied, body.length - copied);
         Answer reply = read();
         if (reply.head().contains("connection: close")) {
             close();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -64,8 +65,13 @@ public final class JoinBenchmark {
         System.out.printf("%d MiB stored in %d s; first node: %s%n", values, since(beganNanos).toSeconds(),
                 nodes.footprint());
 
-        beganNanos = System.nanoTime();
-        nodes.join(JAVA);
+        join(nodes, JAVA);
+    }
+
+    /** Adds a node, waits until the slots have moved, and prints their pauses. */
+    static void join(Nodes nodes, List<String> java) throws IOException, InterruptedException {
+        long beganNanos = System.nanoTime();
+        nodes.join(java);
         for (int settled = 0; settled < SETTLED_POLLS; settled = isSettled(nodes) ? settled + 1 : 0) {
             if (since(beganNanos).compareTo(PATIENCE) > 0) {
                 throw new IOException("the join did not finish within " + PATIENCE);
@@ -134,7 +140,7 @@ public final class JoinBenchmark {
     }
 
     /** Summarizes the pause histograms of all nodes. */
-    private static String pauses(Nodes nodes) throws IOException {
+    static String pauses(Nodes nodes) throws IOException {
         Map<Double, Double> buckets = new TreeMap<>();
         double seconds = 0;
         for (int port : nodes.managementPorts()) {
@@ -152,11 +158,12 @@ public final class JoinBenchmark {
         double count = buckets.getOrDefault(Double.POSITIVE_INFINITY, 0.0);
         double p99 = buckets.entrySet().stream().filter(bucket -> bucket.getValue() >= P99 * count).findFirst()
                 .orElseThrow().getKey();
-        return "%.0f pauses, mean %.0f ms, p99 at most %.0f ms".formatted(count, MILLIS_PER_SECOND * seconds / count,
-                MILLIS_PER_SECOND * p99);
+        return "%.0f pauses, mean %.0f ms, p99 at most %.0f ms, %.0f over 1 s".formatted(count,
+                MILLIS_PER_SECOND * seconds / count, MILLIS_PER_SECOND * p99,
+                count - Objects.requireNonNull(buckets.get(1.0)));
     }
 
-    private static String get(int port, String path) throws IOException {
+    static String get(int port, String path) throws IOException {
         try (Client client = new Client(port)) {
             return new String(client.ask("GET", path, new byte[0]).body(), StandardCharsets.UTF_8);
         }

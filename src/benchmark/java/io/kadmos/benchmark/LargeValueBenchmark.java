@@ -22,21 +22,17 @@ public final class LargeValueBenchmark {
 
     /** Takes the arguments {@code store}, {@code java} and {@code rounds} of {@link LoadOptions}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        LoadOptions options = LoadOptions.parse(arguments).getFirst();
+        List<LoadOptions> clusters = LoadOptions.parse(arguments);
         Path directory = Files.createTempDirectory("kadmos-benchmark");
         try {
             Path value = writeRandomFile(directory.resolve("value"));
             try (SeaweedFs other = SeaweedFs.start(directory)) {
-                for (int round = 0; round < options.rounds(); round++) {
+                for (int round = 0; round < clusters.getFirst().rounds(); round++) {
                     measure("SeaweedFS", value, other.uploadUrl("value-" + round), other.url("value-" + round));
                 }
             }
-            try (Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java())) {
-                for (int round = 0; round < options.rounds(); round++) {
-                    String url = "http://127.0.0.1:" + nodes.ports().getFirst() + "/kv/value-" + round;
-                    measure("Kadmos", value, url, url);
-                }
-                System.out.println("first node: " + nodes.footprint());
+            for (LoadOptions options : clusters) {
+                measure(options, value);
             }
         } finally {
             FileSystemUtils.deleteRecursively(directory);
@@ -53,6 +49,16 @@ public final class LargeValueBenchmark {
             }
         }
         return file;
+    }
+
+    private static void measure(LoadOptions options, Path value) throws IOException, InterruptedException {
+        try (Nodes nodes = Nodes.start(options.store(), options.nodes(), options.java())) {
+            for (int round = 0; round < options.rounds(); round++) {
+                String url = "http://127.0.0.1:" + nodes.ports().getFirst() + "/kv/value-" + round;
+                measure(options.store().label(), value, url, url);
+            }
+            System.out.println("first node: " + nodes.footprint());
+        }
     }
 
     private static void measure(String store, Path value, String uploadUrl, String url)

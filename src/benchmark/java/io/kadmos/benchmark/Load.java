@@ -3,7 +3,6 @@ package io.kadmos.benchmark;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,6 +35,7 @@ final class Load {
     private final List<Integer> ports;
     private final LoadOptions options;
     private final Duration retryAfter;
+    private volatile boolean isStopped;
 
     Load(List<Integer> ports, LoadOptions options) {
         this(ports, options, Duration.ZERO);
@@ -61,7 +61,12 @@ final class Load {
      * @param fewest the lowest request count of any client
      */
     record Outcome(Histogram latencies, Histogram refusals, long wrong, long cutOff, Duration longestGap,
-            Duration elapsed, long fewest) {}
+            Duration elapsed, long fewest) {
+
+        long failed() {
+            return refusals.getTotalCount() + wrong + cutOff;
+        }
+    }
 
     /** Statistics shared by all clients. Thread-safe. */
     private record Tally(Histogram latencies, Histogram refusals, LongAdder wrong, LongAdder cutOff, List<Gaps> gaps) {}
@@ -104,6 +109,11 @@ final class Load {
         }
     }
 
+    /** Ends the current run early. */
+    void stop() {
+        isStopped = true;
+    }
+
     /** Runs one workload for the given duration. */
     Outcome run(Work work, Duration span) throws InterruptedException {
         List<Session> sessions = sideBySide(options.connections(),
@@ -140,7 +150,7 @@ final class Load {
         long endNanos = startNanos + span.toNanos();
         try (session) {
             long dueNanos = due(startNanos, client, 0);
-            for (long request = 1; dueNanos < endNanos; request++) {
+            for (long request = 1; dueNanos < endNanos && !isStopped; request++) {
                 if (isAnswered(session, random, dueNanos, tally)) {
                     tally.gaps().get(client % ports.size()).responded();
                     responded++;

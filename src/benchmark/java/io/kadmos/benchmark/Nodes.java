@@ -89,6 +89,10 @@ final class Nodes implements AutoCloseable {
         return places.management();
     }
 
+    List<Integer> peerPorts() {
+        return places.peers();
+    }
+
     List<Long> pids() {
         return processes.stream().filter(Process::isAlive).map(Process::pid).toList();
     }

@@ -45,6 +45,14 @@ enum Store {
         }
     },
 
+    /** The jar of an earlier version alone, which the property {@code released.jar} names. */
+    KADMOS_RELEASED("an earlier Kadmos") {
+        @Override
+        List<String> command(Places places, int node, List<String> java) {
+            return KADMOS_UNCACHED.command(places, node, java).stream()
+                    .map(word -> word.equals(JAR) ? System.getProperty("released.jar") : word).toList();
+        }
+    },
     /** The {@code etcd} executable on the PATH, accessed through its JSON gateway. */
     ETCD("etcd") {
         @Override
@@ -151,7 +159,7 @@ enum Store {
     }
 
     boolean isKadmos() {
-        return this == KADMOS || this == KADMOS_UNCACHED;
+        return this != ETCD && this != ETCD_GRPC;
     }
 
     /** The health endpoint, which returns 200 when the node is ready. */

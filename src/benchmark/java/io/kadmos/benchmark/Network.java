@@ -1,0 +1,114 @@
+package io.kadmos.benchmark;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.DatagramChannel;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Impairs the loopback traffic between nodes until it is closed. Needs {@code ip}, {@code tc} and {@code nft}. */
+final class Network implements AutoCloseable {
+
+    private static final int MTU = 1_500;
+
+    private final List<Integer> ports;
+    private final Deque<String> undo = new ArrayDeque<>();
+    private final List<DatagramChannel> relays = new ArrayList<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    /** The network between some peer ports. Refuses to change the network of a whole machine. */
+    Network(List<Integer> ports) throws IOException {
+        if (NetworkInterface.networkInterfaces().count() > 1 || NetworkInterface.getByName("lo").getMTU() != MTU) {
+            throw new IOException("run this benchmark through src/benchmark/ordinary-network");
+        }
+        this.ports = ports;
+        change("nft add table ip benchmark", "nft delete table ip benchmark");
+        run("nft add chain ip benchmark in { type filter hook input priority 0 ; }");
+    }
+
+    /** Makes the kernel split every batch and deliver its datagrams one by one, like a device without offloads. */
+    void splitBatches() throws IOException {
+        change("ip link set lo gso_max_segs 1", "ip link set lo gso_max_segs 65535");
+    }
+
+    /** Drops one datagram in a hundred, in both directions. */
+    void lose() throws IOException {
+        run("nft add rule ip benchmark in ip protocol udp numgen random mod 100 0 drop");
+    }
+
+    /** Gives each other node a link of 100 Mbit/s with a queue of 100 datagrams. */
+    void limit() throws IOException {
+        change("tc qdisc add dev lo root handle 1: htb", "tc qdisc del dev lo root");
+        run("nft add chain ip benchmark out { type filter hook output priority 0 ; }");
+        for (int i = 1; i < ports.size(); i++) {
+            run("tc class add dev lo parent 1: classid 1:" + i + " htb rate 100mbit burst 32k cburst 32k quantum 1514");
+            run("tc qdisc add dev lo parent 1:" + i + " bfifo limit 150000");
+            run("nft add rule ip benchmark out udp dport " + ports.get(i) + " meta priority set 1:" + i);
+        }
+    }
+
+    /**
+     * Lengthens the round trips of the first node. The whole delay is on the way to that node, where an upload has few
+     * datagrams, so that the relay takes little CPU time from the nodes.
+     */
+    void delay(Duration roundTrip) throws IOException {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        for (int peer : ports.subList(1, ports.size())) {
+            DatagramChannel relay = DatagramChannel.open().bind(new InetSocketAddress(host, 0));
+            relays.add(relay);
+            Thread.ofPlatform().start(() -> forward(relay, new InetSocketAddress(host, ports.getFirst()), roundTrip));
+            int port = relay.socket().getLocalPort();
+            run("nft add rule ip benchmark in udp sport %d udp sport set %d accept".formatted(port, peer));
+            run("nft add rule ip benchmark in udp sport %d udp dport %d udp dport set %d".formatted(peer,
+                    ports.getFirst(), port));
+        }
+    }
+
+    private void forward(DatagramChannel relay, InetSocketAddress to, Duration delay) {
+        try {
+            while (true) {
+                ByteBuffer datagram = ByteBuffer.allocate(MTU);
+                relay.receive(datagram);
+                var _ = timer.schedule(() -> relay.send(datagram.flip(), to), delay.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        } catch (ClosedChannelException | RejectedExecutionException _) {
+            // The measurement has ended.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void change(String command, String reverse) throws IOException {
+        run(command);
+        undo.push(reverse);
+    }
+
+    private static void run(String command) throws IOException {
+        if (new ProcessBuilder(command.split(" ")).inheritIO().start().onExit().join().exitValue() != 0) {
+            throw new IOException("failed: " + command);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        while (!undo.isEmpty()) {
+            run(undo.pop());
+        }
+        timer.close();
+        for (DatagramChannel relay : relays) {
+            relay.close();
+        }
+    }
+}
