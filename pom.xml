@@ -36,6 +36,8 @@
         <rocksdb.version>11.8.1</rocksdb.version>
         <conscrypt.version>2.10.0</conscrypt.version>
 
+        <nimbus.version>10.11.1</nimbus.version>
+        <caffeine.version>3.3.1</caffeine.version>
         <picocli.version>4.7.7</picocli.version>
         <d3.version>7.9.0</d3.version>
 
@@ -103,6 +105,16 @@
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
             <version>${rocksdb.version}</version>
+        </dependency>
+        <!-- Parses and verifies the JWTs of clients; Caffeine keeps the results. -->
+        <dependency>
+            <groupId>com.nimbusds</groupId>
+            <artifactId>nimbus-jose-jwt</artifactId>
+            <version>${nimbus.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>com.github.ben-manes.caffeine</groupId>
+            <artifactId>caffeine</artifactId>
         </dependency>
         <!-- AES-GCM for the datagrams between nodes. -->
         <dependency>
@@ -756,7 +768,9 @@
                 <hdrhistogram.version>2.2.2</hdrhistogram.version>
                 <jetcd.version>0.8.7</jetcd.version>
                 <benchmark.classes>${project.build.directory}/benchmark-classes</benchmark.classes>
-                <benchmark.arguments>-Dpackaged.jar=${project.build.directory}/${project.build.finalName}.jar ${native.arguments} -cp ${benchmark.classes}${path.separator}%classpath</benchmark.arguments>
+                <!-- An earlier version, for the store kadmos-released. -->
+                <released.jar>released.jar</released.jar>
+                <benchmark.arguments>-Dreleased.jar=${released.jar} -Dpackaged.jar=${project.build.directory}/${project.build.finalName}.jar ${native.arguments} -cp ${benchmark.classes}${path.separator}%classpath</benchmark.arguments>
                 <benchmark>Load</benchmark>
                 <load/>
                 <micro>-wi 3 -w 1 -i 5 -r 1 -f 1</micro>

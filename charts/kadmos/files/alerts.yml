@@ -273,3 +273,39 @@ groups:
           summary: '{{ $value | humanizePercentage }} of all operations fail or have an unknown outcome.'
           description: The 503 responses state the cause.
           runbook_url: docs/troubleshooting.md#kadmosfailedoperations
+      - alert: KadmosAuditLinesDropped
+        expr: increase(kadmos_audit_dropped_total[10m]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has lost audit lines.'
+          description: The reader of its standard output is too slow. Check the log collector, or lower kadmos.audit.level.
+          runbook_url: docs/troubleshooting.md#kadmosauditlinesdropped
+      - alert: KadmosIssuerUnavailable
+        expr: kadmos_auth_failing_issuers > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} cannot fetch the signing keys of an issuer.'
+          description: Known keys keep working, but a new key or a restart makes its tokens fail with 503. The log of the node has the cause.
+          runbook_url: docs/troubleshooting.md#kadmosissuerunavailable
+      - alert: KadmosTokensFileInvalid
+        expr: kadmos_auth_file_invalid > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has an invalid tokens file.'
+          description: The node keeps the previous version, so it ignores revocations, and it cannot restart. Its log names the line.
+          runbook_url: docs/troubleshooting.md#kadmostokensfileinvalid
+      - alert: KadmosTokenExpiresSoon
+        expr: kadmos_auth_next_token_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has a static token that expires within a week.'
+          description: Find it by expires in the tokens file, and replace it if a client still needs it.
+          runbook_url: docs/troubleshooting.md#kadmostokenexpiressoon

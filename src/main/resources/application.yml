@@ -35,6 +35,8 @@ kadmos:
     cache-reserve: 15%
   policies:
     file:
+  audit:
+    level: "off"
   limits:
     max-value-bytes: auto
     max-key-bytes: 512

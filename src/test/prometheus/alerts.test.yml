@@ -461,3 +461,44 @@ tests:
             value: 1
           - labels: '{namespace="never"}'
             value: 1
+
+  - name: authentication and the audit log
+    interval: 1m
+    input_series:
+      - series: kadmos_audit_dropped_total{job="kadmos", instance="a"}
+        values: 0+1x30
+      - series: kadmos_audit_dropped_total{job="kadmos", instance="b"}
+        values: 0x30
+      - series: kadmos_auth_failing_issuers{job="kadmos", instance="a"}
+        values: 1x30
+      - series: kadmos_auth_failing_issuers{job="kadmos", instance="b"}
+        values: 0x30
+      - series: kadmos_auth_file_invalid{job="kadmos", instance="a"}
+        values: 1x30
+      - series: kadmos_auth_file_invalid{job="kadmos", instance="b"}
+        values: 0x30
+      - series: kadmos_auth_next_token_expiry_timestamp_seconds{job="kadmos", instance="a"}
+        values: 500000x30
+      - series: kadmos_auth_next_token_expiry_timestamp_seconds{job="kadmos", instance="b"}
+        values: 700000x30
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="KadmosAuditLinesDropped", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+      - expr: count by (instance) (ALERTS{alertname="KadmosIssuerUnavailable", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+      - expr: count by (instance) (ALERTS{alertname="KadmosTokensFileInvalid", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+      - expr: count by (instance) (ALERTS{alertname="KadmosTokenExpiresSoon", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1

@@ -8,9 +8,9 @@ import io.kadmos.dht.id.Key;
  * Permissions for all keys with a prefix, compared character by character: {@code users/4} is a prefix of
  * {@code users/42}. {@link Permission#ADMIN} does not apply to keys, so its prefix must be empty.
  */
-record AccessRule(String prefix, Set<Permission> allowed) {
+public record AccessRule(String prefix, Set<Permission> allowed) {
 
-    AccessRule {
+    public AccessRule {
         allowed = Set.copyOf(allowed);
         if (allowed.contains(Permission.BACKUP) && !prefix.isEmpty()) {
             throw new IllegalArgumentException("the permission backup exports all keys, so its prefix must be \"\"");

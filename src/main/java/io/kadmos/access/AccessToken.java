@@ -1,20 +1,44 @@
 package io.kadmos.access;
 
+import com.nimbusds.jwt.JWT;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
+import io.kadmos.access.issuer.Issuer;
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Bytes;
 
 /**
- * A token as the node stores it: its hash and rules, never its text.
+ * Whom a token stands for, and what it allows. Never holds the token's text.
  *
- * @param name for the log and for messages
- * @param sha256 the hash of its text
+ * @param identities the name of a static token, or the names of the identities that a JWT matches
+ * @param issuer the issuer's name in the tokens file; null, like the subject, unless the token is a JWT
  */
-record AccessToken(String name, Bytes sha256, List<AccessRule> rules) {
+public record AccessToken(Type type, List<String> identities, @Nullable String issuer, @Nullable String subject,
+        List<AccessRule> rules, @Nullable Instant expires) {
 
-    AccessToken {
+    /** How a client was authenticated. {@code NONE} means that authentication is off. */
+    public enum Type {
+        NONE, ANONYMOUS, STATIC, JWT, SESSION
+    }
+
+    public AccessToken {
+        identities = List.copyOf(identities);
         rules = List.copyOf(rules);
+    }
+
+    static AccessToken withoutIdentity(Type type, List<AccessRule> rules) {
+        return new AccessToken(type, List.of(), null, null, rules, null);
+    }
+
+    /** The rules keep the order of the file, because a stream compares them. */
+    static AccessToken of(Type type, List<Identity> identities, Issuer issuer, String subject, Instant expires) {
+        return new AccessToken(type, identities.stream().map(Identity::name).toList(), issuer.name(), subject,
+                identities.stream().flatMap(each -> each.rules().stream()).distinct().toList(), expires);
     }
 
     boolean allows(Permission right, Key key) {
@@ -41,9 +65,13 @@ record AccessToken(String name, Bytes sha256, List<AccessRule> rules) {
         return rules.stream().anyMatch(rule -> rule.allowed().contains(right));
     }
 
-    /** Omits the hash, which would let a reader of the log test guesses. */
-    @Override
-    public String toString() {
-        return "token " + name;
+    /** The JSON members that say who the client is. */
+    public SequencedMap<String, Object> describe() {
+        SequencedMap<String, Object> members = new LinkedHashMap<>();
+        members.put("authentication", type.name().toLowerCase(Locale.ROOT));
+        members.put("identities", identities);
+        Optional.ofNullable(issuer).ifPresent(name -> members.put("issuer", name));
+        Optional.ofNullable(subject).ifPresent(name -> members.put("subject", name));
+        return members;
     }
 }

@@ -3,11 +3,16 @@ package io.kadmos.access;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import io.kadmos.access.issuer.Issuer;
+import io.kadmos.dht.record.Bytes;
+
 /**
- * The tokens that are in force, at most {@value #MAX_TOKENS}. Immutable: a reload replaces all of them at once.
+ * The content of the tokens file. Immutable: a reload replaces all of it at once.
  * Callable from any thread.
  */
 public final class AccessTokens {
@@ -15,10 +20,37 @@ public final class AccessTokens {
     /** The maximum number of tokens. Comparing a request's token with all of them takes microseconds. */
     static final int MAX_TOKENS = 256;
 
-    private final List<AccessToken> tokens;
+    private final List<Hashed> tokens;
+    private final List<Issuer> issuers;
+    private final List<Identity> identities;
+    private final AccessToken anonymous;
 
-    public AccessTokens(List<AccessToken> tokens) {
+    /** A static token, and the hash of its text. */
+    record Hashed(Bytes sha256, AccessToken token) {}
+
+    AccessTokens(List<Hashed> tokens, List<Issuer> issuers, List<Identity> identities, List<AccessRule> anonymous) {
         this.tokens = List.copyOf(tokens);
+        this.issuers = List.copyOf(issuers);
+        this.identities = List.copyOf(identities);
+        this.anonymous = AccessToken.withoutIdentity(AccessToken.Type.ANONYMOUS, anonymous);
+    }
+
+    List<Issuer> issuers() {
+        return issuers;
+    }
+
+    List<Identity> identities() {
+        return identities;
+    }
+
+    AccessToken anonymous() {
+        return anonymous;
+    }
+
+    /** When the next static token expires. */
+    Optional<Instant> nextExpiry(Instant now) {
+        return tokens.stream().flatMap(each -> Optional.ofNullable(each.token.expires()).stream()).filter(now::isBefore)
+                .min(Comparator.naturalOrder());
     }
 
     /** Reads the text of a tokens file. @throws IllegalArgumentException with one line that says what is wrong */
@@ -34,22 +66,23 @@ public final class AccessTokens {
     /** For the log: the number of tokens. */
     @Override
     public String toString() {
-        return tokens.size() + (tokens.size() == 1 ? " token" : " tokens");
+        return tokens.size() + (tokens.size() == 1 ? " token" : " tokens")
+                + (identities.isEmpty() ? "" : ", identities: " + identities.size());
     }
 
     /** The token with this text. The time does not depend on whether there is one, nor on which one it is. */
     Optional<AccessToken> find(String text) {
         byte[] hash = sha256(text);
         AccessToken found = null;
-        for (AccessToken token : tokens) {
-            if (MessageDigest.isEqual(token.sha256().array(), hash)) {
-                found = token;
+        for (Hashed each : tokens) {
+            if (MessageDigest.isEqual(each.sha256.array(), hash)) {
+                found = each.token;
             }
         }
         return Optional.ofNullable(found);
     }
 
-    private static byte[] sha256(String text) {
+    static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

@@ -1,31 +1,102 @@
 package io.kadmos.access;
 
-import io.kadmos.problem.Problem;
-import io.kadmos.problem.Problem.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Turns the text of a token into a {@link Principal}. Thread-safe. */
-public final class Authenticator {
+import io.kadmos.access.issuer.Issuers;
+import io.kadmos.access.issuer.TokenCheck;
+import io.kadmos.dht.id.Key;
 
-    private volatile AccessTokens tokens;
+/** Turns the text of a token into a {@link Principal}. Thread-safe; blocks while it fetches an unknown signing key. */
+public final class Authenticator implements AutoCloseable {
 
-    public Authenticator(AccessTokens tokens) {
-        this.tokens = tokens;
+    private final Issuers issuers;
+    private final InstantSource clock;
+    private volatile InForce inForce;
+
+    /** What a reload replaces at once. Without issuers, the JWT libraries are not even loaded. */
+    private record InForce(AccessTokens file, Sessions sessions, @Nullable SignedTokens signed) {
+
+        static InForce of(AccessTokens file, Issuers issuers, Sessions sessions) {
+            issuers.replace(file.issuers());
+            return new InForce(file, sessions,
+                    file.issuers().isEmpty() ? null : new SignedTokens(file, issuers, sessions));
+        }
     }
 
-    /** Puts other tokens in force, also for existing principals. */
-    public void replace(AccessTokens others) {
-        tokens = others;
+    /** Starts to fetch the keys of the file's issuers. */
+    public Authenticator(AccessTokens file, Issuers issuers, Sessions sessions, InstantSource clock) {
+        this.issuers = issuers;
+        this.clock = clock;
+        this.inForce = InForce.of(file, issuers, sessions);
     }
 
-    /** The owner of a token. @throws Problem if the token is unknown */
+    /** Puts another file in force, also for existing principals. */
+    public synchronized void replace(AccessTokens file) {
+        inForce = InForce.of(file, issuers, inForce.sessions);
+    }
+
+    /** Puts other session keys in force, which ends the sessions of removed keys. */
+    public synchronized void replace(Sessions sessions) {
+        inForce = InForce.of(inForce.file, issuers, sessions);
+    }
+
+    /** The owner of a token. @throws Problem that names the check which the token fails */
     public Principal authenticate(String text) {
-        AccessTokens inForce = tokens;
-        AccessToken found = find(inForce, text);
-        return new Principal(() -> tokens.equals(inForce) ? found : find(tokens, text));
+        InForce first = inForce;
+        AccessToken found = unexpired(find(first, text));
+        boolean isStatic = found.type() == AccessToken.Type.STATIC;
+        return new Principal(found,
+                () -> unexpired(isStatic && inForce.file.equals(first.file) ? found : find(inForce, text)));
     }
 
-    private static AccessToken find(AccessTokens among, String text) {
-        return among.find(text).orElseThrow(() -> new Problem(Kind.UNAUTHENTICATED, "the token is unknown")
-                .withHeader("WWW-Authenticate", "Bearer error=\"invalid_token\""));
+    public boolean hasAnonymousReads() {
+        return !inForce.file.anonymous().rules().isEmpty();
+    }
+
+    /** A client without a token, if anyone may read this key. */
+    public Optional<Principal> anonymous(Key key) {
+        AccessToken token = inForce.file.anonymous();
+        return token.allows(Permission.READ, key) ? Optional.of(new Principal(token, () -> token)) : Optional.empty();
+    }
+
+    /** The text of a new session. @throws Problem if the token cannot be exchanged */
+    public String openSession(String text) {
+        InForce now = inForce;
+        return now.sessions.issue(unexpired(find(now, text)), now.file, clock.instant());
+    }
+
+    /** When the next static token expires. */
+    public Optional<Instant> nextExpiry() {
+        return inForce.file.nextExpiry(clock.instant());
+    }
+
+    /** The number of issuers whose keys cannot be fetched. */
+    public long failingIssuers() {
+        return issuers.failing();
+    }
+
+    private AccessToken find(InForce among, String text) {
+        SignedTokens signed = among.signed;
+        return Optional.ofNullable(signed == null ? null : signed.cached(text)).or(() -> among.file.find(text))
+                .or(() -> signed == null ? Optional.empty() : signed.verify(text, clock.instant()))
+                .orElseThrow(() -> TokenCheck.UNKNOWN.failed("the token is unknown"
+                        + (signed == null && text.startsWith("eyJ") ? ", and the tokens file has no issuers" : "")));
+    }
+
+    private AccessToken unexpired(AccessToken token) {
+        Duration skew = token.type() == AccessToken.Type.JWT ? Issuers.SKEW : Duration.ZERO;
+        if (token.expires() != null && !clock.instant().minus(skew).isBefore(token.expires())) {
+            throw TokenCheck.EXPIRY.failed("the token expired at " + token.expires());
+        }
+        return token;
+    }
+
+    @Override
+    public void close() {
+        issuers.close();
     }
 }

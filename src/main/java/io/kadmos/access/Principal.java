@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.kadmos.dht.id.Key;
-import io.kadmos.dht.record.Bytes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
 
@@ -17,24 +16,36 @@ import io.kadmos.problem.Problem.Kind;
  */
 public final class Principal {
 
-    private static final AccessToken ALL = new AccessToken("", Bytes.EMPTY,
+    private static final AccessToken ALL = AccessToken.withoutIdentity(AccessToken.Type.NONE,
             List.of(new AccessRule("", Set.of(Permission.values()))));
     /** The node itself, and every client of a node without authentication. */
-    public static final Principal UNRESTRICTED = new Principal(() -> ALL);
+    public static final Principal UNRESTRICTED = new Principal(ALL, () -> ALL);
 
+    private final AccessToken token;
     private final Supplier<AccessToken> current;
 
-    Principal(Supplier<AccessToken> current) {
+    Principal(AccessToken token, Supplier<AccessToken> current) {
+        this.token = token;
         this.current = current;
+    }
+
+    /** The token as it was when the request arrived. */
+    public AccessToken token() {
+        return token;
+    }
+
+    /** The same client with other permissions. A token must not get less than a client without one. */
+    public Principal withPermissionsOf(Principal other) {
+        return new Principal(token, other.current);
     }
 
     /** Checks an action on a key. @throws Problem if a permission is missing */
     public void require(Action action, Key key) {
-        AccessToken token = current.get();
+        AccessToken now = current.get();
         for (Permission needed : action.permissions()) {
-            if (!token.allows(needed, key)) {
+            if (!now.allows(needed, key)) {
                 throw forbidden("the token does not allow this method for this key; missing permission: "
-                        + action.permissions().stream().filter(each -> !token.allows(each, key))
+                        + action.permissions().stream().filter(each -> !now.allows(each, key))
                                 .map(each -> each.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(", ")));
             }
         }

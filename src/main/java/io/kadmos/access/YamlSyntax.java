@@ -2,8 +2,11 @@ package io.kadmos.access;
 
 import java.io.StringReader;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -19,6 +22,10 @@ import org.yaml.snakeyaml.reader.ReaderException;
  */
 public final class YamlSyntax {
 
+    /** Characters that look like a space or like nothing, and that YAML takes for text. */
+    static final Pattern INVISIBLE = Pattern.compile("[\\p{Zs}\\p{Cf}&&[^ ]]");
+    private static final Pattern QUOTED_OR_COMMENT = Pattern.compile("\"[^\"]*\"|'[^']*'|(?:^| )#.*");
+    private static final Pattern POSITION = Pattern.compile("line (\\d+)");
     private static final int MAX_CHARACTERS = 1 << 20;
     private static final List<Cause> CAUSES = List.of(
             new Cause("(TAB)", "indentation must use spaces, not tabs"),
@@ -46,7 +53,7 @@ public final class YamlSyntax {
             merging.setMergeOnCompose(true);
             return Optional.ofNullable(new Yaml(merging).compose(new StringReader(text)));
         } catch (MarkedYAMLException e) {
-            throw new IllegalArgumentException(describe(e), e);
+            throw withInvisibleCharacter(text, new IllegalArgumentException(describe(e), e));
         } catch (ReaderException e) {
             long line = 1 + text.chars().limit(Math.max(0, text.indexOf(e.getCodePoint())))
                     .filter(each -> each == '\n').count();
@@ -56,6 +63,31 @@ public final class YamlSyntax {
             throw new IllegalArgumentException("invalid YAML: a value does not fit its tag, or the file has too many"
                     + " aliases, too deep a nesting or more than " + MAX_CHARACTERS + " characters", e);
         }
+    }
+
+    /**
+     * Blames a mistake on an invisible character outside quotes and comments, if the text has one. Its effect may
+     * show lines later, so the original message stays as a second possibility unless it names the same line.
+     */
+    public static IllegalArgumentException withInvisibleCharacter(String text, IllegalArgumentException mistake) {
+        List<String> lines = text.lines().toList();
+        for (int line = 1; line <= lines.size(); line++) {
+            Matcher found = INVISIBLE.matcher(
+                    QUOTED_OR_COMMENT.matcher(lines.get(line - 1))
+                            .replaceAll(each -> " ".repeat(each.group().length())));
+            if (found.find()) {
+                int character = found.group().codePointAt(0);
+                Matcher position = POSITION.matcher(String.valueOf(mistake.getMessage()));
+                boolean isThere = position.lookingAt() && Integer.parseInt(position.group(1)) == line;
+                return new IllegalArgumentException(
+                        "line %d, column %d: replace the %s (U+%04X) with a space or nothing%s"
+                                .formatted(line, found.start() + 1,
+                                        Character.getName(character).toLowerCase(Locale.ROOT),
+                                        character, isThere ? "" : "; it probably causes this: " + mistake.getMessage()),
+                        mistake);
+            }
+        }
+        return mistake;
     }
 
     private static LoaderOptions options() {

@@ -62,6 +62,8 @@ public final class Cli {
         commands.put("remove-node", RemoveNodeCommand::new);
         commands.put("recover", RecoverCommand::new);
         commands.put("token", TokenCommand::new);
+        commands.put("login", LoginCommand::new);
+        commands.put("whoami", WhoamiCommand::new);
         commands.put(COMPLETION, Completion::new);
         return commands;
     }

@@ -9,18 +9,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Option;
 
 /** The options of every command that sends requests. An option takes precedence over its environment variable. */
 final class ClientOptions {
 
     private static final String DEFAULT_URL = "http://localhost:8080";
-    private static final int MAX_TOKEN_FILE_BYTES = 8192;
+    private static final int MAX_TOKEN_FILE_BYTES = 64 << 10;
     private static final int DEFAULT_RETRY_SECONDS = 30;
 
     @Option(names = "--url", paramLabel = "URLS", description = "Nodes to try in order, separated by commas. Default:"
@@ -70,7 +71,7 @@ final class ClientOptions {
         Tls tls = new Tls(file(caFile, "KADMOS_CA_FILE", terminal), file(certFile, "KADMOS_CERT_FILE", terminal),
                 file(keyFile, "KADMOS_KEY_FILE", terminal));
         boolean needsTls = addresses.stream().anyMatch(url -> url.toLowerCase(Locale.ROOT).startsWith("https:"));
-        Exchanges exchanges = new Exchanges(needsTls ? tls.context() : Tls.unused(), token(terminal));
+        Exchanges exchanges = new Exchanges(needsTls ? tls.context() : Tls.unused(), tokens(terminal));
         terminal.atEnd(exchanges::close);
         Nodes nodes = new Nodes(addresses, exchanges, Duration.ofSeconds(retrySeconds), terminal);
         return retryFor == null ? nodes : nodes.retryingRefusals();
@@ -101,6 +102,21 @@ final class ClientOptions {
         } catch (URISyntaxException _) { // reported below
         }
         throw Failure.usage("a URL must have the form http://host:8080 or https://host:8080, not \"" + url + "\"");
+    }
+
+    /** Reads a file again for each request, because Kubernetes replaces a pod's token. A pipe can be read only once. */
+    private Supplier<Optional<String>> tokens(Terminal terminal) {
+        AtomicReference<Optional<String>> latest = new AtomicReference<>(Optional.ofNullable(token(terminal)));
+        boolean isReread = tokenFile != null && Files.isRegularFile(tokenFile) && !tokenFile.startsWith("/dev/stdin");
+        return () -> {
+            try {
+                if (isReread) {
+                    latest.set(Optional.ofNullable(token(terminal)));
+                }
+            } catch (Failure _) { // the file is being replaced or was removed; the node decides about the last token
+            }
+            return Objects.requireNonNull(latest.get());
+        };
     }
 
     private @Nullable String token(Terminal terminal) {

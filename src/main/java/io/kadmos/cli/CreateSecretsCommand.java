@@ -24,6 +24,7 @@ import io.kadmos.service.value.Json;
  * <li>{@code keyring}: the name of the keyring's Secret, if one is needed
  * <li>{@code generatedTokens}: the {@code secret}, {@code name} and {@code rules} of each token to generate
  * <li>{@code tokens}: further entries of the tokens file
+ * <li>{@code otherSections}: YAML that follows the tokens in that file
  * <li>{@code tokensFile}: the name of the tokens file's Secret, if one is needed
  * </ul>
  */
@@ -53,7 +54,7 @@ final class CreateSecretsCommand implements Action {
         }
         entries.addAll(plan.list("tokens", Json.class));
         if (plan.has("tokensFile")) {
-            release.writeTokensFile(plan.text("tokensFile"), entries);
+            release.writeTokensFile(plan.text("tokensFile"), entries, plan.text("otherSections"));
         }
     }
 
@@ -102,10 +103,10 @@ final class CreateSecretsCommand implements Action {
         }
 
         /** The file has only hashes, and is derived from the plan and the tokens. JSON is valid YAML. */
-        void writeTokensFile(String name, List<Json> entries) {
+        void writeTokensFile(String name, List<Json> entries, String otherSections) {
             StringBuilder file = new StringBuilder("tokens:\n");
             entries.forEach(entry -> file.append("  - ").append(entry).append('\n'));
-            Json data = new Json().put("tokens.yaml", encode(file.toString()));
+            Json data = new Json().put("tokens.yaml", encode(file + otherSections));
             if (!owns(ensure(name, data))) {
                 throw new Failure("the Secret " + name + " was not created by this chart, and is left unchanged; to"
                         + " use it, set auth.existingSecret=" + name);

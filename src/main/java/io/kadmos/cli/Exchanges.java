@@ -12,12 +12,13 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +37,9 @@ final class Exchanges {
     private static final long MAX_STORING_SECONDS = 480;
 
     private final HttpClient client;
-    private final @Nullable String token;
+    private final Supplier<Optional<String>> token;
 
-    Exchanges(SSLContext tls, @Nullable String token) {
+    Exchanges(SSLContext tls, Supplier<Optional<String>> token) {
         this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT)
                 .sslContext(tls).build();
         this.token = token;
@@ -53,9 +54,7 @@ final class Exchanges {
     Response send(String url, Request request) throws IOException {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url + request.target()));
         request.headers().forEach(builder::header);
-        if (token != null) {
-            builder.header("Authorization", "Bearer " + token);
-        }
+        token.get().ifPresent(text -> builder.header("Authorization", "Bearer " + text));
         Request.Body body = request.body();
         IdleClock clock = new IdleClock(request.idleLimit());
         builder.method(request.method(), publisher(body, clock))

@@ -37,7 +37,8 @@ record Response(String url, int status, HttpHeaders headers, InputStream body) i
                     problem.text("outcome").equals("not-applied") || status == 429);
         }
         throw switch (status) {
-            case 401 -> new Failure("authentication failed; --token-file or KADMOS_TOKEN must hold a valid token");
+            case 401 -> new Failure("authentication failed; --token-file or KADMOS_TOKEN must hold a valid token"
+                    + (problem.has("check") ? ": " + problem.text("detail") : ""));
             case 404 -> new Failure(problem.text("type").endsWith("not-found") ? Failure.NOT_FOUND : Failure.FAILED,
                     detail);
             case 412 -> new Failure(Failure.CONDITION_FAILED, detail);

@@ -27,7 +27,7 @@ final class SecretStore {
         String url = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
                 + terminal.variable("KUBERNETES_SERVICE_PORT").orElse("443");
         Exchanges exchanges = new Exchanges(new Tls(serviceAccount.resolve("ca.crt"), null, null).context(),
-                read(serviceAccount.resolve("token")));
+                () -> Optional.of(read(serviceAccount.resolve("token"))));
         apiServer = new Nodes(List.of(url), exchanges, RETRY_FOR, terminal).retryingRefusals();
         collection = "/api/v1/namespaces/" + read(serviceAccount.resolve("namespace")) + "/secrets/";
     }

@@ -173,6 +173,20 @@ public final class ApiServer {
         };
     }
 
+    /** Reads a document about the issuer of service account tokens. @throws IOException with the cause */
+    public String issuerDocument(String path) throws IOException {
+        try {
+            HttpResponse<String> response = get(path, "*/*");
+            if (response.statusCode() != 200) {
+                throw new IOException("the API server returned " + response.statusCode() + " for " + path
+                        + (isDenied(response) ? "; it needs the role system:service-account-issuer-discovery" : ""));
+            }
+            return response.body();
+        } catch (UnavailableException e) {
+            throw new IOException(e.reason, e);
+        }
+    }
+
     private static boolean pause() {
         try {
             Thread.sleep(POLL_INTERVAL);
@@ -196,11 +210,18 @@ public final class ApiServer {
      * this timeout covers the body too.
      */
     private HttpResponse<String> get(String api, String resource, String accept) throws UnavailableException {
+        try {
+            return get(api + "/namespaces/" + account.namespace() + resource, accept);
+        } catch (IOException e) {
+            throw unavailable(e);
+        }
+    }
+
+    private HttpResponse<String> get(String path, String accept) throws UnavailableException {
         HttpClient client = null;
         try {
             client = HttpClient.newBuilder().sslContext(account.trust()).build();
-            HttpRequest request = HttpRequest
-                    .newBuilder(address.resolve(api + "/namespaces/" + account.namespace() + resource))
+            HttpRequest request = HttpRequest.newBuilder(address.resolve(path))
                     .header("Authorization", "Bearer " + account.token()).header("Accept", accept).build();
             return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);

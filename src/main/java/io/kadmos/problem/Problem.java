@@ -79,7 +79,9 @@ public final class Problem extends RuntimeException {
                 the invalid line. An import keeps the keys that it wrote before that line."""),
         /** {@code /problems/unauthenticated}. */
         UNAUTHENTICATED(401, "unauthenticated", "Authentication required", """
-                Token authentication is on, and the token is missing, malformed or unknown.""", """
+                Token authentication is on, and the token is missing or invalid. For a token that was read,
+                the member `check` is `unknown`, `size`, `format`, `issuer`, `signature`, `audience`, `expiry`,
+                `not-before` or `session`.""", """
                 Send a valid token in the header `Authorization: Bearer <token>`, or as the password of
                 Basic authentication."""),
         /** {@code /problems/forbidden}. */

@@ -60,7 +60,10 @@ public final class KeyValueService {
 
     /** Stores a value of any size. */
     public Written put(Requester requester, Key key, Content content, WriteOptions options) throws IOException {
-        requester.principal().require(Action.PUT, key);
+        return new AuditedOperation(requester, Action.PUT, key).write(() -> store(requester, key, content, options));
+    }
+
+    private Written store(Requester requester, Key key, Content content, WriteOptions options) throws IOException {
         try (var _ = policies.admitBody(key, content.length());
                 IncomingBody body = new IncomingBody(content.bytes(), content.length(), large.limit().bytes(),
                         large.limit()::exceeded, admission)) {
@@ -78,14 +81,14 @@ public final class KeyValueService {
     /** Changes a value atomically. If the update keeps the expiry, the TTL applies only to a new key. */
     public Written update(Requester requester, Key key, Update update, boolean keepsExpiry, WriteOptions options)
             throws IOException {
-        requester.principal().require(Action.UPDATE, key);
-        return write(new Write(requester, key, update.kind(), options, new Write.Apply(update, keepsExpiry)));
+        return new AuditedOperation(requester, Action.UPDATE, key).write(
+                () -> write(new Write(requester, key, update.kind(), options, new Write.Apply(update, keepsExpiry))));
     }
 
     /** Deletes a key, which need not exist. */
     public Written delete(Requester requester, Key key, WriteOptions options) throws IOException {
-        requester.principal().require(Action.DELETE, key);
-        return write(new Write(requester, key, "DELETE", options, new Write.Delete()));
+        return new AuditedOperation(requester, Action.DELETE, key)
+                .write(() -> write(new Write(requester, key, "DELETE", options, new Write.Delete())));
     }
 
     private Written write(Write write) throws IOException {
@@ -95,12 +98,12 @@ public final class KeyValueService {
     /** Starts a put, or without a value a delete, when {@code turn} completes. Does not block. */
     public PendingOperation<Written> beginWrite(Requester requester, Key key, @Nullable Body value,
             WriteOptions options, CompletableFuture<?> turn) {
-        requester.principal().require(value == null ? Action.DELETE : Action.PUT, key);
         Write write = value == null
                 ? new Write(requester, key, "DELETE", options, new Write.Delete())
                 : new Write(requester, key, "PUT", options, new Write.Put(value));
-        return policies.begin(write, turn)
-                .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent()));
+        return new AuditedOperation(requester, value == null ? Action.DELETE : Action.PUT, key)
+                .beginWrite(() -> policies.begin(write, turn)
+                        .map(outcome -> results.written(outcome, options.idempotencyKey().isPresent())));
     }
 
     /** Reads a key. {@link Representation} describes the value, and {@link #transfer} delivers its bytes. */
@@ -119,8 +122,8 @@ public final class KeyValueService {
     /** Starts a read when {@code turn} completes or, if memory is short, when {@code next} does. Does not block. */
     public PendingOperation<Optional<Read.Value>> beginRead(Requester requester, Key key, CompletableFuture<?> turn,
             CompletableFuture<?> next) {
-        requester.principal().require(Action.READ, key);
-        return policies.beginRead(requester, key, turn, next);
+        return new AuditedOperation(requester, Action.READ, key)
+                .beginRead(() -> policies.beginRead(requester, key, turn, next));
     }
 
     /** The prefix below which the replaced values of a key are kept, if a policy keeps them. */

@@ -28,6 +28,7 @@ import io.kadmos.dht.register.Written;
 import io.kadmos.problem.Outcomes;
 import io.kadmos.problem.Problem;
 import io.kadmos.problem.Problem.Kind;
+import io.kadmos.service.api.KeyAudit;
 import io.kadmos.service.api.Requester;
 import io.kadmos.service.api.WriteOptions;
 import io.kadmos.service.limits.Admission;
@@ -110,6 +111,9 @@ public final class LockService {
             Result result = claim.length() == 0
                     ? tryForce(requester, key, options)
                     : tryRelease(requester, key, claim, options.conditions());
+            if (result instanceof Done(var written)) {
+                requester.audit().ended(requester.principal(), "UNLOCK", key, new KeyAudit.Changed(written));
+            }
             if (result != null) {
                 return reserve(requester, result);
             }

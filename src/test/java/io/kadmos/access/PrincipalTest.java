@@ -2,11 +2,14 @@ package io.kadmos.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import io.kadmos.access.issuer.Issuers;
+import io.kadmos.access.issuer.KeySource;
 import io.kadmos.dht.id.Key;
 import io.kadmos.problem.Problem;
 
@@ -22,7 +25,8 @@ final class PrincipalTest {
                 rules:
                   - prefix: carts/
                     allow: [write]
-            """));
+            """), new Issuers(_ -> () -> new KeySource.Published("", "")), new Sessions(List.of(), () -> ""),
+            InstantSource.system());
     private final Principal principal = authenticator.authenticate("token");
 
     @ParameterizedTest
@@ -34,7 +38,7 @@ final class PrincipalTest {
 
     @Test
     void losesItsPermissionsWhenTheTokenIsRevoked() {
-        authenticator.replace(new AccessTokens(List.of()));
+        authenticator.replace(AccessTokens.parse("tokens: []"));
         assertThat(status(Action.PUT, KEY)).isEqualTo(401);
     }
 

@@ -39,7 +39,7 @@ final class TokensFormatTest {
     void findsATokenByItsText() {
         AccessTokens tokens = AccessTokens.parse(FILE);
         assertThat(tokens.count()).isEqualTo(2);
-        assertThat(tokens.find("let me in").map(AccessToken::name)).contains("shop");
+        assertThat(tokens.find("let me in").map(token -> token.identities().getFirst())).contains("shop");
         assertThat(tokens.find("let me in ")).isEmpty();
         assertThat(tokens.find(HASH)).isEmpty();
     }

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -261,7 +262,7 @@ final class CliIT {
                 CliTest.HEADER + entry("rejected/a", "'etag':''") + line + "{\"keys\":2}\n");
         assertThat(run("restore", file.toString()).err()).contains("nothing was written");
         assertThat(run("list", "rejected/").succeeded()).isEmpty();
-        Exchanges direct = new Exchanges(Tls.unused(), "the-token-of-admin");
+        Exchanges direct = new Exchanges(Tls.unused(), () -> Optional.of("the-token-of-admin"));
         byte[] alone = (CliTest.HEADER + line + "{\"keys\":1}\n").getBytes(StandardCharsets.UTF_8);
         try (Response response = direct.send(url,
                 new Request("POST", "/cluster/import").body(Request.Body.of(alone)))) {

@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -251,7 +252,7 @@ final class CliTest {
             Nodes.pause(request.idleLimit().plusSeconds(2));
             respond(exchange, 200, 0, "");
         });
-        Exchanges exchanges = new Exchanges(Tls.unused(), null);
+        Exchanges exchanges = new Exchanges(Tls.unused(), Optional::empty);
         try (Response response = exchanges.send(url, request)) {
             assertThat(response.status()).isEqualTo(200);
         } finally {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.core.io.ClassPathResource;
 
+import io.kadmos.access.TestIssuer;
 import io.kadmos.http.OpenApiDocument.Operation;
 import io.kadmos.http.OpenApiDocument.Response;
 
@@ -171,6 +173,7 @@ final class OpenApiIT {
         askOneWithoutItsCluster();
         askOneWithAFullDisk(directory.resolve("data"));
         askOneWithPolicies(directory);
+        askOneWithAnIssuer(directory);
 
         assertThat(document.unseen()).isEmpty();
     }
@@ -236,7 +239,7 @@ final class OpenApiIT {
                         .contains("\"outcome\":\"not-applied\"", "\"retryable\":true");
             }
             Runnable release = gateway.holdUpLoop();
-            operations.stream().filter(each -> !each.path().equals(KEY))
+            operations.stream().filter(each -> !each.path().equals(KEY) && !each.path().startsWith("/auth/"))
                     .forEach(each -> happens(Call.of(each, 503), gateway));
             release.run();
         }
@@ -261,6 +264,20 @@ final class OpenApiIT {
             happens(new Call("put", KEY, "/kv/once/a", "one", 201), gateway);
             happens(new Call("put", KEY, "/kv/once/a", "two", 409), gateway);
             happens(Call.get("/cluster/usage", "", 200), gateway);
+        }
+    }
+
+    private void askOneWithAnIssuer(Path directory) throws IOException {
+        TestIssuer issuer = new TestIssuer("one");
+        try (RunningGateway gateway = RunningGateway.start("--kadmos.http.auth.mode=token",
+                issuer.writeFiles(directory))) {
+            String token = "Authorization: Bearer " + issuer.sign(TestIssuer.claims(Instant.now()));
+            happens(Call.get("/auth/whoami", "", 200).with(token), gateway);
+            happens(Call.post("/auth/session", "", NO_BODY, 200).with(token), gateway);
+            Files.delete(directory.resolve("keys.json"));
+            String rotated = "Authorization: Bearer " + new TestIssuer("two").sign(TestIssuer.claims(Instant.now()));
+            happens(Call.get("/auth/whoami", "", 503).with(rotated), gateway);
+            happens(Call.post("/auth/session", "", NO_BODY, 503).with(rotated), gateway);
         }
     }
 

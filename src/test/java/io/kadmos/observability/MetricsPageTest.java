@@ -7,6 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 import io.kadmos.GeneratedPage;
+import io.kadmos.access.AuditLog;
 import io.kadmos.dht.event.NodeEvent.CallEnd;
 import io.kadmos.dht.message.RequestType;
 import io.kadmos.service.policy.Policies;
@@ -69,6 +71,9 @@ final class MetricsPageTest {
                 () -> false).track(
                         Policies.parse("policies: [{prefix: gradle/, cache-size: 1GB}, {prefix: maven/, quota: 1GB}]"),
                         _ -> new PolicyEnforcer.CacheReads(new LongAdder(), new LongAdder()));
+        AccessMeters access = new AccessMeters(registry);
+        access.tokens(Optional::empty, () -> 0, () -> false);
+        access.audit(new AuditLog(AuditLog.Level.OFF, "node", _ -> {}));
         CallTimers calls = new CallTimers(registry);
         for (RequestType type : RequestType.values()) {
             calls.made(type.typeName(), CallEnd.ANSWERED);

@@ -111,7 +111,8 @@ final class ProcessClusterIT {
                 }
                 System.out.println("rolling restart: "
                         + clients.stream().mapToInt(KeepAliveClient::responses).sum() + " answers over "
-                        + clients.stream().mapToInt(KeepAliveClient::connections).sum() + " connections, the slowest in "
+                        + clients.stream().mapToInt(KeepAliveClient::connections).sum()
+                        + " connections, the slowest in "
                         + clients.stream().map(KeepAliveClient::slowestMillis).toList() + " ms");
                 assertThat(clients.stream().flatMap(each -> each.failures().stream())).isEmpty();
                 assertThat(clients).allMatch(each -> each.responses() > 100);

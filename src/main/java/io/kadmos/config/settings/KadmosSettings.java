@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
 
+import io.kadmos.access.AuditLog;
 import io.kadmos.dht.channel.ChannelSettings;
 import io.kadmos.dht.channel.Keyring;
 import io.kadmos.dht.id.Key;
@@ -27,7 +28,8 @@ import io.kadmos.dht.record.Configuration;
  */
 @ConfigurationProperties(prefix = "kadmos", ignoreUnknownFields = false)
 public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Replication replication, Kademlia kademlia,
-        Storage storage, Limits limits, Http http, Tracing tracing, Kubernetes kubernetes, Policies policies) {
+        Storage storage, Limits limits, Http http, Tracing tracing, Kubernetes kubernetes, Policies policies,
+        Audit audit) {
 
     private static final int MAX_K = 256;
     private static final Duration MIN_DEADLINE = Duration.ofMillis(100);
@@ -258,6 +260,15 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
     public record Policies(@Nullable String file) {}
 
     /**
+     * The audit log.
+     *
+     * @param level Which requests get a JSON line on standard output. With writes, these are changes, denials,
+     *        sessions, exports and administrative actions. With all, reads are included. The lines contain keys; see
+     *        docs/audit.md. Range: off, writes or all.
+     */
+    public record Audit(AuditLog.Level level) {}
+
+    /**
      * Size and memory limits.
      *
      * @param maxValueBytes Maximum size of a value. With auto, the limit is 1GB in a cluster with large values
@@ -426,7 +437,7 @@ public record KadmosSettings(NodeSection node, Cluster cluster, Peer peer, Repli
      * @param mode Client authentication. With none, anyone who can reach the port has full access. With token, every
      *        request needs a token, as a bearer token or as the password of Basic authentication, except for the
      *        console pages, health and the OpenAPI document. Range: none or token.
-     * @param tokensFile YAML file with token hashes and their permissions; see docs/security.md. Required with
+     * @param tokensFile YAML file with tokens, identities and their rules; see docs/security.md. Required with
      *        kadmos.http.auth.mode=token, and rejected otherwise. An edit applies within about 6 seconds; an invalid
      *        file is logged and the last valid tokens stay in use.
      */

@@ -20,8 +20,8 @@ final class HelpText {
             java -jar kadmos.jar --local-cluster              start five nodes in one process, for local trials
             java -jar kadmos.jar COMMAND [--help]             run a client command: status, get, put, delete,
                                                               list, watch, history, revert, usage, backup, restore,
-                                                              can-stop, drain, remove-node, recover, token,
-                                                              completion
+                                                              can-stop, drain, remove-node, recover, token, login,
+                                                              whoami, completion
             java -jar kadmos.jar --help                       print this help
             java -jar kadmos.jar --version                    print the version
 

@@ -3,6 +3,7 @@ package io.kadmos.dht.channel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 import io.kadmos.dht.record.Bytes;
@@ -59,6 +60,13 @@ public final class Keyring {
     public static Keyring insecure(String clusterName) {
         byte[] known = ("kadmos-insecure-v1\0" + clusterName).getBytes(StandardCharsets.UTF_8);
         return new Keyring(List.of(key(Hashes.sha256(known))));
+    }
+
+    /** An HMAC key from each secret, the primary one first. The keys of one purpose reveal nothing about others. */
+    public List<SecretKey> derive(String purpose) {
+        return keys.stream()
+                .map(key -> new SessionKeys().derive(key, purpose.getBytes(StandardCharsets.UTF_8), "HmacSHA256"))
+                .toList();
     }
 
     /** The key that encrypts outgoing datagrams. */

@@ -25,10 +25,14 @@ final class SessionKeys {
 
     SecretKey derive(ClusterKey key, long senderInstance) {
         byte[] info = ByteBuffer.allocate(LABEL.length + Long.BYTES).put(LABEL).putLong(senderInstance).array();
+        return derive(key, info, "AES");
+    }
+
+    SecretKey derive(ClusterKey key, byte[] info, String algorithm) {
         HKDFParameterSpec parameters = HKDFParameterSpec.ofExtract().addIKM(key.secret().array()).thenExpand(info,
                 KEY_BYTES);
         try {
-            return hkdf.deriveKey("AES", parameters);
+            return hkdf.deriveKey(algorithm, parameters);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot derive a key from " + key, e);
         }

@@ -80,7 +80,12 @@ public final class BrowserRules {
      * @param loopbackOnly whether the node listens on loopback only; then the default is strict, unless it has tokens
      */
     public boolean allowsHost(String header, boolean loopbackOnly) {
-        if (anyHost || (hosts.isEmpty() && (!loopbackOnly || hasTokens))) {
+        return allowsHostWithoutToken(header, loopbackOnly && !hasTokens);
+    }
+
+    /** Like {@link #allowsHost}, for an anonymous read, which no token protects from DNS rebinding. */
+    public boolean allowsHostWithoutToken(String header, boolean loopbackOnly) {
+        if (anyHost || (hosts.isEmpty() && !loopbackOnly)) {
             return true;
         }
         return Authority.parse(header).filter(asked -> asked.isLoopback() || (!hosts.isEmpty() && asked.isAddress())

@@ -6,7 +6,6 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.kadmos.problem.Problem;
@@ -18,11 +17,10 @@ import io.kadmos.problem.Problem.Kind;
  */
 final class Credentials {
 
-    /** The characters of RFC 6750 §2.1. The limit exceeds any useful token, and keeps hashing cheap. */
-    private static final String TOKEN = "([A-Za-z0-9._~+/-]{1,512}=*)";
-    private static final Pattern BEARER = Pattern.compile("(?i:Bearer) +" + TOKEN + " *");
-    private static final Pattern BASIC = Pattern.compile("(?i:Basic) +([^ ]+) *");
-    private static final Pattern USER_AND_PASSWORD = Pattern.compile("[^:]*:" + TOKEN);
+    /** The characters of RFC 6750 §2.1. */
+    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+    /** The characters of a longer token, a JWT, are checked when it is verified, and not on every request. */
+    private static final int MAX_CHECKED_CHARACTERS = 256;
 
     private Credentials() {}
 
@@ -34,16 +32,18 @@ final class Credentials {
                     + " the password of Basic authentication");
         }
         String header = headers.size() == 1 ? headers.getFirst() : "";
-        return group(BEARER, header)
-                .or(() -> group(BASIC, header).flatMap(Credentials::decode)
-                        .flatMap(pair -> group(USER_AND_PASSWORD, pair)))
+        return after("Bearer ", header)
+                .or(() -> after("Basic ", header).flatMap(Credentials::decode).filter(pair -> pair.contains(":"))
+                        .map(pair -> pair.substring(pair.indexOf(':') + 1)))
+                .filter(token -> token.length() > MAX_CHECKED_CHARACTERS || TOKEN.matcher(token).matches())
                 .orElseThrow(() -> unauthenticated("the request must have exactly one Authorization header: \"Bearer"
                         + " <token>\", or Basic with the token as the password"));
     }
 
-    private static Optional<String> group(Pattern pattern, String text) {
-        Matcher matcher = pattern.matcher(text);
-        return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
+    private static Optional<String> after(String scheme, String header) {
+        return header.regionMatches(true, 0, scheme, 0, scheme.length())
+                ? Optional.of(header.substring(scheme.length()).strip())
+                : Optional.empty();
     }
 
     private static Optional<String> decode(String base64) {

@@ -3,9 +3,11 @@ package io.kadmos.http.access;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.springframework.stereotype.Component;
 
+import io.kadmos.access.AccessToken;
 import io.kadmos.access.Authenticator;
 import io.kadmos.access.Permission;
 import io.kadmos.access.Principal;
@@ -24,6 +26,8 @@ public final class TokenAuthorization {
     private static final Pattern OPEN = Pattern
             .compile("/|/console|/console/.*|/actuator/health|/actuator/health/.*|/v3/api-docs");
 
+    private static final Pattern PLAIN_QUERY = Pattern.compile("(?:(?:consistency|ttl)=\\w+(?:&|$)){0,2}");
+
     private final Optional<Authenticator> authenticator;
     private final Routes routes;
 
@@ -41,12 +45,53 @@ public final class TokenAuthorization {
         return isOn() ? (Principal) Objects.requireNonNull(request.getAttribute(PRINCIPAL)) : Principal.UNRESTRICTED;
     }
 
-    /** Attaches the principal to a request. @throws Problem if the request is not allowed, or its key is invalid */
-    public void check(HttpServletRequest request) {
+    /** Who has sent a request; empty if that is unknown, or the request was rejected before {@link #check}. */
+    static Optional<AccessToken> tokenOf(HttpServletRequest request) {
+        return Optional.ofNullable((Principal) request.getAttribute(PRINCIPAL)).map(Principal::token);
+    }
+
+    /**
+     * Attaches the principal to a request.
+     *
+     * @param isHostAllowed whether a node without tokens would accept the request's {@code Host} header
+     * @throws Problem if the request is not allowed, or its key is invalid
+     */
+    public void check(HttpServletRequest request, BooleanSupplier isHostAllowed) {
         String path = request.getRequestURI();
-        if (authenticator.isPresent() && !OPEN.matcher(path).matches()) {
-            Principal principal = authenticator.get().authenticate(Credentials.token(request));
-            request.setAttribute(PRINCIPAL, principal);
+        if (authenticator.isEmpty()) {
+            request.setAttribute(PRINCIPAL, Principal.UNRESTRICTED);
+        } else if (!OPEN.matcher(path).matches()) {
+            Optional<Principal> anyone = anonymous(request);
+            boolean isAnonymous = anyone.isPresent() && request.getHeader("Authorization") == null
+                    && isHostAllowed.getAsBoolean();
+            Principal client = isAnonymous
+                    ? anyone.get()
+                    : authenticator.get().authenticate(Credentials.token(request));
+            request.setAttribute(PRINCIPAL, anyone.map(client::withPermissionsOf).orElse(client));
+            if (anyone.isEmpty() && !path.equals(AuthController.WHOAMI)) {
+                authorize(client, request, path);
+            }
+        }
+    }
+
+    /** Only a plain read of one key: a filtered listing would mislead a client that awaits a challenge. */
+    private Optional<Principal> anonymous(HttpServletRequest request) {
+        String method = request.getMethod();
+        String query = request.getQueryString();
+        if (!authenticator.orElseThrow().hasAnonymousReads() || !(method.equals("GET") || method.equals("HEAD"))
+                || (query != null && !PLAIN_QUERY.matcher(query).matches())) {
+            return Optional.empty();
+        }
+        return routes.keyOf(request.getRequestURI()).filter(key -> !key.text().endsWith("/"))
+                .flatMap(authenticator.orElseThrow()::anonymous);
+    }
+
+    private void authorize(Principal principal, HttpServletRequest request, String path) {
+        if (principal.token().type() == AccessToken.Type.JWT && principal.token().identities().isEmpty()) {
+            throw Principal.forbidden("the token is valid, but its claims match no identity in the tokens file; its"
+                    + " subject is " + principal.token().subject());
+        }
+        if (!path.equals(AuthController.SESSION)) {
             routes.frontEnd(path).ifPresentOrElse(frontEnd -> frontEnd.authorize(principal, request),
                     () -> requireAdmin(principal, path.equals("/cluster/export")));
         }

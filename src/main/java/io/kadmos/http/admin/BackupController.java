@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 import io.kadmos.dht.register.Conditions;
 import io.kadmos.dht.register.Conditions.Tags;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Parameters;
 import io.kadmos.http.common.Query;
@@ -75,6 +77,7 @@ final class BackupController {
             }
         }
         if (!succeeded) {
+            RequestAudit.add(request, Map.of("outcome", "failed"));
             response.flushBuffer();
             ServedConnection.abortResponse(request);
         }
@@ -117,8 +120,11 @@ final class BackupController {
         BodyRules.requireLength(request);
         Rules rules = new Rules(RequestHeaders.idempotencyKey(request).orElseGet(this::newName),
                 conditions(new Query(request.getQueryString())));
+        RequestAudit.add(request, Map.of("outcome", "unknown")); // a failed import keeps the keys that it has written
         try {
             Tally tally = backups.importFrom(() -> open(request), rules);
+            RequestAudit.add(request, Map.of("outcome", "applied", "imported", tally.imported(), "skipped",
+                    tally.skipped(), "failed", tally.failed()));
             Optional<End> partial = tally.partial();
             return new Summary(tally.imported(), tally.skipped(), tally.failed(),
                     partial.map(End::missing).orElse(null),

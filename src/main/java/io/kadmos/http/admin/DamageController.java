@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +23,7 @@ import io.kadmos.dht.register.KeyPage;
 import io.kadmos.dht.register.ListOutcome;
 import io.kadmos.dht.register.NotApplied;
 import io.kadmos.dht.register.Read;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Parameters;
@@ -147,6 +149,7 @@ final class DamageController {
                 giveUp(key, decided);
             }
         }
+        RequestAudit.add(request, Map.of("lost", decided.lost));
         return decided;
     }
 

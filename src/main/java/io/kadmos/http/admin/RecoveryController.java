@@ -3,6 +3,7 @@ package io.kadmos.http.admin;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,6 +19,7 @@ import io.kadmos.dht.record.Member;
 import io.kadmos.dht.record.RecoveryOrder;
 import io.kadmos.dht.record.RecoveryOrder.Intent;
 import io.kadmos.dht.record.RecoveryOutcome;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyReader;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Parameters;
@@ -52,6 +54,7 @@ final class RecoveryController {
     @Parameters("confirm")
     RecoveryView recover(HttpServletRequest request) throws IOException {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
+        auditPreview(request, confirmed);
         BodyRules.refuseForms(request, "application/json");
         LostDisks lost = lostDisks(request);
         NodeStatus status = operations.status();
@@ -63,6 +66,7 @@ final class RecoveryController {
     @Parameters("confirm")
     RecoveryView giveUp(@PathVariable("id") String id, HttpServletRequest request) {
         Optional<String> confirmed = new Query(request.getQueryString()).once("confirm");
+        auditPreview(request, confirmed);
         Id node = node(id);
         NodeStatus status = operations.status();
         Intent intent = isConfirmed(confirmed, status) ? Intent.FORCE_REMOVE : Intent.PREVIEW_FORCE_REMOVE;
@@ -75,6 +79,12 @@ final class RecoveryController {
         RecoveryOutcome.Report report = run(disks, intent);
         return RecoveryView.of(new RecoveryOutcome.Report(report.clusterId(), List.copyOf(disks), report.losses(), 0),
                 confirmed.isEmpty(), status);
+    }
+
+    private static void auditPreview(HttpServletRequest request, Optional<String> confirmed) {
+        if (confirmed.isEmpty()) {
+            RequestAudit.add(request, Map.of("outcome", "not-applied"));
+        }
     }
 
     private static Id node(String id) {

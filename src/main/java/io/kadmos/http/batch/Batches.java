@@ -5,6 +5,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 import io.kadmos.access.ClientNetwork;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.Exchange;
 import io.kadmos.http.common.Query;
@@ -52,6 +54,7 @@ public final class Batches {
         HttpServletRequest request = exchange.request();
         HttpServletResponse response = exchange.response();
         check(request);
+        RequestAudit.add(request, Map.of("outcome", "unknown")); // a batch has a line of its own only if it breaks off
         MemoryBudget budget = parts.admission().newAccount();
         LineReader lines = new LineReader(request.getInputStream(), parts.parser().maxLineBytes(), budget,
                 System::nanoTime);

@@ -10,6 +10,7 @@ import io.kadmos.access.Principal;
 import io.kadmos.http.connection.ServedConnection;
 import io.kadmos.http.problem.ProblemWriter;
 import io.kadmos.problem.Problem;
+import io.kadmos.service.api.KeyAudit;
 import io.kadmos.service.api.Requester;
 
 /**
@@ -34,11 +35,12 @@ public final class FrontEndServlet extends HttpServlet {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Principal principal = principals.apply(request);
+        KeyAudit audit = request.getAttribute(KeyAudit.class.getName()) instanceof KeyAudit on ? on : KeyAudit.NONE;
         RequestTracing.Traced traced = tracing.begin(request);
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR; // if the handler throws
         try {
             frontEnd.handle(new Exchange(request, response,
-                    new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run())));
+                    new Requester(principal, traced.trace(), () -> ServedConnection.renewal(request).run(), audit)));
             status = response.getStatus();
         } catch (Problem problem) {
             problems.write(EntityTags.explainWeakTag(problem, request), request, response);

@@ -1,6 +1,7 @@
 package io.kadmos.http.common;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -10,6 +11,9 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Component;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+
+import io.kadmos.dht.id.Key;
+import io.kadmos.problem.Problem;
 
 /**
  * Maps paths to their front ends, and to their labels
@@ -37,6 +41,15 @@ public final class Routes {
             }
         }
         return Optional.empty();
+    }
+
+    /** The key that a raw path names; empty if it names no valid key. */
+    public Optional<Key> keyOf(@Nullable String rawPath) {
+        try {
+            return frontEnd(rawPath).map(each -> each.paths().parse(Objects.requireNonNull(rawPath)));
+        } catch (Problem _) { // the front end reports it
+            return Optional.empty();
+        }
     }
 
     /** The methods of a path's front end, or for other paths those of keys. */

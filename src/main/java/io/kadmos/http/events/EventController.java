@@ -13,6 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import io.kadmos.access.ClientNetwork;
 import io.kadmos.dht.node.NodeStatus;
+import io.kadmos.http.access.TokenAuthorization;
 import io.kadmos.http.admin.ClusterView;
 import io.kadmos.http.admin.NodesView;
 import io.kadmos.http.connection.EventStreamWriter;
@@ -32,8 +33,10 @@ final class EventController {
     private final EventFeed feed;
     private final ClusterService operations;
     private final JsonMapper json;
+    private final TokenAuthorization authorization;
 
-    EventController(EventFeed feed, ClusterService operations, JsonMapper json) {
+    EventController(EventFeed feed, ClusterService operations, JsonMapper json, TokenAuthorization authorization) {
+        this.authorization = authorization;
         this.feed = feed;
         this.operations = operations;
         this.json = json;
@@ -53,7 +56,8 @@ final class EventController {
         try {
             NodeStatus status = operations.status();
             EventMessage snapshot = EventMessage.snapshot(ClusterView.of(status), NodesView.of(status));
-            EventStreamWriter.start(request, response, new EventStream(json, feed, buffer, snapshot));
+            EventStreamWriter.start(request, response,
+                    new EventStream(json, feed, buffer, snapshot, authorization.principal(request)));
             isStarted = true;
         } catch (IOException e) {
             LOG.debug("subscriber disconnected", e);

@@ -7,8 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
+import io.kadmos.access.Permission;
+import io.kadmos.access.Principal;
 import io.kadmos.dht.event.NodeEvent;
 import io.kadmos.http.connection.EventStreamWriter;
+import io.kadmos.problem.Problem;
 
 /**
  * Writes cluster events to one subscriber: a snapshot, then events, and a comment after two idle seconds so that both
@@ -30,11 +33,13 @@ final class EventStream implements EventStreamWriter.Source {
     private final EventBuffer buffer;
     private final EventFeed feed;
     private final EventMessage snapshot;
+    private final Principal principal;
     /** Distinguishes the message IDs of this stream from those of the subscriber's other streams. */
     private final long beganMillis = System.currentTimeMillis();
     private long messages;
 
-    EventStream(JsonMapper json, EventFeed feed, EventBuffer buffer, EventMessage snapshot) {
+    EventStream(JsonMapper json, EventFeed feed, EventBuffer buffer, EventMessage snapshot, Principal principal) {
+        this.principal = principal;
         this.json = json;
         this.feed = feed;
         this.buffer = buffer;
@@ -47,7 +52,7 @@ final class EventStream implements EventStreamWriter.Source {
         buffer.onClose(writer::close); // also ends a write that is waiting for a slow client
         writer.write(ascii("retry: " + RETRY.toMillis() + "\n"));
         write(List.of(snapshot), writer);
-        while (!buffer.isClosed()) {
+        while (!buffer.isClosed() && isAllowed()) {
             List<NodeEvent> events = buffer.take(HEARTBEAT);
             if (events.isEmpty()) {
                 writer.write(ascii(":\n\n"));
@@ -55,6 +60,14 @@ final class EventStream implements EventStreamWriter.Source {
                 write(EventMessage.of(events), writer);
                 Thread.sleep(GATHERING);
             }
+        }
+    }
+
+    private boolean isAllowed() {
+        try {
+            return principal.has(Permission.ADMIN);
+        } catch (Problem _) { // expired or revoked, which the subscriber learns when it reconnects
+            return false;
         }
     }
 

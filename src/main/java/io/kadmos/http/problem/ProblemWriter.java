@@ -29,6 +29,7 @@ public final class ProblemWriter {
 
     /** Writes the response, unless it is already committed. */
     public void write(Problem problem, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        request.setAttribute(Problem.class.getName(), problem); // for the audit log
         if (response.isCommitted()) {
             return;
         }

@@ -21,12 +21,14 @@ final class AccessValve extends ValveBase {
 
     private final RateLimit limit;
     private final TokenAuthorization authorization;
+    private final BrowserValve browsers;
     private final ProblemWriter problems;
 
-    AccessValve(RateLimit limit, TokenAuthorization authorization, ProblemWriter problems) {
+    AccessValve(RateLimit limit, TokenAuthorization authorization, BrowserValve browsers, ProblemWriter problems) {
         super(true);
         this.limit = limit;
         this.authorization = authorization;
+        this.browsers = browsers;
         this.problems = problems;
     }
 
@@ -37,7 +39,7 @@ final class AccessValve extends ValveBase {
                 if (limit.isOn() && !request.getRequestURI().startsWith("/console/")) {
                     limit.count(ClientNetwork.of(request.getRemoteAddr()));
                 }
-                authorization.check(request);
+                authorization.check(request, () -> browsers.allowsHostWithoutToken(request));
             }
         } catch (Problem problem) {
             problems.write(problem, request, response);

@@ -70,6 +70,10 @@ final class BrowserValve extends ValveBase {
         }
     }
 
+    boolean allowsHostWithoutToken(Request request) {
+        return rules.allowsHostWithoutToken(host(request), listensOnLoopbackOnly(request));
+    }
+
     /** The origin if it is allowed. An image or a script of another page comes without one, and cannot be allowed. */
     private @Nullable String allowed(@Nullable String origin) {
         return origin != null && rules.allowsOrigin(origin) ? origin : null;

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.HandlerMapping;
 
+import io.kadmos.access.AuditLog;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.Routes;
 
 /**
@@ -26,15 +28,18 @@ final class RequestLog extends ValveBase implements AccessLog {
 
     private final RequestListener listener;
     private final Routes routes;
+    private final AuditLog audit;
 
-    RequestLog(RequestListener listener, Routes routes) {
+    RequestLog(RequestListener listener, Routes routes, AuditLog audit) {
         super(true);
         this.listener = listener;
         this.routes = routes;
+        this.audit = audit;
     }
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
+        RequestAudit.begin(audit, request, routes);
         getNext().invoke(request, response);
         if (request.isAsync()) {
             log(request, response, System.nanoTime() - request.getCoyoteRequest().getStartTimeNanos());
@@ -45,8 +50,13 @@ final class RequestLog extends ValveBase implements AccessLog {
     @Override
     public void log(Request request, Response response, long elapsedNanos) {
         if (request.getAttribute(REPORTED) == null) {
+            RequestAudit.end(request, response);
             listener.responded(request, response, route(request), Duration.ofNanos(elapsedNanos));
         }
+    }
+
+    boolean isAudited() {
+        return audit.level() != AuditLog.Level.OFF;
     }
 
     private @Nullable String route(Request request) {

@@ -51,10 +51,10 @@ final class TomcatEdge implements WebServerFactoryCustomizer<TomcatServletWebSer
 
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
-        factory.addEngineValves(requests, new EdgeValve(problems, routes),
-                new BrowserValve(browsers, routes, problems));
-        if (limit.isOn() || authorization.isOn()) {
-            factory.addEngineValves(new AccessValve(limit, authorization, problems));
+        BrowserValve browserValve = new BrowserValve(browsers, routes, problems);
+        factory.addEngineValves(requests, new EdgeValve(problems, routes), browserValve);
+        if (limit.isOn() || authorization.isOn() || requests.isAudited()) {
+            factory.addEngineValves(new AccessValve(limit, authorization, browserValve, problems));
         }
         factory.addConnectorCustomizers(TomcatEdge::leavePathsAlone);
         guard(factory, problems);

@@ -206,7 +206,7 @@ final class DavWrites {
         try {
             ServedConnection.markStream(exchange.request(), true);
             ServedConnection.markWaiting(exchange.request());
-            failures = work.run(new Requester(exchange.requester().principal()));
+            failures = work.run(exchange.requester().detached(null));
         } catch (Problem problem) {
             throw problem.kind() == Kind.FORBIDDEN ? problem : problem.with("outcome", "unknown");
         } finally {

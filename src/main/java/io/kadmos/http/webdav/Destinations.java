@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.net.URL;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.kadmos.dht.id.Key;
+import io.kadmos.http.access.RequestAudit;
 import io.kadmos.http.common.BodyRules;
 import io.kadmos.http.common.KeyPath;
 import io.kadmos.http.problem.ProxyPrefix;
@@ -33,8 +35,10 @@ public final class Destinations {
         if (!overwrite.matches("[TtFf]")) {
             throw Problem.invalid(Kind.BAD_REQUEST, "Overwrite", overwrite, "T or F");
         }
-        return new Transfer(paths.parse(request.getRequestURI()), destination(request, paths),
+        var transfer = new Transfer(paths.parse(request.getRequestURI()), destination(request, paths),
                 request.getMethod().equals("MOVE"), overwrite.equalsIgnoreCase("T"));
+        RequestAudit.add(request, Map.of("destination", transfer.destination().text()));
+        return transfer;
     }
 
     /** A condition must not be ignored, because the write would then be unconditional. */

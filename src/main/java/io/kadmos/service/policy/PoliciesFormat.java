@@ -47,6 +47,14 @@ final class PoliciesFormat {
     static Policies parse(String yaml) {
         Node root = YamlSyntax.parse(yaml).orElseThrow(
                 () -> new IllegalArgumentException("the file is empty; write \"policies: []\" for no policies"));
+        try {
+            return parse(root);
+        } catch (IllegalArgumentException e) {
+            throw YamlSyntax.withInvisibleCharacter(yaml, e);
+        }
+    }
+
+    private static Policies parse(Node root) {
         Node list = required(root, members(root, "the file", "policies"), "policies");
         if (!(list instanceof SequenceNode entries)) {
             throw invalid(list, "policies must be a list; write [] for no policies");

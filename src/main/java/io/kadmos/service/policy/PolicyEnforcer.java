@@ -133,7 +133,7 @@ public final class PolicyEnforcer {
         if (policies.of(write.key()) == null) {
             return store.begin(write, turn);
         }
-        Requester detached = new Requester(write.requester().principal(), write.requester().trace(), () -> {});
+        Requester detached = write.requester().detached(write.requester().trace());
         CompletableFuture<WriteOutcome> result = turn.thenApplyAsync(_ -> {
             try {
                 return write(new Write(detached, write.key(), write.kind(), write.options(), write.change()));

@@ -1,0 +1,134 @@
+package io.kadmos.access;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/** Reads the named entries of the tokens file, with errors that name the line, the entry and the cause. */
+final class YamlEntries {
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+
+    /** The line in which each unique value was first seen. */
+    private final Map<String, Integer> seen = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
+    private String kind = "";
+    /** The entry that is being parsed, as messages name it. */
+    private String entry = "";
+
+    /** Parses the entries of an optional section. */
+    <T> List<T> section(Node root, String name, String ofEach, int max, Function<Node, T> parser) {
+        List<T> parsed = new ArrayList<>();
+        kind = ofEach;
+        for (Node each : find(root, name).isPresent() ? list(root, name, max) : List.<Node>of()) {
+            entry = ", " + kind + " " + find(each, "name").flatMap(YamlEntries::asText)
+                    .filter(NAME.asMatchPredicate()).orElse("number " + (parsed.size() + 1));
+            parsed.add(parser.apply(each));
+        }
+        entry = "";
+        return parsed;
+    }
+
+    String name(Node node) {
+        String name = text(node, "name");
+        if (!NAME.matcher(name).matches()) {
+            throw invalid(member(node, "name"), "name must be 1 to 64 letters, digits, dots, hyphens and underscores,"
+                    + " and begin with a letter or digit");
+        }
+        requireUnique(node, "name", name);
+        return name;
+    }
+
+    /** A text, number or date as it is written. */
+    String literal(Node node, String name) {
+        if (!(node instanceof ScalarNode scalar) || scalar.getTag().equals(Tag.NULL) || scalar.getValue().isBlank()) {
+            throw invalid(node, name + " must have one value, such as a text or a number");
+        }
+        if (YamlSyntax.INVISIBLE.matcher(scalar.getValue()).find()) {
+            throw invalid(node, name + " must not contain invisible characters");
+        }
+        return scalar.getValue();
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    void warnIf(boolean condition, Node node, String warning) {
+        if (condition) {
+            warnings.add(position(node) + warning);
+        }
+    }
+
+    void requireUnique(Node mapping, String name, String value) {
+        Node node = member(mapping, name);
+        Integer first = seen.putIfAbsent(kind + " " + name + " " + value, line(node));
+        if (first != null) {
+            throw invalid(node, name + " must be unique, but is also used in line " + first);
+        }
+    }
+
+    void requireOnly(Node node, String what, List<String> names) {
+        if (!(node instanceof MappingNode mapping)) {
+            throw invalid(node, what + " must be a mapping with " + String.join(", ", names));
+        }
+        for (NodeTuple each : mapping.getValue()) {
+            if (asText(each.getKeyNode()).filter(names::contains).isEmpty()) {
+                throw invalid(each.getKeyNode(),
+                        what + " has an unknown member; it must have only " + String.join(", ", names));
+            }
+        }
+    }
+
+    List<Node> list(Node mapping, String name, int max) {
+        Node node = member(mapping, name);
+        if (node instanceof SequenceNode list && list.getValue().size() <= max) {
+            return list.getValue();
+        }
+        throw invalid(node, name + " must be a list of at most " + max + " entries, such as [a, b] or []");
+    }
+
+    String text(Node mapping, String name) {
+        Node node = member(mapping, name);
+        return asText(node).orElseThrow(() -> invalid(node, name + " must be text; put it in quotes"));
+    }
+
+    Node member(Node mapping, String name) {
+        return find(mapping, name).orElseThrow(() -> invalid(mapping, name + " is missing"));
+    }
+
+    static Optional<Node> find(Node node, String name) {
+        return node instanceof MappingNode mapping
+                ? mapping.getValue().stream().filter(each -> asText(each.getKeyNode()).equals(Optional.of(name)))
+                        .map(NodeTuple::getValueNode).findFirst()
+                : Optional.empty();
+    }
+
+    static Optional<String> asText(Node node) {
+        return node instanceof ScalarNode scalar && scalar.getTag().equals(Tag.STR)
+                ? Optional.of(scalar.getValue())
+                : Optional.empty();
+    }
+
+    IllegalArgumentException invalid(Node node, String cause) {
+        return new IllegalArgumentException(position(node) + cause);
+    }
+
+    String position(Node node) {
+        return "line " + line(node) + entry + ": ";
+    }
+
+    static int line(Node node) {
+        return node.getStartMark().getLine() + 1;
+    }
+}
