@@ -75,6 +75,20 @@ auth:
   existingSecret: ""
   # - { name: web, sha256: "<of the token>", rules: [{ prefix: web/, allow: [read, write, delete] }] }
   tokens: []
+  # Pods use a projected token instead of a Secret. See docs/identities.md. The default namespace is the release's.
+  # - { name: api, namespace: shop, rules: [{ prefix: carts/, allow: [read, write, delete] }] }
+  serviceAccounts: []
+  # The audience of those tokens. If empty, the Service and its namespace, such as kadmos.default.
+  audience: ""
+  # Further sections of the tokens file, for CI jobs and public prefixes.
+  issuers: []
+  identities: []
+  anonymous:
+    read: []
+
+audit:
+  # "off", writes or all. The lines go to the pods' standard output. See docs/audit.md.
+  level: "off"
 
 secretsJob:
   # A hook Job creates the generated Secrets once. If this or rbac.create is false, they are part of the manifest

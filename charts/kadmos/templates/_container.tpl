@@ -114,6 +114,9 @@ volumeMounts:
 - { name: KADMOS_HTTP_AUTH_MODE, value: token }
 - { name: KADMOS_HTTP_AUTH_TOKENSFILE, value: /etc/kadmos/tokens/tokens.yaml }
 {{- end }}
+{{- if has (.Values.audit).level (list "writes" "all") }}
+- { name: KADMOS_AUDIT_LEVEL, value: {{ .Values.audit.level }} }
+{{- end }}
 {{- if .Values.policies }}
 - { name: KADMOS_POLICIES_FILE, value: /etc/kadmos/policies/policies.yaml }
 {{- end }}

@@ -8,6 +8,9 @@
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
 {{- $plan = merge $plan (dict "tokensFile" (include "kadmos.tokensSecretName" .) "tokens" .Values.auth.tokens
     "generatedTokens" (include "kadmos.generatedTokens" . | fromYamlArray)) }}
+{{- with include "kadmos.identitySections" . }}
+{{- $_ := set $plan "otherSections" . }}
+{{- end }}
 {{- $secrets = append $secrets $plan.tokensFile }}
 {{- range $plan.generatedTokens }}
 {{- $secrets = append $secrets .secret }}

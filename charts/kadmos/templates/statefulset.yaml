@@ -6,6 +6,10 @@
 {{- with .Values.auth.tokens }}
 {{- $_ := set $annotations "kadmos.io/tokens-checksum" (toJson . | sha256sum) }}
 {{- end }}
+{{- $identities := include "kadmos.identitySections" . }}
+{{- with $identities }}
+{{- $_ := set $annotations "kadmos.io/identities-checksum" (sha256sum .) }}
+{{- end }}
 {{- $podAnnotations := merge (dict) .Values.podAnnotations .Values.commonAnnotations (include "kadmos.meshAnnotations" . | fromYaml) }}
 {{- if .Values.scaleDownDetection.enabled }}
 {{- $podAnnotations = merge $podAnnotations (dict "kadmos.io/safe-stop" "true") }}
@@ -64,7 +68,7 @@ spec:
       {{- trim . | nindent 6 }}
       {{- end }}
       serviceAccountName: {{ include "kadmos.serviceAccountName" . }}
-      automountServiceAccountToken: {{ or .Values.scaleDownDetection.enabled (eq (include "kadmos.zoneSource" .) "endpointSlice") }}
+      automountServiceAccountToken: {{ or .Values.scaleDownDetection.enabled (eq (include "kadmos.zoneSource" .) "endpointSlice") (contains "kubernetes: true" $identities) }}
       # Service link variables could be mistaken for settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}

@@ -22,4 +22,5 @@ metadata:
 stringData:
   tokens.yaml: |
     {{- dict "tokens" (concat $entries (default list .Values.auth.tokens)) | toYaml | nindent 4 }}
+    {{- with include "kadmos.identitySections" . }}{{ nindent 4 . }}{{ end }}
 {{- end }}

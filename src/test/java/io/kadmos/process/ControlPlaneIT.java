@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
+import io.kadmos.http.RunningGateway;
+
 /** Operates the chart with Helm 3 and 4 on a real Kubernetes control plane, as its README describes. */
 @Order(2)
 @Tag("long")
@@ -85,6 +87,31 @@ final class ControlPlaneIT {
         release.helm("install", UNCHECKED + " --set=backup.enabled=true");
         expectSecrets(release, ROTATED, token);
         assertThat(release.uids("persistentvolumeclaims")).hasSize(4).isEqualTo(claims);
+    }
+
+    @Test
+    void aServiceAccountUsesThePrefixThatTheValuesGrant(@TempDir Path directory) throws Exception {
+        HelmRelease release = HelmRelease.create(plane, kubelet, "helm4");
+        release.helm("install", UNCHECKED + " --set-json=auth.serviceAccounts=[{\"name\":\"api\",\"rules\":"
+                + "[{\"prefix\":\"carts/\",\"allow\":[\"write\"]}]}]");
+        release.kubectl("create", "serviceaccount", "api");
+        Files.writeString(directory.resolve("token"), release.kubectl("create", "token", "kadmos"));
+        Files.copy(plane.certificate(), directory.resolve("ca.crt"));
+        Path file = Files.writeString(directory.resolve("tokens.yaml"), tokensFile(release));
+        try (RunningGateway node = RunningGateway.start("--kadmos.http.auth.mode=token",
+                "--kadmos.http.auth.tokens-file=" + file, "--kadmos.kubernetes.service-account-dir=" + directory,
+                "--kadmos.kubernetes.api-server=https://127.0.0.1:" + plane.port())) {
+            String audience = "--audience=kadmos." + release.namespace();
+            String bearer = "Authorization: Bearer ";
+            String token = bearer + release.kubectl("create", "token", "api", audience).strip();
+            release.until("a write", () -> node.put("/kv/carts/1", "x", token).statusCode() < 300);
+            assertThat(node.put("/kv/other", "x", token).statusCode()).isEqualTo(403);
+            assertThat(node.put("/kv/carts/1", "x",
+                    bearer + release.kubectl("create", "token", "kadmos", audience).strip()).statusCode())
+                    .isEqualTo(403);
+            assertThat(node.put("/kv/carts/1", "x", bearer + release.kubectl("create", "token", "api").strip()).body())
+                    .contains("\"check\":\"audience\"");
+        }
     }
 
     static List<Arguments> releasedCharts() throws IOException {
