@@ -16,6 +16,9 @@ public final class TokenBenchmark {
 
     /** Makes the token as long as that of a pod, about 1,100 characters. */
     private static final int PADDING = 600;
+    /** As long as those of {@code kadmos token create}. */
+    private static final String STATIC = "0123456789abcdef".repeat(4);
+    private static final String STATIC_HASH = "a8ae6e6ee929abea3afcfc5258c8ccd6f85273e0d4626d26c7279f3250f77c8e";
     private static final int REQUESTS = 200;
     private static final int OK = 200;
 
@@ -26,17 +29,22 @@ public final class TokenBenchmark {
         LoadOptions options = LoadOptions.parse(arguments).getFirst();
         Path directory = Files.createTempDirectory("kadmos-tokens");
         TestIssuer issuer = new TestIssuer("one");
-        List<String> java = List.of("-Dkadmos.http.auth.mode=token", issuer.writeFiles(directory).replace("--", "-D"));
+        List<String> java = new ArrayList<>(options.java());
+        java.addAll(List.of("-Dkadmos.http.auth.mode=token", issuer.writeFiles(directory).replace("--", "-D")));
+        Files.writeString(directory.resolve("tokens.yaml"), TestIssuer.FILE.replaceAll("[0-9a-f]{64}", STATIC_HASH));
         String jwt = issuer.sign(TestIssuer.claims(Instant.now()).claim("padding", "x".repeat(PADDING)));
         try (Nodes nodes = Nodes.start(options.store(), options.nodes(), java, directory);
                 Client client = new Client(nodes.ports().getFirst())) {
             for (int i = 0; i < options.connections(); i++) {
-                client.ask("PUT", "/kv/tofu/" + i, header("token"), Session.value(i, options));
+                client.ask("PUT", "/kv/tofu/" + i, header(STATIC), Session.value(i, options));
             }
             long warmNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.warmUpSeconds());
             List<Double> ratios = new ArrayList<>();
             while (ratios.size() < options.rounds()) {
-                double ratio = cpuNanos(nodes, options, jwt) / cpuNanos(nodes, options, "token");
+                // This order cancels a drift of the machine's speed.
+                double first = cpuNanos(nodes, options, jwt);
+                double ofStatic = cpuNanos(nodes, options, STATIC) + cpuNanos(nodes, options, STATIC);
+                double ratio = (first + cpuNanos(nodes, options, jwt)) / ofStatic;
                 if (System.nanoTime() > warmNanos) {
                     ratios.add(ratio);
                 }
